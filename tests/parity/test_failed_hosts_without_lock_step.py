@@ -1,6 +1,7 @@
 """Failed hosts under strategies without lock-step: who is seen, who goes on, and what warns, as in ansible-core.
 
-Hosts wait for each other by files, so that what they see does not depend on who is faster.
+The other hosts wait until the run's log shows the last result of the failing one. Only then has the controller taken
+that result, so what they see does not depend on who is faster.
 """
 
 from __future__ import annotations
@@ -19,7 +20,8 @@ pytestmark = [pytest.mark.parity, needs_oracle]
 ON_B: dict[str, Any] = {"when": "inventory_hostname == 'b'"}
 FAIL = {"name": "fails", "fail": {"msg": "x"}, **ON_B}
 SAY = {"name": "say", "file": {"path": "{{ playbook_dir }}/said", "state": "touch"}, **ON_B}
-WAIT = {"name": "wait", "wait_for": {"path": "{{ playbook_dir }}/said"}, "when": "inventory_hostname != 'b'"}
+LOGGED = {"path": "{{ playbook_dir }}/run.log", "search_regex": r"changed: \[b\]", "timeout": 60}
+WAIT = {"name": "wait", "wait_for": LOGGED, "when": "inventory_hostname != 'b'"}
 FLOWS: dict[str, list[Any]] = {
     "failed": [{"block": [FAIL], "always": [SAY]}, WAIT, show("after")],
     "rescued": [{"block": [FAIL], "rescue": [SAY]}, WAIT, show("after")],
@@ -39,5 +41,5 @@ def by_host(outcome: Any) -> Any:
 def test_flow(flow: list[Any], strategy: str, tmp_path: Path) -> None:
     first = {"hosts": "all", "gather_facts": False, "strategy": strategy, "tasks": flow}
     second = {"hosts": "all", "gather_facts": False, "tasks": [show("second")]}
-    files = {"inventory.ini": THREE, "site.yml": [first, second]}
+    files = {"inventory.ini": THREE, "site.yml": [first, second], "ansible.cfg": "[defaults]\nlog_path = run.log\n"}
     assert not differences(*map(by_host, run_both(files, tmp_path)))
