@@ -29,7 +29,7 @@ OPTIONS = {
         "tcp_flags": {
             "type": "dict",
             "doc": "Flags of TCP that must be set among those looked at.",
-            "suboptions": {
+            "options": {
                 "flags": {"type": "list", "elements": "str", "doc": "Flags to look at."},
                 "flags_set": {"type": "list", "elements": "str", "doc": "Those of them that must be set."},
             },

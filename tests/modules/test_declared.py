@@ -37,7 +37,7 @@ def walk(options: dict[str, Any]) -> list[tuple[str, dict[str, Any]]]:
     found = []
     for name, option in options.items():
         found.append((name, option))
-        found.extend(walk(option.get("suboptions", {})))
+        found.extend(walk(option.get("options", {})))
     return found
 
 

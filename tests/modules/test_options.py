@@ -35,12 +35,12 @@ TABLE: dict[str, Any] = {
         "rules": {
             "type": "list",
             "elements": "dict",
-            "suboptions": {"port": {"type": "int", "required": True}, "proto": {"type": "str", "default": "tcp"}},
+            "options": {"port": {"type": "int", "required": True}, "proto": {"type": "str", "default": "tcp"}},
         },
         "login": {
             "type": "dict",
             "apply_defaults": True,
-            "suboptions": {"user": {"type": "str", "default": "root"}, "key": {"type": "str", "no_log": True}},
+            "options": {"user": {"type": "str", "default": "root"}, "key": {"type": "str", "no_log": True}},
         },
     },
     "mutually_exclusive": [["src", "secret"]],

@@ -64,7 +64,7 @@ def differences(mine: dict[str, Any], theirs: dict[str, Any], where: str = "") -
         if plain(have.get("type", "str"), have.get("default")) != plain(kind, option.get("default")):
             found.append(f"{where}{name}: default {have.get('default')!r} for {option.get('default')!r}")
         if option.get("suboptions"):
-            found += differences(have.get("suboptions", {}), option["suboptions"], where + name + ".")
+            found += differences(have.get("options", {}), option["suboptions"], where + name + ".")
     found += [f"{where}{name} is not documented" for name in mine if name not in theirs and not name.startswith("_")]
     return found
 

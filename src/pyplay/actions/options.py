@@ -21,7 +21,7 @@ _TERSE = frozenset({"fail", "group_by", "reboot", "set_stats", "wait_for_connect
 _EXACT: Mapping[object, type] = MappingProxyType({"raw": object, "str": str, "bool": bool, "int": int})
 """Types of options, and the Python type of values that converting leaves as they are."""
 
-_LOOKED_INTO = frozenset({"choices", "elements", "suboptions", "blank_unset"})
+_LOOKED_INTO = frozenset({"choices", "elements", "options", "blank_unset"})
 """What of an option needs more than a look at its value's type."""
 
 _RULES = ("required_together", "required_one_of", "required_by", "required_if")
@@ -84,7 +84,7 @@ class Options:
 
 def _constant_defaults(table: Mapping[str, Any], options: Mapping[str, Any]) -> dict[str, Any] | None:
     """Give the defaults of a table, converted once for all calls; None where they depend on more than the table."""
-    if any(option.get("env") or option.get("suboptions") for option in options.values()):
+    if any(option.get("env") or option.get("options") for option in options.values()):
         return None
     return {key: value for key, value in validated(table, {}).args.items() if value is not None}
 

@@ -75,7 +75,7 @@ def _given(call: ActionCall, spec: Mapping[str, Any], provided: Mapping[str, Any
 
 
 def options_of(spec: Any) -> dict[str, Any]:
-    """Give a specification in the form of our modules' OPTIONS: what is `options` inside an option is `suboptions`.
+    """Return a specification in the form of our modules' OPTIONS. `suboptions` means nothing here, as in Ansible.
 
     Raises ActionFailed for what is no mapping of mappings.
     """
@@ -85,9 +85,9 @@ def options_of(spec: Any) -> dict[str, Any]:
     for name, option in spec.items():  # pyright: ignore[reportUnknownVariableType]  # checked below
         if not isinstance(option, Mapping):
             raise ActionFailed(f"argument_spec: {name} needs to be a mapping")
-        changed: dict[str, Any] = {str(key): value for key, value in option.items() if key != "options"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
+        changed: dict[str, Any] = {str(key): value for key, value in option.items() if key != "suboptions"}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # checked by validate
         if "options" in option:
-            changed["suboptions"] = options_of(option["options"])
+            changed["options"] = options_of(option["options"])
         if changed.get("required") or changed.get("default") is not None:
             changed["null_counts"] = True  # an option that something is wanted of, or that has a default
         found[str(name)] = changed  # pyright: ignore[reportUnknownArgumentType]  # a name

@@ -121,7 +121,7 @@ def _options(options: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
         text = " ".join(_plain(line) for line in _lines(told.pop("description", None)))
         inner = _options(_mapping(told.pop("suboptions", None) or told.pop("options", None)))
         kept = {key: told[key] for key in _KEPT if key in told}
-        found[str(name)] = {**kept, **({"doc": text} if text else {}), **({"suboptions": inner} if inner else {})}
+        found[str(name)] = {**kept, **({"doc": text} if text else {}), **({"options": inner} if inner else {})}
     return found
 
 

@@ -61,8 +61,8 @@ class Entry:
 
 
 def _core_option(option: Mapping[str, Any]) -> dict[str, Any]:
-    told = {key: value for key, value in option.items() if key not in ("doc", "suboptions")}
-    below: Mapping[str, Mapping[str, Any]] = option.get("suboptions") or {}
+    told = {key: value for key, value in option.items() if key not in ("doc", "options")}
+    below: Mapping[str, Mapping[str, Any]] = option.get("options") or {}
     inner = {name: _core_option(each) for name, each in below.items()}
     return {"description": [str(option.get("doc", ""))], **told, **({"suboptions": inner} if inner else {})}
 
@@ -190,7 +190,7 @@ def _options(options: Mapping[str, Mapping[str, Any]], lead: str) -> Iterable[st
                 yield f"{lead}    {key}: {', '.join(map(str, option[key]))}"
         if option.get("default") is not None:
             yield f"{lead}    default: {option['default']}"
-        yield from _options(option.get("suboptions") or {}, lead + "    ")
+        yield from _options(option.get("options") or {}, lead + "    ")
 
 
 def _type(option: Mapping[str, Any]) -> str:

@@ -16,10 +16,8 @@ import _signal  # what `signal` wraps in enums, which touch many pages of a fork
 import os
 import sys
 
-from pyplay.remote.module_utils import json_text, options
+from pyplay.remote.module_utils import json_text, no_log, options, rules
 
-HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
-MASK = "********"
 LACKS = "_lacks"
 """Key of a failed result in check mode: what is missing, [kind, name], which an earlier task may be about to make.
 
@@ -153,39 +151,39 @@ def gone(error: OSError, path: str) -> object:
     return ("path", path) if isinstance(error, (FileNotFoundError, NotADirectoryError)) else None
 
 
-def _hide_secrets(value: object, secrets: list) -> object:
-    """Give a copy of a result value in which none of `secrets` (longest first) can be read."""
-    if isinstance(value, str):
-        if value in secrets:
-            return HIDDEN
-        for secret in secrets:
-            if secret in value:
-                value = value.replace(secret, MASK)
-        return value
-    if isinstance(value, dict):
-        return {_hide_secrets(key, secrets): _hide_secrets(item, secrets) for key, item in value.items()}
-    if isinstance(value, (list, tuple)):
-        return [_hide_secrets(item, secrets) for item in value]
-    if isinstance(value, (int, float)) and not isinstance(value, bool) and str(value) in secrets:
-        return HIDDEN
-    return value
-
-
 def _hidden_args(spec: dict, args: dict) -> dict:
     """Give `args` with the values of no_log and hidden options replaced, in sub-options too."""
     table = options.options_of(spec)
     shown = {}
     for name, value in args.items():
-        option = table.get(name, {})
+        option = table[name] if name in table else table.get(rules.aliases_of(table).get(name), {})
         if (option.get("no_log") or option.get("hidden")) and value is not None:
-            shown[name] = HIDDEN
-        elif option.get("suboptions") and isinstance(value, dict):
+            shown[name] = no_log.HIDDEN
+        elif option.get("options") and isinstance(value, dict):
             shown[name] = _hidden_args(option, value)
-        elif option.get("suboptions") and isinstance(value, list):
+        elif option.get("options") and isinstance(value, list):
             shown[name] = [_hidden_args(option, item) if isinstance(item, dict) else item for item in value]
         else:
             shown[name] = value
     return shown
+
+
+def _secrets_of_refused_call(spec: dict, args: dict) -> list:
+    """Return the texts of the no_log options among unchecked arguments: under aliases and in nested options, too."""
+    table = options.options_of(spec)
+    aliases = rules.aliases_of(table)
+    secrets = []
+    for name, value in args.items():
+        option = table.get(aliases.get(name, name), {})
+        if option.get("no_log"):
+            secrets += no_log.texts_in(value)
+        elif rules.nested_options(option):
+            for item in value if isinstance(value, list) else [value]:
+                try:
+                    secrets += _secrets_of_refused_call(option, options.to_dict(item))
+                except options.ConversionError:
+                    continue
+    return secrets
 
 
 _KEEP = ("changed", "failed", "skipped", "rc")
@@ -198,23 +196,22 @@ def finish(result: dict, module: object, spec: dict, given: dict) -> dict:
     if module is None or not module.check_mode:
         result.pop(LACKS, None)
     if module is None:
-        known = options.options_of(spec)
-        secrets = [str(given[name]) for name in given if known.get(name, {}).get("no_log")]
+        secrets = _secrets_of_refused_call(spec, given)
         shown = {name: value for name, value in given.items() if not name.startswith("_ansible_")}
         warnings, deprecations = [], []
     else:
-        secrets, shown = sorted(module.secrets, key=len, reverse=True), module.args
+        secrets, shown = module.secrets, module.args
         warnings, deprecations = module.warnings, module.deprecations
     shown = _hidden_args(spec, shown)
-    secrets = [text for text in secrets if text]
     if secrets:
+        secrets = no_log.longest_first(secrets)
         kept = {key: result[key] for key in _KEEP if key in result}
-        result = _hide_secrets(result, secrets)
+        result = no_log.hide(result, secrets, keys=True)
         result.update(kept)
-        shown = _hide_secrets(shown, secrets)
+        shown = no_log.hide(shown, secrets, keys=True)
     result["invocation"] = {"module_args": shown}
     if warnings:
-        result["warnings"] = list(result.get("warnings", ())) + _hide_secrets(warnings, secrets)
+        result["warnings"] = list(result.get("warnings", ())) + no_log.hide(warnings, secrets)
     if deprecations:
         result["deprecations"] = list(result.get("deprecations", ())) + deprecations
     return result

@@ -3,8 +3,8 @@
 A table is literal data. The keys of a table (the module's, or that of a sub-option dictionary):
 
 - `options`: {name: option}. An option has `type` (default str), `required`, `default` (the environment variable `env`
-  wins over it), `choices`, `aliases`, `elements` (type of a list's items), `suboptions` ({name: option}; rules stand
-  beside it in the option), `no_log` (a secret: its value is hidden wherever the result shows it), `hidden` (left out of
+  wins over it), `choices`, `aliases`, `elements` (type of a list's items), nested `options` ({name: option}; rules
+  stand beside them), `no_log` (a secret: its value is hidden wherever the result shows it), `hidden` (left out of
   the shown arguments alone, since it may be long), `doc`. The type is one of `CONVERTERS`.
 - `mutually_exclusive`, `required_together`, `required_one_of`: lists of lists of names.
 - `required_if`: [name, value, names] or [name, value, names, True] (one of them is enough).
@@ -17,8 +17,7 @@ So does one whose value is "" where `blank_unset` says so: playbooks pass it for
 
 import os
 
-STRINGS_TRUE = frozenset(("y", "yes", "on", "1", "true", "t"))
-STRINGS_FALSE = frozenset(("n", "no", "off", "0", "false", "f"))
+from pyplay.remote.module_utils import no_log, rules
 
 UNKNOWN = "Unsupported parameters"
 """How the message about an unknown option begins."""
@@ -69,9 +68,9 @@ def to_bool(value: object) -> bool:
     if isinstance(value, bool):
         return value
     text = str(value).strip().lower() if isinstance(value, (str, int, float)) else None
-    if text in STRINGS_TRUE or value == 1:
+    if text in rules.STRINGS_TRUE or value == 1:
         return True
-    if text in STRINGS_FALSE or value == 0:
+    if text in rules.STRINGS_FALSE or value == 0:
         return False
     raise ConversionError("%r is neither true nor false" % (value,))
 
@@ -253,6 +252,9 @@ _TYPE_NAMES = {
 _TAKE_NULL = ("raw", "str", "path")
 """Types that a null fits where it counts as a value."""
 
+_OF_ITEMS = ("options", "apply_defaults", "no_log") + rules.KEYS
+"""The keys of a list option that apply to each of its items."""
+
 _NEVER_NULL = ("int", "float", "bool", "dict", "list")
 """Types whose values a list may not leave out."""
 
@@ -267,7 +269,7 @@ def _kind(value: object) -> str:
 
 def options_of(spec: dict) -> dict:
     """Give all options of a module's table, the common file options included where it asks for them."""
-    own = spec.get("options") or spec.get("suboptions") or {}
+    own = spec.get("options") or {}
     if not spec.get("file_options"):
         return own
     merged = dict(FILE_OPTIONS)
@@ -313,7 +315,7 @@ class _Check:
     def _names(self, options: dict, given: dict, where: str) -> dict:
         aliases = {}
         if not all(key in options for key in given):
-            aliases = {alias: name for name, option in options.items() for alias in option.get("aliases", ())}
+            aliases = rules.aliases_of(options)
         args = {}
         for key, value in given.items():
             name = aliases.get(key, key)
@@ -344,7 +346,7 @@ class _Check:
         env = option.get("env")
         value = (os.environ.get(env) if env else None) or option.get("default")
         if value is None:
-            if option.get("apply_defaults") and option.get("suboptions"):
+            if option.get("apply_defaults") and option.get("options"):
                 return self.table(option, {}, where + ".")
             return None
         return self._value(option, value, where)
@@ -358,7 +360,7 @@ class _Check:
             self.faults.append(Fault("unknown-type", where, kinds, ""))
             return value
         if isinstance(value, bool) and kind == "str":
-            value = _word_for(value, option.get("choices") or ())
+            value = rules.boolean_choice(value, option.get("choices") or ()) or value
         try:
             value = CONVERTERS[kind](value)
         except ConversionError as error:
@@ -366,10 +368,13 @@ class _Check:
             self.faults.append(Fault("wrong-type", where, message, str(error)))
             return value
         if option.get("no_log"):
-            self.secrets.extend(_texts(value))
+            self.secrets.extend(no_log.texts_in(value))
+        if "suboptions" in option:
+            message = "the module declares `suboptions` for option %r" % where
+            self.faults.append(Fault("unknown-type", where, message, "in OPTIONS, nested options are called `options`"))
         if kind == "list":
             value = self._items(option, value, where)
-        elif kind == "dict" and option.get("suboptions"):
+        elif kind == "dict" and option.get("options"):
             value = self.table(option, value, where + ".")
         self._choice(option, value, where)
         return value
@@ -378,13 +383,8 @@ class _Check:
         kind = option.get("elements")
         if kind is None:
             return value
-        inner = {"type": kind}
-        for key in ("suboptions", "mutually_exclusive", "required_together", "required_one_of"):
-            if key in option:
-                inner[key] = option[key]
-        for key in ("required_if", "required_by", "apply_defaults", "no_log"):
-            if key in option:
-                inner[key] = option[key]
+        inner = {key: option[key] for key in _OF_ITEMS if key in option}
+        inner["type"] = kind
         return [self._item(inner, item, "%s[%d]" % (where, index)) for index, item in enumerate(value)]
 
     def _item(self, option: dict, item: object, where: str) -> object:
@@ -401,8 +401,8 @@ class _Check:
         choices = option.get("choices")
         if not choices:
             return
-        for item in value if isinstance(value, list) else [value]:
-            if item not in choices and not self.dynamic(item):
+        for item in rules.outside_choices(value, choices):
+            if not self.dynamic(item):
                 import difflib  # noqa: PLC0415  # only on the way to a failure
 
                 near = difflib.get_close_matches(str(item), [str(choice) for choice in choices], 1, 0.6)
@@ -420,58 +420,29 @@ class _Check:
         def spell(names: list, glue: str = ", ") -> str:
             return glue.join(where + name for name in names)
 
-        sure = [name for name, value in values.items() if not self.dynamic(value)]
-        missing = sorted(name for name, option in options.items() if option.get("required") and name not in values)
+        certain = [name for name, value in values.items() if not self.dynamic(value)]
+        missing = rules.required(options, values)
         if missing:
             add("missing-option", missing, "missing required arguments: %s" % spell(missing))
-        for group in spec.get("mutually_exclusive", ()):
-            given = [name for name in group if name in sure]
-            if len(given) > 1:
-                add("exclusive-options", given, "parameters are mutually exclusive: %s" % spell(given, "|"))
-        for group in spec.get("required_together", ()):
-            absent = [name for name in group if name not in values]
-            if absent and any(name in sure for name in group):
-                add(
-                    "missing-option", absent, "options belong together: %s; missing: %s" % (spell(group), spell(absent))
-                )
-        for group in spec.get("required_one_of", ()):
-            if not any(name in values for name in group):
-                add("missing-option", group, "one of the following is required: %s" % spell(group))
-        for name, needed in spec.get("required_by", {}).items():
-            absent = [other for other in ([needed] if isinstance(needed, str) else needed) if other not in values]
-            if name in sure and absent:
-                add("missing-option", absent, "option %r requires: %s" % (where + name, spell(absent)))
-        for rule in spec.get("required_if", ()):
-            self._required_if(rule, options, values, where)
+        for _, clashing in rules.mutually_exclusive(spec.get("mutually_exclusive"), certain):
+            add("exclusive-options", clashing, "parameters are mutually exclusive: %s" % spell(clashing, "|"))
+        for group, missing in rules.required_together(spec.get("required_together"), values, certain):
+            add("missing-option", missing, "options belong together: %s; missing: %s" % (spell(group), spell(missing)))
+        for group in rules.required_one_of(spec.get("required_one_of"), values):
+            add("missing-option", group, "one of the following is required: %s" % spell(group))
+        for name, missing in rules.required_by(spec.get("required_by"), values, certain):
+            add("missing-option", missing, "option %r requires: %s" % (where + name, spell(missing)))
+        if spec.get("required_if"):
+            self._required_if(spec["required_if"], options, values, where)
 
-    def _required_if(self, rule: list, options: dict, values: dict, where: str) -> None:
-        name, wanted, needed = rule[:3]
-        actual = values.get(name, options.get(name, {}).get("default"))
-        if actual != wanted or self.dynamic(actual):
-            return
-        absent = [other for other in needed if other not in values and options.get(other, {}).get("default") is None]
-        any_of = len(rule) > 3 and rule[3]
-        if absent and (not any_of or len(absent) == len(needed)):
-            names = ", ".join(where + other for other in absent)
-            message = "%s=%s requires %s: %s" % (where + name, wanted, "one of" if any_of else "option", names)
-            self.faults.append(Fault("missing-option", where + absent[0], message))
-
-
-def _word_for(value: bool, choices: object) -> object:
-    """Give the choice that YAML has read as a truth value (`upgrade: yes`), if one and only one can be meant."""
-    words = STRINGS_TRUE if value else STRINGS_FALSE
-    meant = [choice for choice in choices if choice in words]
-    return meant[0] if len(meant) == 1 else value
-
-
-def _texts(value: object) -> list:
-    if isinstance(value, dict):
-        return [text for item in value.values() for text in _texts(item)]
-    if isinstance(value, list):
-        return [text for item in value for text in _texts(item)]
-    if value is None or isinstance(value, bool) or value == "":
-        return []
-    return [str(value)]
+    def _required_if(self, requirements: list, options: dict, values: dict, where: str) -> None:
+        effective = {name: option["default"] for name, option in options.items() if option.get("default") is not None}
+        effective.update(values)
+        for name, value, missing, any_of in rules.required_if(requirements, effective):
+            if not self.dynamic(effective[name]):
+                names = ", ".join(where + other for other in missing)
+                message = "%s=%s requires %s: %s" % (where + name, value, "one of" if any_of else "option", names)
+                self.faults.append(Fault("missing-option", where + missing[0], message))
 
 
 class Validated:

@@ -20,6 +20,7 @@ from itertools import chain, repeat
 
 from pyplay.remote.module_utils import process
 from pyplay.remote.module_utils.module import LACKS, read_arguments
+from pyplay.remote.module_utils.no_log import MASK
 
 from ._attributes import FILE_COMMON_ARGUMENTS, FileAttributes
 from .ansible_release import __version__ as _VERSION  # noqa: N812
@@ -590,12 +591,12 @@ class AnsibleModule(FileAttributes):
         shown, hide = [], False
         for word in words:
             if hide:
-                shown.append("********")
+                shown.append(MASK)
                 hide = False
                 continue
             match = re.match(r"(-{1,2}[-\w]*?(?:pass(?!ive)|token|secret)[-\w]*)(=?)(.*)", word)
             if match and match.group(2):
-                shown.append("%s=********" % match.group(1))
+                shown.append("%s=%s" % (match.group(1), MASK))
                 continue
             hide = match is not None and not match.group(3)
             shown.append(heuristic_log_sanitize(word, self.no_log_values))

@@ -1,9 +1,10 @@
 """Arguments by their specification: aliases, fallbacks, defaults, types, sub-options, and the secrets among them."""
 
-import datetime
 import os
 from collections.abc import Mapping, Sequence, Set
-from itertools import chain
+
+from pyplay.remote.module_utils import no_log
+from pyplay.remote.module_utils.rules import aliases_of, boolean_choice, nested_options, outside_choices
 
 from ..errors import (
     AliasError,
@@ -22,7 +23,7 @@ from ..errors import (
     RequiredTogetherError,
     SubParameterTypeError,
 )
-from .text.converters import to_bytes, to_native, to_text
+from .text.converters import to_native
 from .validation import (
     check_mutually_exclusive,
     check_required_arguments,
@@ -42,9 +43,6 @@ from .validation import (
     check_type_raw,
     check_type_str,
 )
-
-HIDDEN = "VALUE_SPECIFIED_IN_NO_LOG_PARAMETER"
-MASK = "********"
 
 DEFAULT_TYPE_VALIDATORS = {
     "str": check_type_str,
@@ -162,66 +160,34 @@ def _list_no_log_values(argument_spec, params):
     for name, option in argument_spec.items():
         value = params.get(name)
         if option.get("no_log") and value:
-            secrets.update(_texts_of(value))
-        inner = option.get("options")
+            secrets.update(no_log.texts_in(value))
+        inner = nested_options(option)
         if inner is not None and value is not None:
-            kind = option.get("type")
-            if kind == "dict" or (kind == "list" and option.get("elements") == "dict"):
-                for item in value if isinstance(value, list) else [value]:
-                    given = check_type_dict(item) if isinstance(item, str) else item
-                    if not isinstance(given, Mapping):
-                        raise TypeError("the sub-options of %r must be a mapping, not %r" % (name, given))
-                    secrets.update(_list_no_log_values(inner, given))
+            for item in value if isinstance(value, list) else [value]:
+                mapping = check_type_dict(item) if isinstance(item, str) else item
+                if not isinstance(mapping, Mapping):
+                    raise TypeError("the sub-options of %r must be a mapping, not %r" % (name, mapping))
+                secrets.update(_list_no_log_values(inner, mapping))
     return secrets
 
 
 list_no_log_values = _list_no_log_values
 
 
-def _texts_of(value):
-    """Give every text and number in a value as text."""
-    if isinstance(value, (str, bytes)):
-        return {to_native(value)} if value else set()
-    if isinstance(value, Mapping):
-        return set(chain.from_iterable(_texts_of(item) for item in value.values()))
-    if isinstance(value, (Sequence, Set)):
-        return set(chain.from_iterable(_texts_of(item) for item in value))
-    if isinstance(value, bool) or value is None or isinstance(value, (datetime.date, datetime.time)):
-        return set()
-    return {str(value)}
-
-
 def remove_values(value, no_log_strings):
     """Give a copy of a value in which none of the secrets can be read, keys of mappings apart."""
-    secrets = sorted({to_native(text) for text in no_log_strings if text}, key=len, reverse=True)
-    return _without(value, secrets) if secrets else value
-
-
-def _without(value, secrets):
-    if isinstance(value, (str, bytes)):
-        text = to_text(value)
-        if text in secrets:
-            return HIDDEN
-        for secret in secrets:
-            text = text.replace(secret, MASK)
-        return to_bytes(text) if isinstance(value, bytes) else text
-    if isinstance(value, Mapping):
-        return {key: _without(item, secrets) for key, item in value.items()}
-    if isinstance(value, (Sequence, Set)):
-        return [_without(item, secrets) for item in value]
-    if isinstance(value, (int, float)) and not isinstance(value, bool):
-        return HIDDEN if str(value) in secrets else value
-    return value
+    secrets = no_log.longest_first(no_log_strings)
+    return no_log.hide(value, secrets) if secrets else value
 
 
 def sanitize_keys(obj, no_log_strings, ignore_keys=frozenset()):
     """Give a copy of a value in whose mappings' keys none of the secrets can be read, `ignore_keys` apart."""
-    secrets = sorted({to_native(text) for text in no_log_strings if text}, key=len, reverse=True)
+    secrets = no_log.longest_first(no_log_strings)
 
     def key_of(key):
         if key in ignore_keys or (isinstance(key, str) and key.startswith("_ansible")):
             return key
-        return _without(key, secrets)
+        return no_log.hide(key, secrets)
 
     def walk(value):
         if isinstance(value, Mapping):
@@ -251,7 +217,7 @@ def get_unsupported_parameters(argument_spec, parameters, options_context=None, 
     `store_supported` is filled: unsupported name → (names of options, aliases) where it was given.
     """
     unsupported = set()
-    aliases = set(chain.from_iterable(option.get("aliases") or () for option in argument_spec.values()))
+    aliases = aliases_of(argument_spec)
     for name in parameters:
         if name in argument_spec or name in aliases:
             continue
@@ -323,12 +289,11 @@ def _validate_argument_values(argument_spec, parameters, options_context=None, e
             errors.append(ArgumentTypeError("choices of option %r must be a list" % name))
             continue
         value = parameters[name]
-        given = value if isinstance(value, list) else [value]
-        bad = [item for item in given if item not in choices]
+        bad = outside_choices(value, choices)
         if value is None or not bad:
             continue
         if bad == [value] and value in ("True", "False"):
-            word = _boolean_word(value, choices)
+            word = boolean_choice(value == "True", choices)
             if word is not None:
                 parameters[name] = word
                 continue
@@ -339,13 +304,6 @@ def _validate_argument_values(argument_spec, parameters, options_context=None, e
         if isinstance(value, list):
             message = "value of %s must be one or more of: %s. Got no match for: %s%s"
         errors.append(ArgumentValueError(message % (name, shown, what, where)))
-
-
-def _boolean_word(value, choices):
-    """Give the one choice that YAML takes for this truth value; None if there is none, or several."""
-    words = ("y", "yes", "on", "true") if value == "True" else ("n", "no", "off", "false")
-    found = [choice for choice in choices if isinstance(choice, str) and choice.lower() in words]
-    return found[0] if len(found) == 1 else None
 
 
 _RULES = (
@@ -398,12 +356,12 @@ def check_level(spec, rules, parameters, context, errors, unsupported, secrets, 
 def _check_inner(spec, parameters, context, errors, unsupported, secrets, notes):
     """Check the sub-options of one level."""
     for name, option in spec.items():
-        inner, kind = option.get("options"), option.get("type")
-        if inner is None or not (kind == "dict" or (kind == "list" and option.get("elements") == "dict")):
+        inner = nested_options(option)
+        if inner is None:
             continue
         value = parameters.get(name)
         if value is None:
-            if not (option.get("apply_defaults") and kind == "dict"):
+            if not (option.get("apply_defaults") and option["type"] == "dict"):
                 continue
             value = parameters[name] = {}
         items = value if isinstance(value, list) else [value]

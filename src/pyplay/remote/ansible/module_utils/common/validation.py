@@ -5,9 +5,7 @@ lacks: an empty list where all is well. The sentences hold the key words that pl
 results of modules are matched by them ("missing required arguments", "mutually exclusive", …).
 """
 
-import os
-
-from pyplay.remote.module_utils import options
+from pyplay.remote.module_utils import options, rules
 
 from ..parsing.convert_bool import boolean
 from .text.converters import to_text
@@ -20,7 +18,7 @@ def _inside(options_context):
 
 def count_terms(terms, parameters):
     """Give how many of `terms` (a name or several) are given."""
-    return len(set([terms] if isinstance(terms, str) else terms).intersection(parameters))
+    return len(set(rules.names_of(terms)).intersection(parameters))
 
 
 def safe_eval(value, locals=None, include_exceptions=False):  # noqa: A002  # the signature that importers use
@@ -38,7 +36,7 @@ def safe_eval(value, locals=None, include_exceptions=False):  # noqa: A002  # th
 
 def check_mutually_exclusive(terms, parameters, options_context=None):
     """Raise TypeError where more than one option of a group is given."""
-    faults = [group for group in terms or () if count_terms(group, parameters) > 1]
+    faults = [group for group, _ in rules.mutually_exclusive(terms, parameters)]
     if faults:
         shown = ", ".join("|".join(group) for group in faults)
         raise TypeError("parameters are mutually exclusive: %s%s" % (shown, _inside(options_context)))
@@ -47,63 +45,42 @@ def check_mutually_exclusive(terms, parameters, options_context=None):
 
 def check_required_one_of(terms, parameters, options_context=None):
     """Raise TypeError where no option of a group is given."""
-    for group in terms or ():
-        if not count_terms(group, parameters):
-            raise TypeError("one of the following is required: %s%s" % (", ".join(group), _inside(options_context)))
+    for group in rules.required_one_of(terms, parameters):
+        raise TypeError("one of the following is required: %s%s" % (", ".join(group), _inside(options_context)))
     return []
 
 
 def check_required_together(terms, parameters, options_context=None):
     """Raise TypeError where some options of a group are given and others are not."""
-    for group in terms or ():
-        if 0 < count_terms(group, parameters) < len(set(group)):
-            raise TypeError("parameters are required together: %s%s" % (", ".join(group), _inside(options_context)))
+    for group, _ in rules.required_together(terms, parameters, parameters):
+        raise TypeError("parameters are required together: %s%s" % (", ".join(group), _inside(options_context)))
     return []
 
 
 def check_required_by(requirements, parameters, options_context=None):
     """Raise TypeError where an option is given without those that it needs."""
-    result = {}
-    for name, needed in (requirements or {}).items():
-        if parameters.get(name) is None:
-            continue
-        absent = [other for other in ([needed] if isinstance(needed, str) else needed) if parameters.get(other) is None]
-        if absent:
-            result[name] = absent
-    for name, absent in result.items():
+    present = {name for name, value in parameters.items() if value is not None}
+    for name, absent in rules.required_by(requirements, present, present):
         message = "missing parameter(s) required by '%s': %s%s"
         raise TypeError(message % (name, ", ".join(absent), _inside(options_context)))
-    return result
+    return {}
 
 
 def check_required_arguments(argument_spec, parameters, options_context=None):
     """Raise TypeError where a required option is missing."""
-    missing = [
-        name for name, option in (argument_spec or {}).items() if option.get("required") and name not in parameters
-    ]
+    missing = rules.required(argument_spec or {}, parameters)
     if missing:
-        raise TypeError("missing required arguments: %s%s" % (", ".join(sorted(missing)), _inside(options_context)))
+        raise TypeError("missing required arguments: %s%s" % (", ".join(missing), _inside(options_context)))
     return missing
 
 
 def check_required_if(requirements, parameters, options_context=None):
     """Raise TypeError where an option has a value for which others are needed (all, or one with a fourth True)."""
-    found = []
-    for rule in requirements or ():
-        name, value, needed = rule[:3]
-        any_of = bool(rule[3]) if len(rule) > 3 else False
-        if parameters.get(name, _NOTHING) != value:
-            continue
-        absent = [other for other in needed if not count_terms(other, parameters)]
-        if absent and (not any_of or len(absent) == len(needed)):
-            found.append({"missing": absent, "requires": "any" if any_of else "all", "parameter": name, "value": value})
-            message = "%s is %s but %s of the following are missing: %s%s"
-            which = "any" if any_of else "all"
-            raise TypeError(message % (name, value, which, ", ".join(absent), _inside(options_context)))
-    return found
-
-
-_NOTHING = object()
+    for name, value, missing, any_of in rules.required_if(requirements, parameters):
+        message = "%s is %s but %s of the following are missing: %s%s"
+        which = "any" if any_of else "all"
+        raise TypeError(message % (name, value, which, ", ".join(missing), _inside(options_context)))
+    return []
 
 
 def check_missing_parameters(parameters, required_parameters=None):
@@ -170,7 +147,7 @@ def check_type_float(value):
 
 def check_type_path(value):
     """Give a path with ~ and $VARIABLES replaced."""
-    return os.path.expanduser(os.path.expandvars(check_type_str(value)))
+    return options.to_path(check_type_str(value))
 
 
 def check_type_raw(value):

@@ -1,6 +1,6 @@
 """Truth values, as words."""
 
-from pyplay.remote.module_utils.options import STRINGS_FALSE, STRINGS_TRUE
+from pyplay.remote.module_utils.rules import STRINGS_FALSE, STRINGS_TRUE
 
 BOOLEANS_TRUE = STRINGS_TRUE | {1}
 BOOLEANS_FALSE = STRINGS_FALSE | {0}

@@ -1,0 +1,99 @@
+"""The rules between a module's options, for our modules (`options`) and for `ansible.module_utils` alike.
+
+Each function returns what breaks one rule. The callers word the messages and decide what counts as set: a null does in
+modules written for Ansible, and does not in ours.
+
+`present` holds the names of the options that are set. `certain` leaves out those whose value is still a template,
+which may turn out to be omitted; on a host the two are the same.
+"""
+
+STRINGS_TRUE = frozenset(("y", "yes", "on", "1", "true", "t"))
+STRINGS_FALSE = frozenset(("n", "no", "off", "0", "false", "f"))
+
+KEYS = ("mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by")
+"""The keys under which a table states its rules."""
+
+
+def names_of(names: object) -> object:
+    """Return one name or several as a collection without repeats, in their order."""
+    return (names,) if isinstance(names, str) else dict.fromkeys(names)
+
+
+def aliases_of(options: dict) -> dict:
+    """Return {alias: name of the option}."""
+    return {alias: name for name, option in options.items() for alias in option.get("aliases") or ()}
+
+
+def nested_options(option: dict) -> object:
+    """Return the options inside an option that is a mapping or a list of mappings, None if it declares none."""
+    kind = option.get("type")
+    if kind == "dict" or (kind == "list" and option.get("elements") == "dict"):
+        return option.get("options")
+    return None
+
+
+def required(options: dict, present: object) -> list:
+    """Return the sorted names of the required options that are not set."""
+    return sorted(name for name, option in options.items() if option.get("required") and name not in present)
+
+
+def mutually_exclusive(groups: object, certain: object) -> object:
+    """Yield (group, its names that are set) for each group with more than one."""
+    for group in groups or ():
+        clashing = [name for name in names_of(group) if name in certain]
+        if len(clashing) > 1:
+            yield group, clashing
+
+
+def required_together(groups: object, present: object, certain: object) -> object:
+    """Yield (group, missing names) for each group that is set in part."""
+    for group in groups or ():
+        missing = _missing(group, present)
+        if missing and any(name in certain for name in names_of(group)):
+            yield group, missing
+
+
+def required_one_of(groups: object, present: object) -> object:
+    """Yield each group of which no option is set."""
+    for group in groups or ():
+        if not any(name in present for name in names_of(group)):
+            yield group
+
+
+def required_by(requirements: object, present: object, certain: object) -> object:
+    """Yield (name, missing names) for each option that is set without those that it needs."""
+    for name, needed in (requirements or {}).items():
+        missing = _missing(needed, present)
+        if missing and name in certain:
+            yield name, missing
+
+
+def required_if(requirements: object, values: dict) -> object:
+    """Yield (name, value, missing names, whether one would do) for each value that needs options which are not set.
+
+    `values` are those of the options that are set or have a default. A list among the needed names means any of them.
+    """
+    for rule in requirements or ():
+        name, value, needed = rule[:3]
+        if name not in values or values[name] != value:
+            continue
+        any_of = len(rule) > 3 and bool(rule[3])
+        missing = list(required_one_of(needed, values))
+        if missing and (not any_of or len(missing) == len(needed)):
+            yield name, value, missing, any_of
+
+
+def outside_choices(value: object, choices: object) -> list:
+    """Return the items of a list, or the single value, that are not among the choices."""
+    return [item for item in (value if isinstance(value, list) else [value]) if item not in choices]
+
+
+def boolean_choice(value: bool, choices: object) -> object:
+    """Return the choice that YAML has read as a boolean (`upgrade: yes`); None unless exactly one can be meant."""
+    words = STRINGS_TRUE if value else STRINGS_FALSE
+    candidates = [choice for choice in choices if isinstance(choice, str) and choice.lower() in words]
+    return candidates[0] if len(candidates) == 1 else None
+
+
+def _missing(names: object, present: object) -> list:
+    return [name for name in names_of(names) if name not in present]
