@@ -216,5 +216,5 @@ def _yaml(row: Setting) -> str:
         value = [_home(str(part)) for part in value]
     elif isinstance(value, str):
         value = _home(value)
-    write: Any = yaml.safe_dump  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # its stubs
+    write: Any = yaml.safe_dump
     return write(value, default_flow_style=True, width=10_000).removesuffix("\n...\n").strip()

@@ -33,7 +33,7 @@ def yaml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
     Text from files that are encrypted as a whole shows as asterisks unless `reveal`.
     """
     dumper = _RevealingDumper if reveal else _Dumper
-    dump: Callable[..., str] = yaml.dump  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # its stub knows no width
+    dump: Callable[..., str] = yaml.dump
     return dump(data, Dumper=dumper, default_flow_style=False, allow_unicode=True)
 
 

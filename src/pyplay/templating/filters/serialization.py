@@ -184,7 +184,7 @@ def to_yaml(
     encoding = options.pop("encoding", None)
     dumper = Dumper.for_vaults(vault_behavior)
     try:
-        text = cast("str | bytes", yaml.dump(  # pyright: ignore[reportUnknownMemberType]  # its stubs know no encoding
+        text = cast("str | bytes", yaml.dump(
             value, Dumper=dumper, indent=indent, sort_keys=bool(sort_keys), default_flow_style=default_flow_style,
             allow_unicode=True, encoding=encoding, **options,
         ))  # fmt: skip
