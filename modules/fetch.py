@@ -11,15 +11,19 @@ from pyplay.remote.module_utils import channel, files
 
 OPTIONS = {
     "options": {
-        "src": {"type": "path", "required": True, "doc": "The file to fetch."},
-        "dest": {"type": "str", "required": True, "doc": "Where the controller keeps it."},
-        "flat": {"type": "bool", "default": False, "doc": "`dest` is the file itself, without host and path."},
+        "src": {"type": "path", "required": True, "doc": "The file of the host."},
+        "dest": {"type": "str", "required": True, "doc": "Where it goes here: below it the host's name and `src`."},
+        "flat": {
+            "type": "bool",
+            "default": False,
+            "doc": "`dest` is the file itself, or with / at its end its directory.",
+        },
         "fail_on_missing": {"type": "bool", "default": True, "doc": "Fail where the file cannot be read."},
         "validate_checksum": {"type": "bool", "default": True, "doc": "Compare checksums after the transfer."},
         "_have": {"type": "str", "doc": "SHA-1 of what the controller has."},
     },
-    "check_mode": "full",
-    "diff": True,
+    "check_mode": "none",
+    "diff": False,
     "identity": ["src", "dest"],
     "absent_undoes": False,
     "platforms": "posix",
@@ -62,7 +66,7 @@ def run(module):
     different = checksum != args["_have"]
     result = {"changed": different, "checksum": checksum, "file": path, "src": path, "sent": False, "missing": False}
     result["size"] = os.path.getsize(path)
-    if different and not module.check_mode:
+    if different:
         channel.send_stream(pieces(path))
         result["sent"] = True
     return result

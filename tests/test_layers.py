@@ -18,7 +18,7 @@ HOST_SIDE = "remote"
 FROM_REMOTE = {
     "remote.bootstrap",
     "remote.module_utils.options",
-    "remote.module_utils.frames",
+    "remote.module_utils.core_version",
 }  # pure code that both sides share
 
 

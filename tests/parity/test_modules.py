@@ -21,13 +21,15 @@ from hosts import LAB, LAB_DIR
 from module_cases import CASES, Case, differences, kinder, load, playbook, read, tasks_by_name, tree
 from web import plain_web
 
-from pyplay.playbook.builtin import BUILTIN, POSIX
+from pyplay.playbook.action_table import SHORT_NAMES
+from pyplay.playbook.builtin import BUILTIN
 from pyplay.playbook.statements import STATEMENTS
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 COLLECTIONS = os.environ.get("PYPLAY_ORACLE_COLLECTIONS")
 HOSTS = os.environ.get("PYPLAY_PARITY_HOSTS", "h1,h2").split(",")
 PYTHON = "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable
+POSIX = SHORT_NAMES.keys() - BUILTIN
 LAB_DIRECTORY = "/var/tmp/parity"
 
 pytestmark = [

@@ -16,6 +16,7 @@ from pyplay.actions.option_check import is_unknown, option_faults
 from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Severity
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block, TaskKind
 from pyplay.playbook.tags import matches, split_tags
@@ -34,11 +35,6 @@ if TYPE_CHECKING:
     from pyplay.source.options import RunOptions
 
 _LEAVING = ("end_play", "end_host", "end_batch", "end_role")
-_OURS = "ansible.builtin."
-_SETTERS = frozenset({
-    "set_fact", "include_vars", "add_host", "group_by", "package_facts", "service_facts", "getent", "mount_facts",
-})  # fmt: skip
-_LOCAL_WRITERS = frozenset({"ansible.builtin.fetch"})
 
 
 class Surroundings(Protocol):
@@ -127,7 +123,7 @@ class EarlyCheck:
                 for warning in notified.faults(task):
                     self._note(warning, task, covered=True)
             self._files_may_come |= _may_make_files(task)
-            self._variables_may_come |= _may_set_variables(task)
+            self._variables_may_come |= traits_of(task.resolved_action).sets_variables
             self._registered.update(registered_names(task))
         self._before.append(play)
 
@@ -235,20 +231,12 @@ def _may_leave(task: Task) -> bool:
     return action in _LEAVING or is_unknown(action)
 
 
-def _may_set_variables(task: Task) -> bool:
-    """Tell whether a task may set variables of any name, or brings in tasks that may."""
-    if task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE):
-        return True
-    name = task.resolved_action
-    return not name.startswith(_OURS) or name.removeprefix(_OURS) in _SETTERS
-
-
 def _may_make_files(task: Task) -> bool:
     """Tell whether a task may make files on the controller, or brings in tasks that may."""
-    if task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE) or task.delegate_to is not None:
+    if task.delegate_to is not None:
         return True
     elsewhere = task.connection is not None and str(task.connection) not in ("ssh", "openssh", "smart", "paramiko")
-    return elsewhere or task.resolved_action in _LOCAL_WRITERS
+    return elsewhere or traits_of(task.resolved_action).writes_here
 
 
 def registered_names(task: Task) -> tuple[str, ...]:

@@ -11,32 +11,19 @@ from typing import TYPE_CHECKING, Any, BinaryIO
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options, text
+from pyplay.actions.tables import with_module_options
 from pyplay.source.paths import is_dir, is_file
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
 
 OPTIONS = {
-    "options": {
-        "src": {"type": "str", "required": True, "doc": "The file of the host."},
-        "dest": {"type": "str", "required": True, "doc": "Where it goes here: below it the host's name and `src`."},
-        "flat": {
-            "type": "bool",
-            "default": False,
-            "doc": "`dest` is the file itself, or with / at its end its directory.",
-        },
-        "fail_on_missing": {"type": "bool", "default": True, "doc": "Fail where the file cannot be read."},
-        "validate_checksum": {"type": "bool", "default": True, "doc": "Compare checksums after the transfer."},
-    },
+    "extends": "fetch",
+    "options": {},
     "others": "ignored",  # as in Ansible
-    "check_mode": "none",
-    "diff": False,
-    "identity": ["src", "dest"],
-    "absent_undoes": False,
-    "platforms": "posix",
     "returns": {"checksum": "SHA-1 of the file.", "dest": "Where it is here.", "md5sum": "Its MD5 sum."},
 }
-_OPTIONS = Options("fetch", OPTIONS)
+_OPTIONS = Options("fetch", with_module_options(OPTIONS))
 
 _CHUNK = 1 << 20
 

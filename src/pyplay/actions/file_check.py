@@ -8,10 +8,11 @@ from pyplay.actions.option_check import is_unknown
 from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.patterns import late_pattern
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.arguments import RAW, VARIABLE
-from pyplay.playbook.builtin import short_name
 from pyplay.playbook.workspace import similar_file
 from pyplay.source.booleans import may_be_true, read_boolean
+from pyplay.source.prefixes import short_name
 from pyplay.source.text import origin_of
 from pyplay.templating.lookups.search import candidates, find_file
 
@@ -27,14 +28,6 @@ if TYPE_CHECKING:
 _MODES = ("mode", "directory_mode")
 _OCTAL = late_pattern(r"[0-7]{3,4}")
 _WRITTEN = late_pattern(r"\s*:\s*([0-9]+)\s*(?:[#,}].*)?")
-_SUBDIRS = {
-    "ansible.builtin.template": "templates",
-    "ansible.builtin.copy": "files",
-    "ansible.builtin.script": "files",
-    "ansible.builtin.include_vars": "vars",
-    "ansible.builtin.unarchive": "files",
-}
-"""Modules that read a local file, and the directory that it is searched in first."""
 
 
 def mode_faults(task: Task) -> Iterator[Diagnostic]:
@@ -63,7 +56,7 @@ def mode_faults(task: Task) -> Iterator[Diagnostic]:
 
 def reads_file(task: Task) -> bool:
     """Tell whether the task's module reads a local file."""
-    return task.resolved_action in _SUBDIRS
+    return bool(traits_of(task.resolved_action).local_file)
 
 
 def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diagnostic | None:
@@ -74,7 +67,7 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
     name = _local_source(task)
     if name is None:
         return None
-    subdir = _SUBDIRS[task.resolved_action]
+    subdir = traits_of(task.resolved_action).subdir
     if find_file(search_path, basedir, subdir, name) is not None:
         return None
     searched = list(candidates(search_path, basedir, subdir, name))
@@ -97,7 +90,7 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
 
 
 def _key(task: Task) -> str:
-    names = {"script": (RAW, "cmd"), "include_vars": (RAW, "file")}.get(short_name(task.resolved_action), ("src",))
+    names = traits_of(task.resolved_action).local_file
     return next((name for name in names if task.args.get(name)), names[-1])
 
 
@@ -109,7 +102,7 @@ def _local_source(task: Task) -> str | None:
     value = args.get(_key(task))
     if not isinstance(value, str) or is_unknown(value) or not value.strip():
         return None
-    if task.module_defaults or (RAW in args and short not in ("script", "include_vars")):
+    if task.module_defaults or (RAW in args and RAW not in traits_of(short).local_file):
         return None
     if short == "script":
         return _first_word(value)

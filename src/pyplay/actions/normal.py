@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source.prefixes import LEGACY_PREFIX
+
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.playbook.model import Task
-
-_LEGACY = "ansible.legacy."
 
 
 def module_name(task: Task) -> str:
@@ -17,7 +17,7 @@ def module_name(task: Task) -> str:
     A bare name stays bare, so that `library/NAME.py` may override the built-in; a redirected one is taken as resolved.
     """
     short = task.resolved_action.rpartition(".")[2]
-    return short if task.action in (short, _LEGACY + short) else task.resolved_action
+    return short if task.action in (short, LEGACY_PREFIX + short) else task.resolved_action
 
 
 async def run(call: ActionCall) -> dict[str, Any]:

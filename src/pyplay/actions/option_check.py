@@ -10,8 +10,8 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.patterns import late_pattern
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook.arguments import RAW, VARIABLE
-from pyplay.playbook.builtin import short_name
 from pyplay.playbook.keywords import KEYWORDS, TASK
+from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, Trusted, origin_of
 from pyplay.source.vault import VaultText

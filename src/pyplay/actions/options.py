@@ -9,13 +9,11 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.spec import is_unset, names_in, options_in, validated
 from pyplay.diagnostics.suggest import nearest
+from pyplay.playbook.action_table import traits_of
 from pyplay.source.booleans import read_boolean
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
-
-_TERSE = frozenset({"fail", "group_by", "reboot", "set_stats", "wait_for_connection"})
-"""Actions that scripts know to answer with the bare names of unknown options."""
 
 
 _EXACT: Mapping[object, type] = MappingProxyType({"raw": object, "str": str, "bool": bool, "int": int})
@@ -109,7 +107,7 @@ def _never(_value: object) -> bool:
 def _unsupported(name: str, unknown: list[str], known: Collection[str]) -> str:
     guess = nearest(unknown[0], known)
     mend = f" Did you mean {guess}?" if guess else ""
-    if name in _TERSE:
+    if traits_of(name).terse_errors:
         return f"Invalid options for {name}: {', '.join(unknown)}{'.' if mend else ''}{mend}"
     return (
         f"Unsupported parameters for ({name}) module: {', '.join(unknown)}.{mend} "

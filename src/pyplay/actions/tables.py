@@ -19,9 +19,11 @@ from pyplay.actions.registry import ACTIONS
 from pyplay.actions.spec import names_in, options_in
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.playbook.builtin import BUILTIN_PREFIX, is_builtin, short_name
+from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.shipping.module_text import LITERAL, find_options, find_style
+from pyplay.shipping.search import builtin_directory
+from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -92,6 +94,11 @@ def action_table(short: str) -> dict[str, Any] | None:
         return STATEMENTS[short]
     name = ACTIONS.get(short)
     return None if name is None else read_table(os.path.join(os.path.dirname(__file__), f"{name}.py"))  # noqa: PTH118, PTH120  # plain text
+
+
+def with_module_options(own: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the table `own` of an action together with that of the built-in module which it extends."""
+    return _extended(own, read_table(builtin_directory() / f"{own['extends']}.py") or {})
 
 
 class OptionTables:

@@ -10,6 +10,7 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.names import Program
+from pyplay.remote.module_utils.core_version import COMPATIBLE
 
 
 def about() -> str:
@@ -18,7 +19,7 @@ def about() -> str:
     return "\n".join(
         [
             f"pyplay {_version('pyplay')}",
-            "  compatible with ansible-core 2.21",
+            f"  compatible with ansible-core {COMPATIBLE.rpartition('.')[0]}",
             f"  package location = {_package()}",
             f"  python version = {python}",
         ]

@@ -10,9 +10,10 @@ from pyplay.cli.run import run_playbooks
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
 from pyplay.inventory.patterns import select
-from pyplay.playbook.builtin import short_name
+from pyplay.playbook.action_table import traits_of
 from pyplay.report.names import Choice, choose
 from pyplay.report.tree import TreeReporter
+from pyplay.source.prefixes import short_name
 from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted
 from pyplay.source.yaml import load_text
@@ -24,7 +25,6 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.workers.zygote import Zygote
 
-COMMAND_LINES = frozenset({"command", "shell", "raw", "script"})
 REFUSED = frozenset({"import_playbook"})
 
 
@@ -76,7 +76,7 @@ def _check(name: str, given: Mapping[str, Any]) -> None:
             "adhoc-module", f"`{name}` cannot be run on its own", Origin("<command line>"), help="write a playbook"
         )
         raise OptionsError([fault])
-    if short in COMMAND_LINES and not given["module_args"]:
+    if _is_command(short) and not given["module_args"]:
         fault = Diagnostic(
             "adhoc-args",
             f"no argument passed to the {short} module",
@@ -89,10 +89,10 @@ def _check(name: str, given: Mapping[str, Any]) -> None:
 def _playbook(name: str, given: Mapping[str, Any]) -> str:
     task: dict[str, Any] = {"name": name, "action": name}
     words = given["module_args"].strip()
-    if words.startswith("{") and (short_name(name) not in COMMAND_LINES or _is_json(words)):
+    if words.startswith("{") and (not _is_command(name) or _is_json(words)):
         task["args"] = json.loads(words) if _is_json(words) else load_text(given["module_args"], ARGUMENTS)
     elif words:
-        if short_name(name) not in COMMAND_LINES:
+        if not _is_command(name):
             parse_kv(Trusted(given["module_args"], Origin(ARGUMENTS, 1, 1)))  # raises with the place in these words
         task["action"] = f"{name} {words}"
     if given["background"]:
@@ -103,6 +103,10 @@ def _playbook(name: str, given: Mapping[str, Any]) -> str:
         task["timeout"] = given["task_timeout"]
     play = {"name": "Ad-hoc", "hosts": given["pattern"], "gather_facts": False, "tasks": [task]}
     return json.dumps([play])
+
+
+def _is_command(module: str) -> bool:
+    return traits_of(module).shown == "output"
 
 
 def _is_json(words: str) -> bool:

@@ -15,6 +15,7 @@ from pyplay.cli.about import version_option
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.render import render_text
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source.prefixes import BUILTIN_PREFIX
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -143,7 +144,7 @@ def _plugins(given: Mapping[str, Any]) -> Sequence[str]:
     """Give the plugins that the command names. Raises OptionsError for one that has no settings, or has no type."""
     from pyplay.source.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # the tables of settings are long
 
-    kind, named = given["kind"], [name.removeprefix("ansible.builtin.") for name in given["plugins"]]
+    kind, named = given["kind"], [name.removeprefix(BUILTIN_PREFIX) for name in given["plugins"]]
     if kind in ("base", "all"):
         return ()
     known = {option.plugin for option in PLUGIN_OPTIONS if option.type == kind}
@@ -182,6 +183,6 @@ def _show(value: Any, form: str) -> int:
     else:
         import yaml  # noqa: PLC0415  # only for this form
 
-        write: Any = yaml.safe_dump  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # its stubs
+        write: Any = yaml.safe_dump
         sys.stdout.write(write(value, sort_keys=False, allow_unicode=True))
     return 0

@@ -14,7 +14,7 @@ from pyplay.cli.about import version_option
 from pyplay.cli.names import Program
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.playbook.builtin import short_name
+from pyplay.source.prefixes import BUILTIN_COLLECTION, short_name
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -22,7 +22,6 @@ if TYPE_CHECKING:
     from pyplay.cli.doc_files import DocFiles
     from pyplay.cli.doc_text import Entry
 
-BUILTIN_NAME = "ansible.builtin"
 _PATHS = ("module_path", "roles_path")
 OWN_KINDS = ("module", "keyword", "filter", "test", "lookup")
 FILE_KINDS = (
@@ -98,7 +97,7 @@ def _listing(files: DocFiles, given: Mapping[str, Any]) -> str:
     if given["as_files"]:
         return json.dumps(paths, indent=4, default=str) + "\n" if given["as_json"] else filed(paths)
     own = _own(kind)
-    point, all_own = given["entry_point"], BUILTIN_NAME in names
+    point, all_own = given["entry_point"], BUILTIN_COLLECTION in names
     entries = {name: own[name] for name in own if name not in paths and (all_own or _is_chosen(name, names))}
     entries |= {name: entry for name, path in paths.items() if (entry := files.entry(kind, name, path, point))}
     if given["as_json"]:

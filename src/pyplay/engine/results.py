@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.engine.outcome import failure
+from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.text import origin_of
 from pyplay.workers.outcome import public
 
@@ -136,7 +137,8 @@ def notify_origin(task: Task, name: str) -> Origin:
 
 def described(task: Task, result: TaskResult) -> dict[str, Any]:
     """Give what rescue sections see as `ansible_failed_task`: the task's keywords as written, its name rendered."""
-    return {name: listed(getattr(task, name)) for name in _KEYWORDS} | {
+    return {row.name: listed(getattr(task, row.field)) for row in TASK_FIELDS if row.described} | {
+        "loop_with": task.loop_with,
         "name": result.name or task.name or "",
         "action": task.action,
         "resolved_action": result.action or task.resolved_action,
@@ -150,12 +152,3 @@ def described(task: Task, result: TaskResult) -> dict[str, Any]:
 def listed(value: Any) -> Any:
     """Give a tuple as the list that a playbook would hold, anything else as it is."""
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any
-
-
-_KEYWORDS = (
-    *("any_errors_fatal", "become", "become_exe", "become_flags", "become_method", "become_user", "changed_when"),
-    *("check_mode", "collections", "connection", "debugger", "delay", "delegate_facts", "delegate_to", "diff"),
-    *("environment", "failed_when", "ignore_errors", "ignore_unreachable", "listen", "loop", "loop_with"),
-    *("module_defaults", "no_log", "notify", "poll", "port", "register", "remote_user", "retries", "run_once"),
-    *("tags", "throttle", "timeout", "until", "when"),
-)

@@ -12,6 +12,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.ranges import RangeFault, expand_host, is_ipv6, split_port
 from pyplay.source.paths import exists, is_dir, is_file, suffix
+from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_text, read_text
 
@@ -45,7 +46,7 @@ class Parser:
 
 def find_parser(name: str, context: ParseContext) -> SourceParser | None:
     """Give the parser that goes by `name` (with or without `ansible.builtin.`), None if there is none."""
-    short = name.removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
+    short = short_name(name)
     return _PARSERS.get(short) or context.find_plugin(name)
 
 
@@ -192,7 +193,7 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
     if not isinstance(data, SourceMap):
         raise _fault("the configuration of a plugin is a mapping", Origin(source))
     plugin = str(data.get("plugin", ""))
-    if plugin.removeprefix("ansible.builtin.") != name:
+    if plugin.removeprefix(BUILTIN_PREFIX) != name:
         raise _fault(f"the file is no configuration for '{name}'", tree.key_origin(data, "plugin", source))
     return data
 

@@ -62,10 +62,10 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
     try:
         found = READERS[row.takes](value)
     except BadValueError as error:
-        if row.name == "environment":
+        if row.bad_value == "dropped":
             _warn(space, row.name, error, value, origin, then="it is passed over")
             return tuple(item for item in _list(value) if is_map(item) or is_template(item))
-        if late and row.takes in READ_LATE and row.name not in _READ_BY_STRATEGY:
+        if late and row.takes in READ_LATE and row.bad_value != "fatal":
             _warn(space, row.name, error, value, origin)
             return _list(value) if row.takes is Takes.CONDITIONS else value
         place, length = _place(error, value, origin)
@@ -74,7 +74,7 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
             mend, length = f"{mend}: indent it by {origin.column - 1} spaces", len(error.key)
         space.fault("bad-value", error.told(row.name), place, mend=mend, length=length)
         return None
-    if row.takes is Takes.VARS or row.name == "register":
+    if row.takes in (Takes.VARS, Takes.NAME):
         _warn_of_names(space, found if is_map(found) else {found: None})
     elif row.takes is Takes.TAGS:
         _warn_of_tags(space, found, value, origin)
@@ -273,7 +273,7 @@ def _vars(value: Any) -> Any:
 def _loop_control(value: Any) -> Any:
     if not is_map(value):
         raise BadValueError(f"takes a mapping, not {describe(value)}", key_mend(value))
-    control = LoopControl(origin=origin_of(value))
+    fields: dict[str, Any] = {}
     options: dict[Any, Any] = value
     for name, item in options.items():
         if name not in LOOP_CONTROL:
@@ -285,10 +285,9 @@ def _loop_control(value: Any) -> Any:
                 did_you_mean(str(name), LOOP_CONTROL) or f"there are {', '.join(LOOP_CONTROL)}",
                 origins.get(name),
             )
-        if item is None:
-            continue
-        setattr(control, str(name), _list(item) if name == "break_when" else item)
-    return control
+        if item is not None:
+            fields[str(name)] = _list(item) if name == "break_when" else item
+    return LoopControl(origin=origin_of(value), **fields)
 
 
 def _loop_control_faults(control: LoopControl) -> Iterator[tuple[str, BadValueError]]:
@@ -313,8 +312,6 @@ _LOOP_READERS: Mapping[str, Callable[[Any], Any]] = {
 
 READ_LATE = frozenset({Takes.BOOL, Takes.INT, Takes.NUMBER, Takes.CONDITIONS})
 """Kinds of values that are read only when a task is reached."""
-
-_READ_BY_STRATEGY = frozenset({"throttle"})  # a bad one ends the run, whatever the task's conditions say
 
 
 READERS: Mapping[Takes, Callable[[Any], Any]] = {

@@ -24,10 +24,6 @@ if TYPE_CHECKING:
     ParseList = Callable[[Any, Context, str, Origin | None], list[Task | Block]]
 
 
-ON_IMPORT = frozenset({"name", "vars", "args", "action", "local_action"})
-"""Keywords that mean something on an import, besides those that the tasks inside inherit."""
-
-
 class ImportRole(Protocol):
     """What makes the tasks of a role where import_role stands. Implemented by the parser of roles."""
 
@@ -61,7 +57,7 @@ class StaticImports:
                     "loop-on-import", f"'{use.name}' is expanded while parsing and cannot be repeated by '{key}'",
                     raw.key_origins.get(key), length=len(key), mend=f"use '{use.name.replace('import', 'include')}'",
                 )  # fmt: skip
-            elif key in keywords.KEYWORDS and key not in keywords.INHERITED and key not in ON_IMPORT:
+            elif (row := keywords.KEYWORDS.get(key)) and not (row.inherited or row.on_import):
                 self.space.warn(
                     "no-effect", f"'{key}' has no effect on '{use.name}'", raw.key_origins.get(key), length=len(key),
                     mend="an import is no task of its own: write it on the tasks inside",

@@ -1,4 +1,7 @@
-"""The one table of keywords: what each takes, where it may stand, whether tasks inherit it. It drives the parser.
+"""The one table of keywords: what each takes, where it may stand, whether tasks inherit it, what it allows.
+
+It drives the parser, the docs, the editor schema and the shortcuts of workers. A new keyword needs a row here, an
+attribute in `model.py`, and the code that acts on it.
 
 Source: the Ansible documentation, "Playbook keywords".
 """
@@ -6,12 +9,12 @@ Source: the Ansible documentation, "Playbook keywords".
 from __future__ import annotations
 
 from enum import StrEnum
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.diagnostics.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
 
 class Takes(StrEnum):
@@ -50,14 +53,44 @@ PLAY, ROLE, BLOCK, TASK, HANDLER = "play", "role", "block", "task", "handler"
 TASKS = frozenset({TASK, HANDLER})
 COMMON = frozenset({PLAY, ROLE, BLOCK, TASK, HANDLER})
 BELOW_PLAY = frozenset({ROLE, BLOCK, TASK, HANDLER})
+PLAYS, BLOCKS, HANDLERS = frozenset({PLAY}), frozenset({BLOCK}), frozenset({HANDLER})
+
+Shortcut = Literal["items_ahead", "skip_ahead", "task_ahead", "same_destination"]
+"""What a worker may do to save time: send a loop's items before earlier ones have ended, see ahead of its turn that a
+task is skipped, send a task before the one before it has ended, reuse where and as whom an earlier task ran."""
+
+AHEAD = frozenset[Shortcut]({"items_ahead", "skip_ahead", "task_ahead"})
+_ALL = frozenset[Shortcut]({*AHEAD, "same_destination"})
+_JUDGES = _ALL - {"task_ahead"}  # the controller may overrule what the host says of the task
+_WAITS = _JUDGES - {"items_ahead"}  # each item waits for something, or runs on another host
+_KEEPS_STEP = _JUDGES - {"skip_ahead"}  # the controller has a say before the next task begins
+
+
+def _never(_value: Any) -> bool:
+    return False
 
 
 @dataclass(frozen=True, slots=True)
 class Keyword:
-    """One keyword. `on` are the objects that take it; `field` is the attribute of `Task` or `Play` that holds it.
+    """One keyword. The defaults are the cautious ones: a keyword allows no shortcut unless its row says so.
 
-    `inherited` keywords hold for all tasks inside; `adds` says that values of outer objects stay and inner ones are
-    put behind them, otherwise the innermost one wins.
+    Attributes:
+        name: As playbooks write it.
+        takes: What its value is.
+        on: The objects that take it.
+        when: When a template in its value is rendered.
+        doc: One sentence for `pyplay doc` and the editor schema.
+        inherited: It holds for all tasks inside.
+        adds: Inner values are appended to outer ones; otherwise the innermost wins.
+        attribute: The attribute of `Task` or `Play` that holds it, where that differs from its name.
+        is_call: It spells the module or its arguments, and has no attribute of its own.
+        on_include: It may stand on include_tasks and include_role themselves, not only under `apply`.
+        on_import: It means something on import_tasks and import_role although it is not inherited.
+        described: `ansible_failed_task` holds it.
+        bad_value: A value of the wrong kind is treated as `usual` for that kind, is `dropped` with a warning, or is
+            `fatal` even where the task would be skipped.
+        allows: The shortcuts that stay safe in a task that sets it.
+        harmless: Whether a value allows all looking ahead, whatever `allows` says.
     """
 
     name: str
@@ -67,190 +100,140 @@ class Keyword:
     doc: str
     inherited: bool = False
     adds: bool = False
-    field: str = ""
+    attribute: str = ""
+    is_call: bool = False
+    on_include: bool = False
+    on_import: bool = False
+    described: bool = True
+    bad_value: Literal["usual", "dropped", "fatal"] = "usual"
+    allows: frozenset[Shortcut] = frozenset()
+    harmless: Callable[[Any], bool] = _never
 
+    @property
+    def field(self) -> str:
+        """The attribute of `Task` or `Play` that holds it."""
+        return self.attribute or self.name
 
-def _row(
-    name: str,
-    takes: Takes,
-    on: frozenset[str],
-    when: When,
-    doc: str,
-    *,
-    inherited: bool = False,
-    adds: bool = False,
-    field: str = "",
-) -> Keyword:
-    return Keyword(name, takes, on, when, doc, inherited, adds, field or name)
-
-
-def _inherited(name: str, takes: Takes, doc: str, *, on: frozenset[str] = COMMON, when: When = When.ITEM) -> Keyword:
-    return Keyword(name, takes, on, when, doc, inherited=True, field=name)
-
-
-_ON_PLAY = frozenset({PLAY})
 
 TABLE: tuple[Keyword, ...] = (
-    _row("action", Takes.ANY, TASKS, When.ITEM, "The module to run with its arguments, in the long form."),
-    _inherited("any_errors_fatal", Takes.BOOL, "A failure on one host ends the play on all hosts.", when=When.TASK),
-    _row("args", Takes.ANY, TASKS, When.ITEM, "More arguments for the module; those beside its name win."),
-    _row(
-        "async",
-        Takes.INT,
-        TASKS,
-        When.ITEM,
-        "Seconds that the task may go on in the background.",
-        field="async_seconds",
-    ),
-    _row("always", Takes.TASKS, frozenset({BLOCK}), When.NEVER, "Tasks that run after the block however it ended."),
-    _inherited("become", Takes.BOOL, "Whether to become another user."),
-    _inherited("become_exe", Takes.TEXT, "The program that becomes another user."),
-    _inherited("become_flags", Takes.TEXT, "Options of the program that becomes another user."),
-    _inherited("become_method", Takes.TEXT, "How to become another user: sudo, su, …"),
-    _inherited("become_user", Takes.TEXT, "The user to become."),
-    _row("block", Takes.TASKS, frozenset({BLOCK}), When.NEVER, "Tasks that stand or fall together."),
-    _row("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, "Conditions under which the task counts as changed."),
-    _inherited("check_mode", Takes.BOOL, "Whether the task runs in check mode, whatever the run does."),
-    _row(
-        "collections",
-        Takes.TEXTS,
-        COMMON,
-        When.NEVER,
-        "Collections searched for short names.",
-        inherited=True,
-        adds=True,
-    ),
-    _inherited("connection", Takes.TEXT, "How the host is reached: ssh, local, …"),
-    _inherited(
-        "debugger",
-        Takes.TEXT,
-        "When the debugger starts: always, never, on_failed, on_unreachable, on_skipped.",
-        when=When.TASK,
-    ),
-    _row("delay", Takes.NUMBER, TASKS, When.ITEM, "Seconds between two attempts of `until`."),
-    _inherited("delegate_facts", Takes.BOOL, "Facts belong to the host that the task is delegated to.", on=BELOW_PLAY),
-    _inherited("delegate_to", Takes.TEXT, "The host to run on in place of the one the task is for.", on=BELOW_PLAY),
-    _inherited("diff", Takes.BOOL, "Whether differences are shown, whatever the run does."),
-    _row(
-        "environment",
-        Takes.MAPS,
-        COMMON,
-        When.ITEM,
-        "Environment variables of the module.",
-        inherited=True,
-        adds=True,
-    ),
-    _row("fact_path", Takes.TEXT, _ON_PLAY, When.PLAY, "Directory of local facts on the hosts."),
-    _row("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, "Conditions under which the task counts as failed."),
-    _row("force_handlers", Takes.BOOL, _ON_PLAY, When.PLAY, "Notified handlers run on failed hosts, too."),
-    _row("gather_facts", Takes.BOOL, _ON_PLAY, When.PLAY, "Whether facts are gathered before the first task."),
-    _row("gather_subset", Takes.LIST, _ON_PLAY, When.PLAY, "Which facts are gathered."),
-    _row("gather_timeout", Takes.INT, _ON_PLAY, When.PLAY, "Seconds that one fact collector may take."),
-    _row("handlers", Takes.TASKS, _ON_PLAY, When.NEVER, "Tasks that run when they are notified."),
-    _row("hosts", Takes.TEXTS, _ON_PLAY, When.PLAY, "Patterns of the hosts that the play is for."),
-    _inherited("ignore_errors", Takes.BOOL, "A failure is shown and the host goes on."),
-    _inherited("ignore_unreachable", Takes.BOOL, "A host that cannot be reached goes on."),
-    _row("listen", Takes.TEXTS, frozenset({HANDLER}), When.NEVER, "Topics that notify this handler."),
-    _row("local_action", Takes.ANY, TASKS, When.ITEM, "As `action`, delegated to localhost."),
-    _row("loop", Takes.ANY, TASKS, When.TASK, "A list; the task runs once for each of its items."),
-    _row(
-        "loop_control",
-        Takes.LOOP_CONTROL,
-        TASKS,
-        When.TASK,
-        "How the loop goes: loop_var, index_var, label, pause, extended, break_when.",
-    ),
-    _row(
-        "max_fail_percentage",
-        Takes.NUMBER,
-        _ON_PLAY,
-        When.PLAY,
-        "The play ends if more hosts of a batch than this failed.",
-    ),
-    _row("module_defaults", Takes.MAPS, COMMON, When.ITEM, "Default arguments of modules.", inherited=True, adds=True),
-    _row("name", Takes.TEXT, COMMON, When.TASK, "What is shown for it."),
-    _inherited("no_log", Takes.BOOL, "Arguments and results are shown nowhere."),
-    _row(
-        "notify",
-        Takes.TEXTS,
-        frozenset({BLOCK, TASK, HANDLER}),
-        When.RESULT,
-        "Handlers to run if the task changes something.",
-        inherited=True,
-    ),
-    _row(
-        "order",
-        Takes.TEXT,
-        _ON_PLAY,
-        When.PLAY,
-        "Order of the hosts: inventory, sorted, reverse_sorted, reverse_inventory, shuffle.",
-    ),
-    _row("poll", Takes.INT, TASKS, When.ITEM, "Seconds between two looks at an async task; 0 goes on at once."),
-    _inherited("port", Takes.INT, "The port to connect to."),
-    _row("post_tasks", Takes.TASKS, _ON_PLAY, When.NEVER, "Tasks after the handlers of `tasks`."),
-    _row("pre_tasks", Takes.TASKS, _ON_PLAY, When.NEVER, "Tasks before the roles."),
-    _row(
-        "register",
-        Takes.NAME,
-        TASKS,
-        When.NEVER,
-        "Variable that keeps the result, or a mapping of variables to expressions over `_task.result`.",
-    ),
-    _inherited("remote_user", Takes.TEXT, "The user to log in as."),
-    _row("rescue", Takes.TASKS, frozenset({BLOCK}), When.NEVER, "Tasks that run if one of the block failed."),
-    _row("retries", Takes.INT, TASKS, When.ITEM, "How often `until` tries again."),
-    _row("roles", Takes.ROLES, _ON_PLAY, When.NEVER, "Roles that run between `pre_tasks` and `tasks`."),
-    _inherited(
-        "run_once",
-        Takes.BOOL,
-        "The task runs on one host of the batch, its result holds for all.",
-        when=When.TASK,
-    ),
-    _row(
-        "serial",
-        Takes.LIST,
-        _ON_PLAY,
-        When.PLAY,
-        "How many hosts (numbers, percentages) go through the play at a time.",
-    ),
-    _row(
-        "strategy",
-        Takes.TEXT,
-        _ON_PLAY,
-        When.PLAY,
-        "How hosts go through the tasks: linear, free, host_pinned, debug.",
-    ),
-    _row(
-        "tags",
-        Takes.TAGS,
-        COMMON,
-        When.PARSE,
-        "Words by which tasks are chosen with --tags and --skip-tags.",
-        inherited=True,
-        adds=True,
-    ),
-    _row("tasks", Takes.TASKS, _ON_PLAY, When.NEVER, "The tasks of the play."),
-    _inherited("throttle", Takes.INT, "How many hosts run the task at the same time, at most.", when=When.TASK),
-    _inherited("timeout", Takes.NUMBER, "Seconds that the task may take."),
-    _row("until", Takes.CONDITIONS, TASKS, When.RESULT, "Conditions; the task is tried again until they hold."),
-    _row(
-        "validate_argspec",
-        Takes.ANY,
-        _ON_PLAY,
-        When.PLAY,
-        "Whether variables are checked against the playbook's argument specification.",
-    ),
-    _row("vars", Takes.VARS, COMMON, When.ITEM, "Variables."),
-    _row(
-        "vars_files",
-        Takes.LIST,
-        _ON_PLAY,
-        When.PLAY,
-        "Files of variables; a list inside the list takes the first that exists.",
-    ),
-    _row("vars_prompt", Takes.MAPS, _ON_PLAY, When.PLAY, "Variables that are asked for."),
-    _row("when", Takes.CONDITIONS, BELOW_PLAY, When.ITEM, "Conditions under which it runs.", inherited=True, adds=True),
-)
+    Keyword("action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
+            doc="The module to run with its arguments, in the long form."),
+    Keyword("any_errors_fatal", Takes.BOOL, COMMON, When.TASK, inherited=True, allows=_ALL,
+            doc="A failure on one host ends the play on all hosts."),
+    Keyword("args", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
+            doc="More arguments for the module; those beside its name win."),
+    Keyword("async", Takes.INT, TASKS, When.ITEM, attribute="async_seconds", allows=_WAITS, described=False,
+            doc="Seconds that the task may go on in the background."),
+    Keyword("always", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run after the block however it ended."),
+    Keyword("become", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="Whether to become another user."),
+    Keyword("become_exe", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="The program that becomes another user."),
+    Keyword("become_flags", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="Options of the program that becomes another user."),
+    Keyword("become_method", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="How to become another user: sudo, su, …"),
+    Keyword("become_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="The user to become."),
+    Keyword("block", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that stand or fall together."),
+    Keyword("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
+            harmless=lambda conditions: all(isinstance(condition, bool) for condition in conditions),
+            doc="Conditions under which the task counts as changed."),
+    Keyword("check_mode", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
+            doc="Whether the task runs in check mode, whatever the run does."),
+    Keyword("collections", Takes.TEXTS, COMMON, When.NEVER, inherited=True, adds=True, on_include=True, allows=_ALL,
+            doc="Collections searched for short names."),
+    Keyword("connection", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="How the host is reached: ssh, local, …"),
+    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_KEEPS_STEP,
+            doc="When the debugger starts: always, never, on_failed, on_unreachable, on_skipped."),
+    Keyword("delay", Takes.NUMBER, TASKS, When.ITEM, allows=_ALL,
+            doc="Seconds between two attempts of `until`."),
+    Keyword("delegate_facts", Takes.BOOL, BELOW_PLAY, When.ITEM, inherited=True, allows=_ALL,
+            doc="Facts belong to the host that the task is delegated to."),
+    Keyword("delegate_to", Takes.TEXT, BELOW_PLAY, When.ITEM, inherited=True, allows=_WAITS,
+            doc="The host to run on in place of the one the task is for."),
+    Keyword("diff", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
+            doc="Whether differences are shown, whatever the run does."),
+    Keyword("environment", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL, bad_value="dropped",
+            doc="Environment variables of the module."),
+    Keyword("fact_path", Takes.TEXT, PLAYS, When.PLAY, doc="Directory of local facts on the hosts."),
+    Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
+            harmless=lambda conditions: all(condition is False for condition in conditions),
+            doc="Conditions under which the task counts as failed."),
+    Keyword("force_handlers", Takes.BOOL, PLAYS, When.PLAY, doc="Notified handlers run on failed hosts, too."),
+    Keyword("gather_facts", Takes.BOOL, PLAYS, When.PLAY, doc="Whether facts are gathered before the first task."),
+    Keyword("gather_subset", Takes.LIST, PLAYS, When.PLAY, doc="Which facts are gathered."),
+    Keyword("gather_timeout", Takes.INT, PLAYS, When.PLAY, doc="Seconds that one fact collector may take."),
+    Keyword("handlers", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run when they are notified."),
+    Keyword("hosts", Takes.TEXTS, PLAYS, When.PLAY, doc="Patterns of the hosts that the play is for."),
+    Keyword("ignore_errors", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
+            doc="A failure is shown and the host goes on."),
+    Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_JUDGES,
+            doc="A host that cannot be reached goes on."),
+    Keyword("listen", Takes.TEXTS, HANDLERS, When.NEVER, on_include=True, allows=_ALL,
+            doc="Topics that notify this handler."),
+    Keyword("local_action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
+            doc="As `action`, delegated to localhost."),
+    Keyword("loop", Takes.ANY, TASKS, When.TASK, on_include=True, allows=_ALL,
+            doc="A list; the task runs once for each of its items."),
+    Keyword("loop_control", Takes.LOOP_CONTROL, TASKS, When.TASK, on_include=True, allows=_WAITS, described=False,
+            harmless=lambda control: not (control.pause or control.break_when),
+            doc="How the loop goes: loop_var, index_var, label, pause, extended, break_when."),
+    Keyword("max_fail_percentage", Takes.NUMBER, PLAYS, When.PLAY,
+            doc="The play ends if more hosts of a batch than this failed."),
+    Keyword("module_defaults", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL,
+            doc="Default arguments of modules."),
+    Keyword("name", Takes.TEXT, COMMON, When.TASK, on_include=True, on_import=True, allows=_ALL,
+            doc="What is shown for it."),
+    Keyword("no_log", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
+            doc="Arguments and results are shown nowhere."),
+    Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_JUDGES,
+            harmless=lambda names: not any("{" in name for name in names),
+            doc="Handlers to run if the task changes something."),
+    Keyword("order", Takes.TEXT, PLAYS, When.PLAY,
+            doc="Order of the hosts: inventory, sorted, reverse_sorted, reverse_inventory, shuffle."),
+    Keyword("poll", Takes.INT, TASKS, When.ITEM, allows=_ALL,
+            doc="Seconds between two looks at an async task; 0 goes on at once."),
+    Keyword("port", Takes.INT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="The port to connect to."),
+    Keyword("post_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks after the handlers of `tasks`."),
+    Keyword("pre_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks before the roles."),
+    Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_KEEPS_STEP,
+            harmless=lambda name: not str(name).startswith("ansible_"),
+            doc="Variable that keeps the result, or a mapping of variables to expressions over `_task.result`."),
+    Keyword("remote_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
+            doc="The user to log in as."),
+    Keyword("rescue", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run if one of the block failed."),
+    Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_WAITS,
+            doc="How often `until` tries again."),
+    Keyword("roles", Takes.ROLES, PLAYS, When.NEVER, doc="Roles that run between `pre_tasks` and `tasks`."),
+    Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_KEEPS_STEP,
+            harmless=lambda value: not value,
+            doc="The task runs on one host of the batch, its result holds for all."),
+    Keyword("serial", Takes.LIST, PLAYS, When.PLAY,
+            doc="How many hosts (numbers, percentages) go through the play at a time."),
+    Keyword("strategy", Takes.TEXT, PLAYS, When.PLAY,
+            doc="How hosts go through the tasks: linear, free, host_pinned, debug."),
+    Keyword("tags", Takes.TAGS, COMMON, When.PARSE, inherited=True, adds=True, on_include=True, allows=_ALL,
+            doc="Words by which tasks are chosen with --tags and --skip-tags."),
+    Keyword("tasks", Takes.TASKS, PLAYS, When.NEVER, doc="The tasks of the play."),
+    Keyword("throttle", Takes.INT, COMMON, When.TASK, inherited=True, allows=_KEEPS_STEP, bad_value="fatal",
+            doc="How many hosts run the task at the same time, at most."),
+    Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_WAITS,
+            doc="Seconds that the task may take."),
+    Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_WAITS,
+            doc="Conditions; the task is tried again until they hold."),
+    Keyword("validate_argspec", Takes.ANY, PLAYS, When.PLAY,
+            doc="Whether variables are checked against the playbook's argument specification."),
+    Keyword("vars", Takes.VARS, COMMON, When.ITEM, on_include=True, on_import=True, allows=_ALL,
+            doc="Variables."),
+    Keyword("vars_files", Takes.LIST, PLAYS, When.PLAY,
+            doc="Files of variables; a list inside the list takes the first that exists."),
+    Keyword("vars_prompt", Takes.MAPS, PLAYS, When.PLAY, doc="Variables that are asked for."),
+    Keyword("when", Takes.CONDITIONS, BELOW_PLAY, When.ITEM, inherited=True, adds=True, on_include=True, allows=_ALL,
+            doc="Conditions under which it runs."),
+)  # fmt: skip
 
 KEYWORDS: Mapping[str, Keyword] = {row.name: row for row in TABLE}
 
@@ -261,15 +244,16 @@ LOOP_CONTROL = ("loop_var", "index_var", "label", "pause", "extended", "extended
 VARS_PROMPT = ("name", "prompt", "private", "encrypt", "confirm", "default", "salt", "salt_size", "unsafe")
 LOOP_PREFIX = "with_"
 
-ON_INCLUDE = frozenset({
-    "action", "args", "collections", "debugger", "ignore_errors", "loop", "loop_control", "name", "no_log", "register",
-    "run_once", "tags", "timeout", "vars", "when", "listen", "local_action",
-})  # fmt: skip
-"""Keywords that may stand on include_tasks and include_role themselves; others go under `apply`."""
 
 ON_IMPORT_PLAYBOOK = ("import_playbook", "name", "vars", "tags", "when")
 
 INHERITED: Mapping[str, Keyword] = {row.name: row for row in TABLE if row.inherited}
+
+TASK_FIELDS = tuple(row for row in TABLE if row.on & TASKS and not row.is_call)
+"""The keywords that are attributes of `Task`."""
+
+DESTINATION = tuple(row for row in TASK_FIELDS if "same_destination" not in row.allows)
+"""The keywords that may decide where and as whom a task runs."""
 
 
 def keywords_of(kind: str) -> Mapping[str, Keyword]:

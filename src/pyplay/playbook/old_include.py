@@ -42,7 +42,7 @@ def rewritten(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | N
     options = SourceMap({"file": target}, use.origin, use.origins)
     if name == "include_tasks":
         block = keywords.keywords_of(keywords.BLOCK)
-        handed = [key for key in fields if key in block and key not in keywords.ON_INCLUDE]
+        handed = [key for key in fields if key in block and not block[key].on_include]
         if handed:
             options["apply"] = SourceMap({key: fields.pop(key) for key in handed}, raw.origin, raw.key_origins)
     fields[name] = options

@@ -4,20 +4,15 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from pyplay.playbook.action_table import traits_of
+
 if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
 
 
-_SUBDIRS = {
-    f"ansible.{home}.{module}": subdir
-    for home in ("builtin", "legacy")
-    for module, subdir in (("template", "templates"), ("include_vars", "vars"))
-}
-
-
 def subdirectory(task: Task | None) -> str:
     """Return the directory of a role in which the module of `task` has its files, as `first_found` searches them."""
-    return "files" if task is None else _SUBDIRS.get(task.resolved_action, "files")
+    return "files" if task is None else traits_of(task.resolved_action).subdir
 
 
 def search_path(play: Play, task: Task | None) -> tuple[str, ...]:

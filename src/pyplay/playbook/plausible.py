@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from pyplay.playbook import builtin, keywords
+from pyplay.playbook.action_table import traits_of
 from pyplay.source.yaml_library import yaml
 
 _LISTS = frozenset({"tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always"})
@@ -98,7 +99,7 @@ def _of_module(name: str, value: Any) -> float:
     found = 0.0 if builtin.is_builtin(name) or "." in name else 1.0
     if isinstance(value, yaml.SequenceNode):
         return found + 2.0
-    if not _is_given(value) and builtin.short_name(name) not in ("setup", "ping", "gather_facts", "debug"):
+    if not _is_given(value) and not traits_of(name).bare:
         return found + 1.0
     return found + sum(2.5 for option in _names(value) if option in _NOT_OPTIONS)
 

@@ -10,7 +10,6 @@ from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import keywords
 from pyplay.playbook.arguments import RAW
-from pyplay.playbook.builtin import short_name
 from pyplay.playbook.context import Context, added
 from pyplay.playbook.fields import describe, is_variable_name
 from pyplay.playbook.model import Block, Play, Task, TaskKind
@@ -20,6 +19,7 @@ from pyplay.playbook.trail import Step
 from pyplay.playbook.vars_files import FileVars
 from pyplay.playbook.workspace import is_template, similar_file
 from pyplay.source.collections import owner_of
+from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 

@@ -14,6 +14,7 @@ from pyplay.playbook.arguments import RAW, VARIABLE, ActionUse, check_meta, chec
 from pyplay.playbook.imports import StaticImports
 from pyplay.playbook.model import Block, Task, TaskKind
 from pyplay.playbook.objects import as_items, check_keys, read_keywords, unknown_keyword
+from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
 
 with late_modules("pyplay.playbook.old_include"):
@@ -27,7 +28,6 @@ if TYPE_CHECKING:
 BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
 OLD = "compat = 2.18 in the section [pyplay] of ansible.cfg takes it as it was meant"
-_NOT_FIELDS = frozenset({"action", "local_action", "args", "vars", "loop", "collections"})
 
 
 class TaskParser:
@@ -83,12 +83,12 @@ class TaskParser:
         resolved = self._resolve(use, values, context)
         if resolved is None:
             return []
-        short = builtin.short_name(resolved)
+        short = short_name(resolved)
         check_names(self.space, use, short)
         if context.handler and short in ("import_role", "include_role"):
             self._role_as_handler(use)
             return []
-        if short in ("import_tasks", "import_role") and resolved.startswith(builtin.BUILTIN_PREFIX):
+        if short in ("import_tasks", "import_role") and resolved.startswith(BUILTIN_PREFIX):
             return self.imports.expand(short, raw, use, values, context)
         if (
             short == "include"
@@ -112,7 +112,7 @@ class TaskParser:
             return known
         searched = context.inherit(values).fields.get("collections", ()) if "collections" in values else ()
         searched = searched or context.fields.get("collections", ())
-        if not searched and known.startswith(builtin.BUILTIN_PREFIX):
+        if not searched and known.startswith(BUILTIN_PREFIX):
             return known
         roles = [role.path for role in (context.role, *context.role.parents)] if context.role else []
         try:
@@ -217,10 +217,8 @@ class TaskParser:
         fields = context.inherited(values)
         for name, value in values.items():
             row = keywords.KEYWORDS[name]
-            if not row.inherited and name not in _NOT_FIELDS:
+            if not row.inherited and not row.is_call:
                 fields[row.field] = value
-        if "vars" in values:
-            fields["vars"] = values["vars"]
         if use.local:
             fields["delegate_to"] = Trusted(LOCALHOST, use.origin)
         self._loop(raw, fields)
@@ -276,7 +274,7 @@ class TaskParser:
             task.include_params = (*task.include_params, task.vars)
         check_options(self.space, use, builtin.ROLE_OPTIONS if of_role else builtin.INCLUDE_TASKS_OPTIONS)
         for key in raw:
-            if key in keywords.KEYWORDS and key not in keywords.ON_INCLUDE and key in keywords.keywords_of("task"):
+            if (row := keywords.keywords_of(keywords.TASK).get(key)) and not row.on_include:
                 note = self.space.fault if self.space.settings.invalid_task_attribute_failed else self.space.warn
                 note(
                     "keyword-on-include", f"'{key}' has no meaning on '{use.name}' itself", raw.key_origins.get(key),

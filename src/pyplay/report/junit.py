@@ -9,6 +9,7 @@ from xml.sax.saxutils import escape, quoteattr
 
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.playbook.action_table import traits_of
 from pyplay.report.arguments import arguments_text
 from pyplay.report.blame import why
 from pyplay.report.dump import dump
@@ -23,8 +24,6 @@ if TYPE_CHECKING:
     from pyplay.report.events import HostStats, PlayStart
     from pyplay.report.output import Output
     from pyplay.workers.messages import TaskResult
-
-_GATHERING = frozenset({"ansible.builtin.setup", "ansible.builtin.gather_facts"})
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -89,7 +88,7 @@ class JunitReporter(Reporter):
 
     def host_ended(self, result: TaskResult, *, action: str) -> None:
         """Keep a case for the task on the host."""
-        if action in _GATHERING and not self._options.facts:
+        if traits_of(action).shown == "facts" and not self._options.facts:
             return
         task, began = self._tasks.get(result.task_id, (self._task, self._began))
         outcome, body = self._outcome(result, action)

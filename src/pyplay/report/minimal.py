@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.action_table import traits_of
 from pyplay.report.blame import Blame
 from pyplay.report.events import Reporter
 from pyplay.report.look import Look
@@ -18,8 +19,6 @@ if TYPE_CHECKING:
     from pyplay.report.events import TaskStart
     from pyplay.report.output import Output
     from pyplay.workers.messages import TaskResult
-
-_COMMANDS = frozenset({"command", "shell", "raw", "script"})
 
 
 class MinimalReporter(Reporter):
@@ -77,7 +76,7 @@ def is_command(result: TaskResult, action: str) -> bool:
     """Tell whether a result is the one of a program that ran: shown by its output."""
     shown = result.result
     return (
-        action.rpartition(".")[2] in _COMMANDS
+        traits_of(action).shown == "output"
         and "rc" in shown
         and "module_stdout" not in shown
         and "ansible_job_id" not in shown  # what ran in the background is shown whole

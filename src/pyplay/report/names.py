@@ -7,11 +7,12 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.deprecated import CALLBACKS, deprecated
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source.prefixes import CORE_COLLECTIONS, POSIX_COLLECTION
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
-_HOMES = frozenset({"ansible.builtin", "ansible.legacy", "ansible.posix", "community.general"})
+_HOMES = frozenset({*CORE_COLLECTIONS, POSIX_COLLECTION, "community.general"})
 SHOWING = frozenset(
     {
         *("default", "yaml", "debug", "skippy", "actionable", "stderr", "default_without_diff"),

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.playbook.action_table import traits_of
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -12,8 +14,6 @@ _TOLD_OF_PRIVATE = ("attempts", "changed", "retries")
 NO_TRACEBACK = "(traceback unavailable)"
 CENSORED_ITEM = "(censored due to no_log)"
 _LOOP_NAMES = ("ansible_loop_var", "ansible_index_var", "ansible_loop")
-_GATHERS = ("setup", "gather_facts")
-_BUILT_IN = ("", "ansible.builtin", "ansible.legacy")
 _HARMLESS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d") | {chr(c) for c in range(0x2000, 0x200B)}
 """What is not printable but steers no terminal: lines, the blanks of all scripts, and what joins letters or emoji."""
 
@@ -65,14 +65,13 @@ def censored(result: Mapping[str, Any], *, private: bool, looped: bool = False) 
 
 def is_gathered(result: Mapping[str, Any], action: str) -> bool:
     """Tell whether `result` is what setup or gather_facts found: too many facts to be shown, at any verbosity."""
-    namespace, _, name = action.rpartition(".")
     went_well = not any(result.get(state) for state in ("failed", "skipped", "unreachable"))
-    return name in _GATHERS and namespace in _BUILT_IN and went_well
+    return traits_of(action).shown == "facts" and went_well
 
 
 def is_debug(action: str) -> bool:
     """Tell whether `action`, short or full, is the debug module, whose message is all that is shown."""
-    return action.rpartition(".")[2] == "debug"
+    return traits_of(action).shown == "message"
 
 
 def is_verbose(result: Mapping[str, Any]) -> bool:

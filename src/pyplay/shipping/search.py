@@ -9,10 +9,18 @@ from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
-from pyplay.playbook.builtin import is_builtin, resolve_action, short_name
+from pyplay.playbook.builtin import is_builtin, resolve_action
 from pyplay.source.collection_homes import GROUPS, full_name, install_hint, network_hint
 from pyplay.source.collections import Collections, split_name
 from pyplay.source.paths import is_dir, is_file
+from pyplay.source.prefixes import (
+    BUILTIN_PREFIX,
+    CORE_COLLECTIONS,
+    CORE_PREFIXES,
+    LEGACY_COLLECTION,
+    POSIX_PREFIX,
+    short_name,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -20,9 +28,6 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
 
-BUILTIN_PREFIX = "ansible.builtin."
-LEGACY_PREFIX = "ansible.legacy."
-POSIX_PREFIX = "ansible.posix."
 USERS_MODULES = "~/.ansible/plugins/modules"
 """Where a user's modules are without being configured."""
 IGNORED = frozenset(
@@ -147,14 +152,14 @@ class ModuleSearch:
         `collections` are searched for bare names. Raises PlaybookError: `unknown-module` with what would mend it,
         `ambiguous-module`, `removed-plugin`.
         """
-        if not name.startswith((BUILTIN_PREFIX, LEGACY_PREFIX)) and split_name(name):
+        if not name.startswith(CORE_PREFIXES) and split_name(name):
             file = self._in_collection(name)
             if file is None:
                 raise self._not_in_collection(name)
             return file
-        bare = name.removeprefix(BUILTIN_PREFIX).removeprefix(LEGACY_PREFIX)
+        bare = short_name(name)
         for place in _places(collections if name == bare else ()):
-            ours = place in _OURS
+            ours = place in CORE_COLLECTIONS
             file = self._own(name, bare, roles) if ours else self._in_collection(f"{place}.{bare}")
             if file is None and ours and self._roles:
                 file = self._own(name, bare, (*roles, *self._roles))
@@ -202,8 +207,8 @@ class ModuleSearch:
         ours = resolve_action(name)
         if is_builtin(name):
             for place in _places(collections) if name == short_name(name) else ():
-                file = None if place in _OURS else self._in_collection(f"{place}.{name}")
-                if place in _OURS or file is not None:
+                file = None if place in CORE_COLLECTIONS else self._in_collection(f"{place}.{name}")
+                if place in CORE_COLLECTIONS or file is not None:
                     return Canonical(ours) if file is None else _canonical(file, ours)
             return Canonical(ours)
         return _canonical(self.find(name, roles=roles, collections=collections), ours)
@@ -302,12 +307,9 @@ class ModuleSearch:
         return known
 
 
-_OURS = ("ansible.legacy", "ansible.builtin")
-
-
 def _places(collections: Sequence[str]) -> Sequence[str]:
     """Give where a bare name is searched: in `collections`, then among the user's and built-in ones."""
-    return collections if any(place in _OURS for place in collections) else (*collections, _OURS[0])
+    return collections if any(place in CORE_COLLECTIONS for place in collections) else (*collections, LEGACY_COLLECTION)
 
 
 def _canonical(file: ModuleFile, ours: str) -> Canonical:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.foreign_settings import FOREIGN, read_foreign
 from pyplay.source.plugin_settings import PLUGIN_ONLY, PLUGIN_OPTIONS, PluginOption, read_plugin_rows
+from pyplay.source.prefixes import short_name
 from pyplay.source.setting import Kind, Setting
 from pyplay.source.setting_names import ansible_name
 from pyplay.source.settings import SETTINGS
@@ -85,7 +86,7 @@ class Catalogue:
 
     def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> Entry | None:
         """Give an option of a plugin for a host with `variables`; None if there is no such option."""
-        plugin = plugin.removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
+        plugin = short_name(plugin)
         for option in PLUGIN_OPTIONS:
             if (option.type, option.plugin, option.name) == (type_, plugin, name):
                 return _from_variables(option.name, option.rows[-1], option.variables, variables) or self._option(

@@ -8,6 +8,8 @@ from __future__ import annotations
 
 from functools import cache
 
+from pyplay.source.prefixes import BUILTIN_PREFIX
+
 GROUPS = {
     "acme": "community.crypto.acme",
     "aws": "amazon.aws.aws",
@@ -58,7 +60,7 @@ def network_hint(name: str) -> str:
 def home_hint(kind: str, name: str) -> str:
     """Give the help text for a plugin of `kind` that was not found: its collection, empty where that is not known."""
     known = name if name.count(".") >= 2 else full_name(kind, name)
-    if not known or known.startswith("ansible.builtin."):
+    if not known or known.startswith(BUILTIN_PREFIX):
         return ""
     collection = ".".join(known.split(".")[:2])
     return f"it is from the collection {collection} (pyplay install {collection})"

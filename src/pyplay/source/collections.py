@@ -16,7 +16,7 @@ from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.source.core_version import COMPATIBLE
+from pyplay.remote.module_utils.core_version import COMPATIBLE
 from pyplay.source.paths import is_dir, is_file
 from pyplay.source.shapes import is_list, is_map
 

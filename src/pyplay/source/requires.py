@@ -11,7 +11,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.patterns import late_pattern
-from pyplay.source.core_version import COMPATIBLE
+from pyplay.remote.module_utils.core_version import COMPATIBLE
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.core_version import COMPATIBLE
+from pyplay.remote.module_utils.core_version import COMPATIBLE
 from pyplay.source.setting import Kind, setting, table_of
 from pyplay.source.settings_load import read_settings
 

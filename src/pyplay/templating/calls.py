@@ -17,6 +17,7 @@ from jinja2 import filters as jinja_filters
 from jinja2 import tests as jinja_tests
 
 from pyplay.diagnostics.errors import PyplayError
+from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
 from pyplay.templating.marks import is_lazy, is_ours, what_it_reads
@@ -44,7 +45,6 @@ _JINJAS: dict[str, Any] = {
     **vars(jinja_tests)["TESTS"],
     **{name: vars(jinja_filters)["FILTERS"][name] for name in _OUTER_FILTERS},
 }
-_PREFIXES = ("ansible.builtin.", "ansible.legacy.")
 
 
 _EVERYTHING = 100
@@ -263,11 +263,11 @@ class CallTable(dict[str, Any]):
         function = self._found.get(name)
         if function is not None:
             return function
-        for prefix in _PREFIXES:
+        for prefix in CORE_PREFIXES:
             if name.startswith(prefix):
                 bare = name[len(prefix) :]
                 return self._found.get(bare) or self._fallback.get(bare)
-        function = self._fallback.get(name) or self._found.get(_PREFIXES[0] + name)
+        function = self._fallback.get(name) or self._found.get(BUILTIN_PREFIX + name)
         if function is None and self._elsewhere is not None and "." not in name:
             return self._elsewhere(name)
         return function

@@ -6,6 +6,7 @@ from collections import ChainMap
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.source.prefixes import BUILTIN_PREFIX
 from pyplay.templating.lookups.registry import LOOKUPS
 
 if TYPE_CHECKING:
@@ -39,7 +40,7 @@ def layered(
     own: Functions | None, ours: LateFunctions, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
     """Give users' plugins before ours, looked up when asked for; `ansible.builtin.X` is always ours."""
-    layers: list[Functions] = [ours.prefixed("ansible.builtin."), {} if own is None else own, ours]
+    layers: list[Functions] = [ours.prefixed(BUILTIN_PREFIX), {} if own is None else own, ours]
     if elsewhere is not None:
         layers.append(_Elsewhere(elsewhere))
     return ChainMap(*(cast("MutableMapping[str, Callable[..., Any]]", layer) for layer in layers))  # only ever read

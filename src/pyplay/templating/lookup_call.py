@@ -10,6 +10,7 @@ from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.collection_homes import home_hint
+from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.marks import is_lazy
@@ -23,16 +24,13 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 ERRORS = ("strict", "warn", "ignore")
-_PREFIXES = ("ansible.builtin.", "ansible.legacy.")
 
 
 def find_lookup(templar: Templar, name: str) -> Callable[..., Any]:
     """Give the lookup of that name, bare or with `ansible.builtin.` before it. Raises LookupFailed."""
     lookups = templar.environment.lookups
-    bare = name
-    for prefix in _PREFIXES:
-        bare = bare.removeprefix(prefix)
-    found = lookups.get(name) or lookups.get(bare) or lookups.get(_PREFIXES[0] + bare)
+    bare = short_name(name)
+    found = lookups.get(name) or lookups.get(bare) or lookups.get(BUILTIN_PREFIX + bare)
     if found is None:
         raise LookupFailed(
             f"there is no lookup '{name}'", help=home_hint("lookup", name) or did_you_mean(bare, lookups)

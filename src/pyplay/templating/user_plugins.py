@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.playbook.builtin import is_builtin
 from pyplay.source.collections import HOME, Collections
+from pyplay.source.prefixes import short_name
 from pyplay.templating.collection_plugins import CollectionPlugins
 from pyplay.templating.layered import layered
 from pyplay.templating.marks import is_lazy
@@ -283,7 +284,7 @@ class UserPlugins:
         """Return the filter, test or lookup `name`, None if there is none."""
         table = next(table for table in self._tables() if table.kind == kind)
         every = layered(table, _ours(kind), table.find_short)
-        return every.get(name) or every.get(name.removeprefix("ansible.builtin.").removeprefix("ansible.legacy."))
+        return every.get(name) or every.get(short_name(name))
 
     def names(self, kind: str) -> Iterator[str]:
         """Return the names of the plugins of `kind` that are ours or users'."""

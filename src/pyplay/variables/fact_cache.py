@@ -7,14 +7,13 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.source.settings import Settings
-
-_PREFIXES = ("ansible.builtin.", "ansible.legacy.")
 
 
 class FactCache:
@@ -66,9 +65,7 @@ class FactCache:
 
 def fact_cache(settings: Settings, on_warning: Callable[[Diagnostic], None]) -> FactCache | None:
     """Give the cache that the settings ask for, None for none. Raises OptionsError for a jsonfile without directory."""
-    kind = settings.fact_caching
-    for prefix in _PREFIXES:
-        kind = kind.removeprefix(prefix)
+    kind = short_name(settings.fact_caching)
     if kind == "memory":
         return None
     if kind != "jsonfile":

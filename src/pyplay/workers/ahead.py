@@ -18,10 +18,9 @@ from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, Protocol, TypeVar
 
 from pyplay.connection.kinds import LOCAL_KINDS
-from pyplay.playbook.builtin import short_name
+from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.turn import Turn
 from pyplay.templating.marks import CLOCK
-from pyplay.workers.ahead_rules import ACTIONS
 
 if TYPE_CHECKING:
     from collections.abc import Container, Coroutine, Generator, Iterable
@@ -154,8 +153,7 @@ class Lane:
 
     def __init__(self, number: int, task: Task) -> None:
         self.number = number
-        name = short_name(task.resolved_action)
-        self._module = ACTIONS.get(name, name)
+        self._module = traits_of(task.resolved_action).ahead
         self._destination: Destination | None = None
         self._way: RunnerSession | None = None
         self.began = time.time_ns()

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.base import BecomeOptions
 from pyplay.connection.kinds import BECOME_METHODS
 from pyplay.connection.login_words import check_no_option
+from pyplay.source.prefixes import short_name
 from pyplay.workers.option_words import first, secret, text, texts
 from pyplay.workers.values import number, truth
 
@@ -16,8 +17,6 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.workers.option_words import OptionWords
 
-_PREFIXES = ("ansible.builtin.", "ansible.legacy.", "community.general.")
-
 
 def may_become_unknowingly(task: Task, options: RunOptions, settings: Settings) -> bool:
     """Tell whether keyword, option or setting name a become method that is perhaps none. Costs next to nothing."""
@@ -26,9 +25,7 @@ def may_become_unknowingly(task: Task, options: RunOptions, settings: Settings) 
 
 
 def _bare_method(name: str) -> str:
-    for prefix in _PREFIXES:
-        name = name.removeprefix(prefix)
-    return name
+    return short_name(name).removeprefix("community.general.")
 
 
 def read_become(words: OptionWords, kind: str) -> BecomeOptions | None:

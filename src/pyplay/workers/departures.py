@@ -9,11 +9,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.action_table import traits_of
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
 
-_COMMANDS = frozenset(("command", "expect", "raw", "script", "shell"))
 _ABOUT_USERS = re.compile(r"\b(userdel|deluser|usermod|killall|pkill|loginctl|pw)\b")
 _ABOUT_MOUNTS = re.compile(r"\b(umount|fuser)\b")
 _WORD = re.compile(r"[\w.-]+")
@@ -26,7 +27,7 @@ def departing(module: str, args: Mapping[str, Any]) -> Callable[[str], bool] | N
         return {str(args.get("name") or args.get("user"))}.__contains__
     if module == "mount" and args.get("state") in _UNMOUNTING:
         return _everybody
-    if module in _COMMANDS:
+    if traits_of(module).text == "command":
         return _by_command(f"{args.get('_raw_params') or ''} {args.get('cmd') or ''} {args.get('argv') or ''}")
     return None
 

@@ -7,8 +7,10 @@ time: what they give may have changed.
 
 from __future__ import annotations
 
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.keywords import DESTINATION
 from pyplay.source.text import Trusted
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.syntax import is_template
@@ -19,9 +21,7 @@ if TYPE_CHECKING:
     from pyplay.workers.connection_options import Destination, OptionReader
     from pyplay.workers.option_words import OptionWords
 
-_KEYWORDS = (
-    "become", "become_exe", "become_flags", "become_method", "become_user", "connection", "port", "remote_user",
-)  # fmt: skip
+_keywords = attrgetter(*(row.field for row in DESTINATION))
 _KEPT = 20_000
 
 
@@ -48,7 +48,7 @@ class Destinations:
 def _key(words: OptionWords, *, delegated: bool) -> Hashable:
     """Give what decides where a task goes, None if templates do."""
     templar, names = words.templar, sorted(words.defined)
-    keywords = [getattr(words.task, name) for name in _KEYWORDS]
+    keywords = _keywords(words.task)
     values = [templar.scope.get(name) for name in names]
     if not all(map(_is_plain, keywords)) or not all(map(_is_plain, values)):
         return None

@@ -14,6 +14,7 @@ import threading
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
 from pyplay.workers.ahead import refuse_ahead
 
@@ -45,7 +46,7 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
         run = self._guarded.get(name)
         if run is None:
             found = self._found[name]
-            run = self._guarded[name] = GuardedLookup(found, quick=_short(name) in QUICK_LOOKUPS)
+            run = self._guarded[name] = GuardedLookup(found, quick=short_name(name) in QUICK_LOOKUPS)
         return run
 
     def __iter__(self) -> Iterator[str]:
@@ -53,10 +54,6 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
 
     def __len__(self) -> int:
         return len(self._found)
-
-
-def _short(name: str) -> str:
-    return name.removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
 
 
 class GuardedLookup:

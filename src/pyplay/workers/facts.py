@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.playbook.builtin import short_name
+from pyplay.playbook.action_table import traits_of
 from pyplay.variables.facts import may_be_injected, namespaced
 from pyplay.workers.values import variable
 
@@ -15,7 +15,6 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 CACHEABLE = "_ansible_facts_cacheable"
-_FACTLESS = frozenset({"debug", "assert", "fail"})
 
 
 class FactStore:
@@ -28,10 +27,9 @@ class FactStore:
         """Collect `ansible_facts` of `result` for `host`; give them, None if there are none."""
         facts = result.get("ansible_facts")
         cacheable = bool(result.pop(CACHEABLE, False))
-        action = short_name(task.resolved_action)
-        if not isinstance(facts, dict) or action in _FACTLESS:
+        layer = traits_of(task.resolved_action).layer
+        if not isinstance(facts, dict) or layer is None:
             return None
-        layer = _layer(action)
         self._put(layer, host, facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
         if layer == "set_facts" and cacheable:
             self._put("facts", host, facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
@@ -52,12 +50,8 @@ def visible(facts: Mapping[str, Any], task: Task, templar: Templar, *, injects: 
 
     `injects`: facts are variables of their own, too; the same ones as when the store has them.
     """
-    if _layer(short_name(task.resolved_action)) != "facts":
+    if traits_of(task.resolved_action).layer != "facts":
         return dict(facts)
     before: Mapping[str, Any] = variable(templar, "ansible_facts") or {}
     own = {name: value for name, value in facts.items() if may_be_injected(name)} if injects else {}
     return {**own, "ansible_facts": {**before, **namespaced(facts)}}
-
-
-def _layer(action: str) -> str:
-    return {"set_fact": "set_facts", "include_vars": "include_vars"}.get(action, "facts")

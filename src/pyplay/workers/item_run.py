@@ -8,9 +8,10 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import HIDES, ActionCall, ActionFailed
-from pyplay.actions.registry import action_of, may_run_in_background
+from pyplay.actions.registry import action_of
 from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 from pyplay.source.reads import check_words
 from pyplay.templating.syntax import is_template
@@ -451,7 +452,7 @@ class ItemRun:
         )
 
     def _check_background(self, background: Background | None) -> None:
-        if background is not None and not may_run_in_background(self._task.resolved_action):
+        if background is not None and not traits_of(self._task.resolved_action).may_run_in_background:
             raise ActionFailed(f"{self._task.action} does not support async: a part of it runs on the controller")
 
     async def _take_facts(self, call: ActionCall, result: dict[str, Any]) -> None:

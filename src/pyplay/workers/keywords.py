@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import AuthorError, PlaybookError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.playbook.builtin import short_name
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.fields import READERS, BadValueError
-from pyplay.playbook.keywords import TASK, Takes, keywords_of
+from pyplay.playbook.keywords import DESTINATION, TASK, Takes, keywords_of
 from pyplay.source.text import Trusted, origin_of
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
@@ -25,10 +25,10 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 DEBUGGER = ("always", "never", "on_failed", "on_unreachable", "on_skipped")
-_GATHERS = ("setup", "gather_facts")
 _DEFAULT_RETRIES = 3
 _DEFAULT_DELAY = 5.0  # seconds
 _LONGEST_TIMEOUT = 100_000_000  # seconds; the bound that ansible-core 2.21 names
+_TEXTS = tuple(row.field for row in DESTINATION if row.takes is Takes.TEXT)
 _CHECKED = tuple(
     row for row in keywords_of(TASK).values() if row.takes in (Takes.BOOL, Takes.INT, Takes.NUMBER)
 )  # fmt: skip
@@ -49,22 +49,6 @@ def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> boo
     return default if value is OMIT or value is None else truth(value, keyword)
 
 
-_SENDS_NOTHING = frozenset(
-    (
-        "debug",
-        "set_fact",
-        "assert",
-        "fail",
-        "include_vars",
-        "add_host",
-        "group_by",
-        "set_stats",
-        "validate_argument_spec",
-    )
-)
-_TEXTS = ("become_user", "become_method", "become_exe", "become_flags", "connection", "remote_user")
-
-
 def is_unsure(task: Task) -> bool:
     """Tell whether `check_values` has something to look at in `task`."""
     values = (getattr(task, row.field) for row in _CHECKED)
@@ -77,7 +61,7 @@ def is_unsure(task: Task) -> bool:
 
 def _reads_environment(task: Task) -> bool:
     """Whether `environment` has templates that nothing else would look at: the action runs nothing on a host."""
-    if not task.environment or short_name(task.resolved_action) not in _SENDS_NOTHING:
+    if not task.environment or traits_of(task.resolved_action).talks:
         return False
     return is_template(str(task.environment))
 
@@ -265,7 +249,7 @@ def _member(templar: Templar, value: Any, task: Task) -> Any:
     except UndefinedError as error:
         message = str(error)
         if "ansible_env" in message or (
-            "ansible_facts.env" in message and short_name(task.resolved_action) in _GATHERS
+            "ansible_facts.env" in message and traits_of(task.resolved_action).shown == "facts"
         ):
             return OMIT
         raise

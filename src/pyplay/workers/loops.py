@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
+from pyplay.source.prefixes import short_name
 from pyplay.source.text import origin_of
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
@@ -131,7 +132,7 @@ def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any
 
 def _passes_over(lookup: str) -> bool:
     """Whether `lookup`, in a loop, leaves out candidates that are undefined. Source: seen with ansible-core 2.21."""
-    return lookup.removeprefix("ansible.builtin.").removeprefix("ansible.legacy.") == "first_found"
+    return short_name(lookup) == "first_found"
 
 
 def _read(raw: Any, value: Any) -> Any:

@@ -5,8 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.connection.kinds import SSH_KINDS
-from pyplay.playbook.builtin import short_name
-from pyplay.playbook.model import TaskKind
+from pyplay.playbook.action_table import traits_of
 from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
@@ -17,11 +16,6 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.workers.handover import Handover
 
-AT_HOME = frozenset({
-    "add_host", "assert", "debug", "fail", "group_by", "include_vars", "pause", "set_fact", "set_stats",
-    "validate_argument_spec",
-})  # fmt: skip
-"""Actions that talk to no host."""
 
 LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "::1"})
 
@@ -55,7 +49,7 @@ def _stays(play: Play) -> bool:
 
 
 def _talks(task: Task) -> bool:
-    return task.kind != TaskKind.META and short_name(task.resolved_action) not in AT_HOME
+    return traits_of(task.resolved_action).talks
 
 
 def _gathers(play: Play) -> bool:

@@ -12,6 +12,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.dataclass import dataclass
+from pyplay.playbook.action_table import ActionTraits, traits_of
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -19,31 +20,9 @@ if TYPE_CHECKING:
 LACKS = "_lacks"
 """The key under which a failed result in check mode holds what was missing: [kind, name]."""
 
-_PREFIXES = ("ansible.builtin.", "ansible.legacy.", "ansible.posix.")
-
-_MAKES_NOTHING = frozenset((
-    *("add_host", "assert", "async_status", "cron", "debconf", "debug", "dpkg_selections", "fail", "fetch", "find"),
-    *("gather_facts", "getent", "group_by", "hostname", "include_vars", "meta", "package_facts", "pause", "ping"),
-    *("reboot", "seboolean", "selinux", "service", "service_facts", "set_fact", "set_stats", "setup", "slurp", "stat"),
-    *("sysctl", "systemd", "systemd_service", "sysvinit", "validate_argument_spec", "wait_for", "wait_for_connection"),
-))  # fmt: skip
-"""Modules after which nothing is there that another task would look for."""
-
-_MAKES_FILES = {
-    **dict.fromkeys(("blockinfile", "file", "lineinfile", "replace"), ("path", "dest", "destfile", "name")),
-    **dict.fromkeys(("assemble", "copy", "get_url", "template"), ("dest",)),
-    "acl": ("path",),
-    "authorized_key": ("path",),
-    "known_hosts": ("path",),
-    "patch": ("dest",),
-}
-"""Modules that make what these options name, and nothing else. Of all others nobody knows."""
 
 _SOURCES = ("/etc/apt/", "/etc/yum.repos.d/", "/etc/zypp/repos.d/", "/usr/share/keyrings/", "/etc/pki/rpm-gpg/")
 """Where files tell package managers of packages."""
-
-_READS = frozenset(("fetch", "find", "getent", "package_facts", "slurp", "stat"))
-"""Modules that change nothing: what they would find cannot be told."""
 
 
 @dataclass(slots=True)
@@ -55,19 +34,19 @@ class _Made:
     paths: set[str] = field(default_factory=set[str])
     unknown: bool = False
 
-    def note(self, module: str, args: Mapping[str, Any]) -> None:
+    def note(self, module: ActionTraits, args: Mapping[str, Any]) -> None:
         """Note what a call of `module` would have made."""
         name = str(args.get("name") or args.get("user") or "")
-        if module in _MAKES_NOTHING or (args.get("state") == "absent" and module in ("file", "group", "user")):
+        if args.get("state") == "absent" and module.name in ("file", "group", "user"):
             return
-        if module == "group":
+        if module.name == "group":
             self.groups.add(name)
-        elif module == "user":
+        elif module.name == "user":
             self.users.add(name)
             self.groups.add(name)
             self.paths.add(posixpath.normpath(str(args.get("home") or f"/home/{name}")))
-        elif module in _MAKES_FILES:
-            for path in [str(args[option]) for option in _MAKES_FILES[module] if args.get(option)]:
+        elif module.makes is not None:
+            for path in [str(args[option]) for option in module.makes if args.get(option)]:
                 self.paths.add(posixpath.normpath(path))
                 if args.get("src"):  # into the directory, if it is one
                     self.paths.add(posixpath.join(path, posixpath.basename(str(args["src"]))))
@@ -106,12 +85,11 @@ class Predictions:
 
         Notes what the call would have made. Takes LACKS out of `result`.
         """
-        module = _short(module)
         lacks = result.pop(LACKS, None)
         if result.get("failed") and _is_pair(lacks):
             result = self._forgiven(host, module, result, lacks)
         if result.get("changed") or result.get("skipped"):
-            self._hosts.setdefault(host, _Made()).note(module, args)
+            self._hosts.setdefault(host, _Made()).note(traits_of(module), args)
         return result
 
     def may_hold(self, host: str, kind: str, name: str) -> bool:
@@ -124,7 +102,7 @@ class Predictions:
         if not self.may_hold(host, kind, name):
             return result
         kept = {key: value for key, value in result.items() if key not in ("failed", "msg", "exception", "rc")}
-        if module in _READS:
+        if traits_of(module).reads:
             return {**kept, "changed": False, "skipped": True, "msg": unsure(kind, name)}
         warnings = [*(result.get("warnings") or ()), unsure(kind, name)]
         return {**kept, "changed": True, "warnings": warnings}
@@ -133,12 +111,6 @@ class Predictions:
 def unsure(kind: str, name: str) -> str:
     """Return the sentence that says why a task in check mode could not be foretold."""
     return f"The {kind} {name} is not there, but may be once earlier tasks have run; check mode cannot tell more."
-
-
-def _short(module: str) -> str:
-    for prefix in _PREFIXES:
-        module = module.removeprefix(prefix)
-    return module
 
 
 def _is_pair(lacks: Any) -> bool:

@@ -23,9 +23,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.playbook.builtin import short_name
+from pyplay.playbook.action_table import traits_of
 from pyplay.workers.ahead import ItemTurn, NotAhead, at_once, count_ahead, counted_ahead, is_ahead, stamp, watching
-from pyplay.workers.ahead_rules import ACTIONS, WINDOW, computes, may_be_foreseen
+from pyplay.workers.ahead_rules import WINDOW, computes, may_be_foreseen
 from pyplay.workers.task_run import TaskRun
 
 if TYPE_CHECKING:
@@ -153,8 +153,8 @@ class TaskTurn:
 
         `again`: its task or item has sent a call before.
         """
-        lane, name = self.of, short_name(self._task.resolved_action)
-        fits = module.ours and module.name == ACTIONS.get(name, name) and not again
+        lane = self.of
+        fits = module.ours and module.name == traits_of(self._task.resolved_action).ahead and not again
         if opens:
             lane.near = destination.connection.kind in LOCAL_KINDS
             lane.destination = destination

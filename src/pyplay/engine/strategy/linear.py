@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.debugger import Verdict
-from pyplay.engine.strategy.walk import BYPASS_HOST_LOOP, Walk
+from pyplay.engine.strategy.walk import Walk
 from pyplay.engine.stretches import Stretches
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 
 if TYPE_CHECKING:
@@ -17,9 +18,6 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.workers.executor import WorkerLost
     from pyplay.workers.messages import TaskResult
-
-_IN_TURN = frozenset(("ansible.builtin.group_by", "ansible.builtin.set_stats"))
-"""Actions whose results are taken in the order of hosts: it is that of the groups and lists that they make."""
 
 
 class Linear(Walk):
@@ -60,11 +58,11 @@ class Linear(Walk):
             return
         self._sharers = self._sharing(task, hosts[0]) if once else ()
         ahead = self._stretches.after(task, hosts[0])
-        in_turn = task.resolved_action in _IN_TURN or task.delegate_facts not in (None, False)
+        in_turn = traits_of(task.resolved_action).ordered or task.delegate_facts not in (None, False)
         self.flight.run(task, hosts[:1] if once else hosts, limit, ahead, in_turn=in_turn)
 
     def _once(self, task: Task, host: str) -> bool:
-        if task.resolved_action in BYPASS_HOST_LOOP:
+        if traits_of(task.resolved_action).once_per_batch:
             return True
         return self.batch.renderer.flag(task.run_once, "run_once", host, task)
 

@@ -9,6 +9,7 @@ from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.strategy.linear import Linear
+from pyplay.source.prefixes import short_name
 
 with late_modules("pyplay.engine.strategy.debug", "pyplay.engine.strategy.free"):
     from pyplay.engine.strategy import debug, free
@@ -40,7 +41,7 @@ _FOREIGN = "mitogen_"
 
 def find_strategy(name: str, origin: Origin | None, warn: Callable[[Diagnostic], None]) -> Callable[[Batch], Strategy]:
     """Give the strategy `name`; `mitogen_X` is X, with a warning. Raises PlaybookError for one that is not known."""
-    short = name.removeprefix("ansible.builtin.").removeprefix("ansible.legacy.")
+    short = short_name(name)
     if short.rpartition(".")[2].startswith(_FOREIGN):
         short = short.rpartition(".")[2].removeprefix(_FOREIGN)
         message = f"strategy {name} is taken as {short}: connections are kept open here anyway"

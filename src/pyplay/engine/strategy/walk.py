@@ -24,9 +24,6 @@ if TYPE_CHECKING:
     from pyplay.workers.executor import WorkerLost
     from pyplay.workers.messages import TaskResult
 
-BYPASS_HOST_LOOP = frozenset(("ansible.builtin.add_host", "ansible.builtin.pause"))
-"""Actions that run once for all hosts, whatever run_once says."""
-
 
 class Walk:
     """The common part of the strategies over one batch. `debugger` is when the debugger starts by default."""

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
+from pyplay.source.prefixes import CORE_PREFIXES
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, warn_unknown
 
@@ -106,7 +107,7 @@ def _check_plugin(type_: str, plugin: str) -> None:
 
     if type_ not in PLUGIN_TYPES:
         raise LookupFailed(f"lookup 'config': unknown plugin_type {type_!r}", help=f"one of {', '.join(PLUGIN_TYPES)}")
-    if "." in plugin and not plugin.startswith(("ansible.builtin.", "ansible.legacy.")):
+    if "." in plugin and not plugin.startswith(CORE_PREFIXES):
         known = sorted({option.plugin for option in PLUGIN_OPTIONS if option.type == type_})
         raise LookupFailed(
             f"lookup 'config': Unable to load {type_} plugin {plugin!r}: settings of other plugins are not known",

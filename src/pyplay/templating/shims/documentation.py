@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 import yaml
 
 from pyplay.source.collections import HOME, split_name
+from pyplay.source.prefixes import BUILTIN_PREFIX
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -56,7 +57,7 @@ class PluginDocumentation:
         return options
 
     def _fragment(self, name: str) -> Mapping[str, Any]:
-        short = name.removeprefix("ansible.builtin.")
+        short = name.removeprefix(BUILTIN_PREFIX)
         if short in _FRAGMENTS:
             return _FRAGMENTS[short]
         if name not in self._fragments:

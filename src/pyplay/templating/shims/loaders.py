@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.collections import split_name
+from pyplay.source.prefixes import CORE_PREFIXES
 from pyplay.templating.shims.errors import AnsibleError, AnsiblePluginRemovedError
 
 if TYPE_CHECKING:
@@ -14,7 +15,6 @@ if TYPE_CHECKING:
 
     from pyplay.source.collections import Collections
 
-BUILTIN = ("ansible.builtin.", "ansible.legacy.")
 FUNCTIONS = ("filter", "test")
 
 
@@ -53,11 +53,11 @@ class PluginLoader:
 
     def find_plugin_with_context(self, name: str, *_: Any, **__: Any) -> PluginContext:
         """Return where the plugin `name` is. Raises AnsiblePluginRemovedError."""
-        for prefix in BUILTIN:
+        for prefix in CORE_PREFIXES:
             if name.startswith(prefix):
                 return self._context(name, name, self._finder.builtin_path(self.type, name.removeprefix(prefix)))
         if split_name(name) is None:
-            return self._context(name, f"{BUILTIN[0]}{name}", self._finder.builtin_path(self.type, name))
+            return self._context(name, f"{CORE_PREFIXES[0]}{name}", self._finder.builtin_path(self.type, name))
         try:
             found = self._finder.collections.resolve(self._kind, name) if self._finder.collections else None
         except AuthorError as error:
@@ -65,7 +65,7 @@ class PluginLoader:
         if found is None:
             return self._context(name, name, None)
         path = found.path
-        if not path and found.name.startswith(BUILTIN):
+        if not path and found.name.startswith(CORE_PREFIXES):
             path = self._finder.builtin_path(self.type, found.name.rpartition(".")[2])
         return self._context(name, found.name, path or None)
 

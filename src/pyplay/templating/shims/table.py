@@ -159,7 +159,7 @@ def contents_table(
             HAS_YAML=True,
             yaml_load=yaml.safe_load,
             yaml_load_all=yaml.safe_load_all,
-            yaml_dump=yaml.safe_dump,  # pyright: ignore[reportUnknownMemberType]  # its stub knows no width
+            yaml_dump=yaml.safe_dump,
         ),
         "ansible.module_utils.compat.version": just(LooseVersion=LooseVersion, StrictVersion=StrictVersion),
         "ansible.module_utils.datatag": partial(_pick, values, "native_type_name"),

@@ -1,0 +1,224 @@
+"""The one table of actions: what the parser, the engine, workers and reporters need to know about each of them.
+
+A new module or action needs its own file and one row here. The defaults of the columns are the cautious ones, and they
+are what holds for modules that have no row: those of users and of collections.
+
+Source: the indexes of ansible.builtin and ansible.posix, and what ansible-core 2.21 was seen to do.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Literal
+
+from pyplay.diagnostics.dataclass import dataclass
+from pyplay.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, POSIX_COLLECTION
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+
+@dataclass(frozen=True, slots=True)
+class ActionTraits:
+    """One row: an action, a module, or a statement such as `include_tasks`.
+
+    Attributes:
+        name: Its name within `collection`.
+        collection: Where it belongs.
+        file: The file in `pyplay.actions` whose `run` is its half on the controller; without one it is just shipped.
+        statement: The parser or the engine carries it out, so its name cannot be a template.
+        text: What text in place of a mapping of options is: key=value pairs, free text, or a command line.
+        bare: It is commonly written without any argument.
+        local_file: The options that may name a file on the controller.
+        subdir: The directory of a role in which its files are searched.
+        terse_errors: It names unknown options without listing the known ones, as scripts expect of it.
+        talks: It may talk to its host.
+        computes: Its result is known as soon as its arguments are evaluated.
+        once_per_batch: It runs once for all hosts, whatever `run_once` says.
+        ordered: Its results are taken in the order of the hosts.
+        passes_async: Its half on the controller lets the module run in the background.
+        ahead: The one module that it calls, once, if that call may be sent ahead of its turn.
+        harmless: Its half on the controller only chooses a module or prints something, so a host's data may name it.
+        writes_here: It makes files on the controller.
+        layer: The layer of variables that takes the `ansible_facts` of its result; None drops them.
+        sets_variables: It may set variables whose names do not start with `ansible_`.
+        args_are_variables: Its arguments become variables, which stay trusted as far as users wrote them.
+        makes: The options that name all paths it makes on a host; None where it may make anything.
+        reads: It only reads, so check mode cannot predict its result for something that is not there yet.
+        shown: What reporters take its result for.
+    """
+
+    name: str
+    collection: str = BUILTIN_COLLECTION
+    file: str = ""
+    statement: bool = False
+    text: Literal["options", "free", "command"] = "options"
+    bare: bool = False
+    local_file: tuple[str, ...] = ()
+    subdir: str = "files"
+    terse_errors: bool = False
+    talks: bool = True
+    computes: bool = False
+    once_per_batch: bool = False
+    ordered: bool = False
+    passes_async: bool = False
+    ahead: str = ""
+    harmless: bool = False
+    writes_here: bool = False
+    layer: Literal["facts", "set_facts", "include_vars"] | None = "facts"
+    sets_variables: bool = True
+    args_are_variables: bool = False
+    makes: tuple[str, ...] | None = None
+    reads: bool = False
+    shown: Literal["result", "message", "facts", "output"] = "result"
+
+    @property
+    def full_name(self) -> str:
+        """Its name with the collection in front."""
+        return f"{self.collection}.{self.name}"
+
+    @property
+    def may_run_in_background(self) -> bool:
+        """Whether a task of it may be `async`."""
+        return self.passes_async or not self.file
+
+
+def _builtin(name: str, **columns: Any) -> ActionTraits:
+    columns.setdefault("sets_variables", False)
+    return ActionTraits(name, **columns)
+
+
+def _module(name: str, **columns: Any) -> ActionTraits:
+    """Return the row of a module that is shipped as it is and sets no facts: it may be sent ahead."""
+    return _builtin(name, ahead=name, **columns)
+
+
+def _action(name: str, **columns: Any) -> ActionTraits:
+    """Return the row of a built-in with a half on the controller."""
+    columns.setdefault("file", name)
+    return _builtin(name, **columns)
+
+
+def _local(name: str, **columns: Any) -> ActionTraits:
+    """Return the row of an action that talks to no host."""
+    return _action(name, talks=False, makes=(), **columns)
+
+
+def _statement(name: str, **columns: Any) -> ActionTraits:
+    return _builtin(name, statement=True, text="free", **columns)
+
+
+_PATH = ("path", "dest", "destfile", "name")
+_DEST = ("dest",)
+_KUBERNETES = (
+    "helm", "helm_info", "helm_plugin", "helm_plugin_info", "helm_repository", "k8s", "k8s_cluster_info", "k8s_cp",
+    "k8s_drain", "k8s_exec", "k8s_info", "k8s_json_patch", "k8s_log", "k8s_rollback", "k8s_scale", "k8s_service",
+)  # fmt: skip
+
+TABLE: tuple[ActionTraits, ...] = (
+    _local("add_host", once_per_batch=True, sets_variables=True, args_are_variables=True),
+    _module("apt"),
+    _module("apt_key"),
+    _module("apt_repository"),
+    _action("assemble", makes=_DEST),
+    _local("assert", file="assert_", computes=True, harmless=True, layer=None),
+    _action("async_status", harmless=True, makes=()),
+    _module("blockinfile", makes=_PATH),
+    _module("command", text="command", shown="output"),
+    _action("copy", ahead="copy", local_file=("src",), makes=_DEST),
+    _module("cron", makes=()),
+    _module("deb822_repository"),
+    _module("debconf", makes=()),
+    _local("debug", bare=True, computes=True, harmless=True, layer=None, shown="message"),
+    _module("dnf"),
+    _module("dnf5"),
+    _module("dpkg_selections", makes=()),
+    _module("expect", text="command"),
+    _local("fail", terse_errors=True, harmless=True, layer=None),
+    _action("fetch", writes_here=True, makes=(), reads=True),
+    _module("file", makes=_PATH),
+    _module("find", makes=(), reads=True),
+    _action("gather_facts", bare=True, harmless=True, makes=(), shown="facts"),
+    _module("get_url", makes=_DEST),
+    _builtin("getent", sets_variables=True, makes=(), reads=True),
+    _module("git"),
+    _module("group"),
+    _local("group_by", terse_errors=True, ordered=True, sets_variables=True),
+    _builtin("hostname", makes=()),
+    _statement("import_playbook"),
+    _statement("import_role"),
+    _statement("import_tasks"),
+    _statement("include_role", sets_variables=True, writes_here=True),  # whatever the tasks inside do
+    _statement("include_tasks", sets_variables=True, writes_here=True),
+    _local(
+        "include_vars",
+        text="free",
+        local_file=("_raw_params", "file"),
+        subdir="vars",
+        layer="include_vars",
+        sets_variables=True,
+    ),
+    _module("iptables"),
+    _module("known_hosts", makes=("path",)),
+    _module("lineinfile", makes=_PATH),
+    _statement("meta", talks=False, makes=()),
+    _builtin("mount_facts", sets_variables=True),
+    _action("package", passes_async=True, harmless=True),
+    _builtin("package_facts", sets_variables=True, makes=(), reads=True),
+    _local("pause", once_per_batch=True),
+    _module("ping", bare=True, makes=()),
+    _module("pip"),
+    _action("raw", text="command", harmless=True, shown="output"),
+    _action("reboot", terse_errors=True, makes=()),
+    _module("replace", makes=_PATH),
+    _module("rpm_key"),
+    _action("script", text="command", local_file=("_raw_params", "cmd"), shown="output"),
+    _action("service", passes_async=True, harmless=True, makes=()),
+    _builtin("service_facts", sets_variables=True, makes=()),
+    _local("set_fact", computes=True, layer="set_facts", sets_variables=True, args_are_variables=True),
+    _local("set_stats", terse_errors=True, ordered=True),
+    _builtin("setup", bare=True, makes=(), shown="facts"),
+    _action("shell", text="command", passes_async=True, ahead="command", harmless=True, shown="output"),
+    _module("slurp", makes=(), reads=True),
+    _module("stat", makes=(), reads=True),
+    _module("subversion"),
+    _module("systemd", makes=()),
+    _module("systemd_service", makes=()),
+    _module("sysvinit", makes=()),
+    _module("tempfile"),
+    _action("template", ahead="copy", local_file=("src",), subdir="templates", makes=_DEST),
+    _action("unarchive", local_file=("src",)),
+    _action("uri", passes_async=True),
+    _module("user"),
+    _local("validate_argument_spec"),
+    _module("wait_for", makes=()),
+    _action("wait_for_connection", terse_errors=True, makes=()),
+    _module("yum_repository"),
+    ActionTraits("acl", POSIX_COLLECTION, makes=("path",)),
+    ActionTraits("at", POSIX_COLLECTION),
+    ActionTraits("authorized_key", POSIX_COLLECTION, makes=("path",)),
+    ActionTraits("firewalld", POSIX_COLLECTION),
+    ActionTraits("firewalld_info", POSIX_COLLECTION),
+    ActionTraits("mount", POSIX_COLLECTION),
+    ActionTraits("patch", POSIX_COLLECTION, file="patch", makes=_DEST),
+    ActionTraits("seboolean", POSIX_COLLECTION, makes=()),
+    ActionTraits("selinux", POSIX_COLLECTION, makes=()),
+    ActionTraits("synchronize", POSIX_COLLECTION, file="synchronize"),
+    ActionTraits("sysctl", POSIX_COLLECTION, makes=()),
+    ActionTraits("shutdown", "community.general", file="shutdown"),
+    *(ActionTraits(name, "kubernetes.core", file="kubernetes", passes_async=True) for name in _KUBERNETES),
+)
+
+SHORT_NAMES: Mapping[str, ActionTraits] = {
+    row.name: row for row in TABLE if row.collection in (BUILTIN_COLLECTION, POSIX_COLLECTION)
+}
+"""The rows that a name without a collection leads to."""
+
+_SPELLINGS = {row.full_name: row for row in TABLE} | {
+    prefix + name: row for prefix in ("", *CORE_PREFIXES) for name, row in SHORT_NAMES.items()
+}
+_UNKNOWN = ActionTraits("", "")
+
+
+def traits_of(action: str) -> ActionTraits:
+    """Return the row of `action`, a short or full name; the defaults for one that has none."""
+    return _SPELLINGS.get(action, _UNKNOWN)
