@@ -14,10 +14,12 @@ import json
 import re
 import struct
 import sys
+import warnings
 from pathlib import Path
 from typing import Any
 
-import asyncssh
+with warnings.catch_warnings(action="ignore"):  # it names algorithms that cryptography has deprecated
+    import asyncssh
 
 HERE = Path(__file__).parent
 FILES = HERE / "workloads" / "w1" / "files"

@@ -17,11 +17,13 @@ import contextlib
 import os
 import signal
 import sys
+import warnings
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-import asyncssh
+with warnings.catch_warnings(action="ignore"):  # it names algorithms that cryptography has deprecated
+    import asyncssh
 
 USER = "demo"
 PASSWORD = "demo-pass"

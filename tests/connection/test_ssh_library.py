@@ -86,3 +86,8 @@ def test_what_is_listed_here_is_found() -> None:
     listed = set(re.findall(rb"lib([a-z]+)\.so\.\d+\0", Path(ssh_library.LIST).read_bytes()))
     assert {"c", "m"} <= {name.decode() for name in listed}
     assert all(find_library(name) for name in ("c", "m"))
+
+
+def test_loading_the_library_prints_nothing() -> None:
+    code = "from pyplay.connection.ssh_library import load_ssh; load_ssh()"
+    assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True).stderr == ""

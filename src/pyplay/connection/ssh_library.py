@@ -14,6 +14,7 @@ from __future__ import annotations
 import importlib
 import os
 import sys
+import warnings
 from contextlib import contextmanager, suppress
 from functools import cache
 from typing import TYPE_CHECKING, Any
@@ -31,6 +32,8 @@ LIST = "/etc/ld.so.cache"
 def load_ssh() -> ModuleType:
     """Give `pyplay.connection.ssh`, with asyncssh loaded the quick way if it is not loaded yet."""
     if "asyncssh" not in sys.modules:
+        # asyncssh names algorithms that cryptography has deprecated, such as DSA; users can do nothing about that.
+        warnings.filterwarnings("ignore", category=UserWarning, module=r"asyncssh\.crypto\.")
         with (
             _own_search(),
             plain_annotations() as plain,
