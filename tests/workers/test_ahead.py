@@ -17,7 +17,8 @@ from bench import Bench
 from hosts import builder, drive, runner
 
 from pyplay.diagnostics.errors import RunnerEnded
-from pyplay.playbook.model import LoopControl, TaskKind
+from pyplay.diagnostics.model import Origin
+from pyplay.playbook.model import LoopControl, Task, TaskKind
 from pyplay.shipping.session import CallHeld
 from pyplay.workers import ahead
 from pyplay.workers.ahead_rules import may_go_ahead
@@ -212,20 +213,10 @@ def test_no_module_that_sets_facts_goes_ahead() -> None:
     assert [name for name in setters if may_go_ahead(make_task(action=name), settings)] == []
 
 
-def make_task(**changes: Any) -> Any:
-    given: dict[str, Any] = {
-        "action": "command",
-        "register": None,
-        "when": (),
-        "changed_when": (),
-        "failed_when": (),
-        "loop_control": None,
-        "until": (),
-        "retries": None,
-        "timeout": None,
-    }
-    given |= {"delegate_to": None, "async_seconds": None, "kind": TaskKind.TASK} | changes
-    return SimpleNamespace(**given, resolved_action=f"ansible.builtin.{given['action']}")
+def make_task(action: str = "command", **fields: Any) -> Task:
+    return Task(
+        id=1, play_id=1, action=action, resolved_action=f"ansible.builtin.{action}", origin=Origin("x"), **fields
+    )
 
 
 @pytest.mark.parametrize(
