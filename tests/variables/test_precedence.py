@@ -134,3 +134,21 @@ def test_mappings_are_replaced_unless_hash_behaviour_is_merge(world: Any) -> Non
     world._manager, world.settings = None, world.settings.changed(hash_behaviour="merge")
     assert world.render("{{ m }}") == {"a": 1, "b": 2, "in": {"x": 5, "y": 9}}
     assert world.render("{{ s }}") == "text"
+
+
+@pytest.mark.parametrize("level", range(len(LEVELS)), ids=[name for name, _ in LEVELS])
+def test_one_call_tells_where_a_value_comes_from(world: Any, level: int) -> None:
+    for number, (_, put) in enumerate(LEVELS[: level + 1]):
+        put(world, number)
+    name = LEVELS[level][0]
+    source = world.manager.scope("h1", world.play, world.task).source_of("v")
+    assert (source.value, source.layer) == (level, "inventory" if name.startswith(("inventory", "playbook")) else name)
+    if "_vars/" in name:
+        assert (Path(source.origin.path).read_text(), source.origin.line) == (f"v: {level}\n", 1)
+
+
+def test_the_source_of_magic_and_undefined_variables(world: Any) -> None:
+    world.extra_vars["playbook_dir"] = "elsewhere"
+    scope = world.manager.scope("h1", world.play, world.task)
+    assert scope.source_of("playbook_dir").layer == "magic variables"
+    assert scope.source_of("nothing") is None

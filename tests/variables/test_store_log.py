@@ -29,13 +29,10 @@ DELTAS = st.one_of(
 
 
 def everything(store: Store) -> dict[str, Any]:
-    for host in ("h1", "h2", "hö"):  # what holds something is known, whatever came since it was asked for last
-        own, files, facts = store.layers_of(host)
-        assert list(own) == [layer for name in ("set_facts", "include_vars") if (layer := store.layer(name, host))]
-        assert list(files) == [layer for name in ("vars_files", "prompts") if (layer := store.layer(name, ""))]
-        assert facts == store.layer("facts", host)
+    used = set(store.used)  # before anything is decoded
     layers = (*HOST_LAYERS, *PLAY_LAYERS)
     found = {f"{layer} {host}": dict(store.layer(layer, host)) for layer in layers for host in ("h1", "h2", "hö", "")}
+    assert {key.split()[0] for key, values in found.items() if values} <= used
     return found | {"a of the play": store.play_value("a")}
 
 

@@ -1,24 +1,13 @@
-"""How facts become variables: under `ansible_facts` without their prefix, and injected under their own names."""
+"""Which facts are injected as variables under their own names."""
 
 from __future__ import annotations
 
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any
 
 from pyplay.source.reads import NAMES_KEPT, may_be_fact
 from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-PREFIX = "ansible_"
-_WHOLE = frozenset({"ansible_local"})
 _OURS = MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys()
-
-
-def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """Give `facts` with the names that they have under `ansible_facts`."""
-    return {name if name in _WHOLE else name.removeprefix(PREFIX): value for name, value in facts.items()}
 
 
 @lru_cache(NAMES_KEPT)

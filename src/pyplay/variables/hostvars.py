@@ -2,15 +2,25 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 from pyplay.templating.context import NameView, VarsView
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
+    from pyplay.inventory.model import Inventory
     from pyplay.templating.templar import Templar
-    from pyplay.variables.manager import VariableManager
+
+
+class HostTemplars(Protocol):
+    """What `hostvars` needs of the variable manager."""
+
+    inventory: Inventory
+
+    def host_templar(self, name: str, basedir: str) -> Templar:
+        """Return the templar of a host without play and task. Raises KeyError if there is no such host."""
+        ...
 
 
 class HostVars(NameView):
@@ -22,7 +32,7 @@ class HostVars(NameView):
     """
 
     def __init__(
-        self, manager: VariableManager, basedir: str, through: Callable[[Templar], Templar] | None = None
+        self, manager: HostTemplars, basedir: str, through: Callable[[Templar], Templar] | None = None
     ) -> None:
         self._manager, self._basedir, self._through = manager, basedir, through
 

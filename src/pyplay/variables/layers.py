@@ -1,4 +1,4 @@
-"""The layers that a play, a role and a task bring, highest precedence first.
+"""The variables that a play, its roles and a task bring. `precedence` says in which order they count.
 
 Source: Ansible documentation, "Understanding variable precedence"; which roles see whose variables was observed in
 ansible-core 2.21: a role sees the defaults, variables and parameters of the roles that brought it and the defaults and
@@ -19,21 +19,7 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Play, Role, Task
 
-    Layer = Mapping[str, Any]
-
-
-@dataclass(frozen=True, slots=True)
-class StaticLayers:
-    """What does not depend on the host, around the layers that do.
-
-    `upper` are include and role parameters (levels 20 and 21), `middle` the variables of task, blocks and roles (15 to
-    17), `play` the play's own (12), `lower` the defaults of roles (2).
-    """
-
-    upper: tuple[Layer, ...] = ()
-    middle: tuple[Layer, ...] = ()
-    play: tuple[Layer, ...] = ()
-    lower: tuple[Layer, ...] = ()
+    Values = Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,8 +27,8 @@ class RoleLayers:
     """What a role of a play, with those it depends on, gives to all tasks of the play."""
 
     role: Role
-    vars: tuple[Layer, ...]
-    defaults: tuple[Layer, ...]
+    vars: tuple[Values, ...]
+    defaults: tuple[Values, ...]
 
 
 def role_layers(play: Play) -> tuple[RoleLayers, ...]:
@@ -62,51 +48,77 @@ def role_layers(play: Play) -> tuple[RoleLayers, ...]:
     return tuple(layers for layers in found if layers.vars or layers.defaults)
 
 
-def static_layers(
-    play: Play | None, task: Task | None, roles: Iterable[RoleLayers], *, merging: bool = False
-) -> StaticLayers:
-    """Give the layers of `task` in `play`, whose `roles` give what `role_layers` says.
+@dataclass(frozen=True, slots=True)
+class WrittenVars:
+    """The variables of `task` in `play` that are the same on every host. Methods return mappings, strongest first.
 
-    Variables of the task and of blocks, and those of includes, replace each other even where `merging`: they make one
-    layer then. Source: observed with ansible-core 2.21.
+    `roles` is what `role_layers` returns. Even where mappings are `merging`, the variables of a task and its blocks
+    replace each other, and so do those of includes. Source: observed with ansible-core 2.21.
     """
-    role = task.role if task is not None else None
-    upper: list[Layer] = []
-    middle: list[Layer] = []
-    lower: list[Layer] = []
-    if task is not None:
-        params, own = tuple(reversed(task.include_params)), (task.vars, *reversed(task.block_vars))
-        upper += (_replaced(params),) if merging else params
-        middle += (_replaced(own),) if merging else own
-    if role is not None:
-        upper += (each.params for each in (role, *role.parents))
-        middle += _vars(role)
-        lower += _defaults(role)
-    for other in roles:
-        if other.role is not role:
-            middle += other.vars
-            lower += other.defaults
-    return StaticLayers(
-        tuple(_filled(upper)),
-        tuple(_filled(middle)),
-        tuple(_filled([play.vars] if play is not None else [])),
-        tuple(_filled(lower)),
-    )
+
+    extra_vars: Values
+    play: Play | None
+    task: Task | None
+    roles: Sequence[RoleLayers]
+    merging: bool = False
+
+    def include_params(self) -> Iterable[Values]:
+        """Return the variables of the dynamic includes that brought the task."""
+        params = self.task.include_params[::-1] if self.task else ()
+        return (_replaced(params),) if self.merging else params
+
+    def role_params(self) -> Iterable[Values]:
+        """Return the parameters of the task's role and of the roles that brought it."""
+        role = self._role
+        return [each.params for each in (role, *role.parents)] if role else ()
+
+    def task_vars(self) -> Iterable[Values]:
+        """Return the task's own variables."""
+        return (self.task.vars,) if self.task else ()
+
+    def block_vars(self) -> Iterable[Values]:
+        """Return the variables of the blocks and static imports around the task."""
+        if self.task is None:
+            return ()
+        blocks = self.task.block_vars[::-1]
+        if not self.merging:
+            return blocks
+        return ({name: value for name, value in _replaced(blocks).items() if name not in self.task.vars},)
+
+    def role_vars(self) -> Iterable[Values]:
+        """Return the variables of the task's role, then those of the play's other roles."""
+        role = self._role
+        others = [values for other in self.roles if other.role is not role for values in other.vars]
+        return (*_vars(role), *others) if role else others
+
+    def play_vars(self) -> Iterable[Values]:
+        """Return the play's own variables."""
+        return (self.play.vars,) if self.play else ()
+
+    def role_defaults(self) -> Iterable[Values]:
+        """Return the defaults of the task's role, then those of the play's other roles."""
+        role = self._role
+        others = [values for other in self.roles if other.role is not role for values in other.defaults]
+        return (*_defaults(role), *others) if role else others
+
+    @property
+    def _role(self) -> Role | None:
+        return self.task.role if self.task else None
 
 
-def _replaced(layers: Sequence[Layer]) -> Layer:
+def _replaced(layers: Sequence[Values]) -> Values:
     """Return one layer of `layers`, highest precedence first."""
     return combined(reversed(layers), merging=False)
 
 
-def _vars(role: Role) -> Iterator[Layer]:
+def _vars(role: Role) -> Iterator[Values]:
     yield from _own_and_dependencies(role, "vars")
     for parent in role.parents:
         yield parent.vars
         yield parent.entry_vars
 
 
-def _defaults(role: Role) -> Iterator[Layer]:
+def _defaults(role: Role) -> Iterator[Values]:
     yield role.defaults
     for parent in role.parents:
         yield parent.defaults
@@ -114,11 +126,11 @@ def _defaults(role: Role) -> Iterator[Layer]:
         yield from _own_and_dependencies(dependency, "defaults")
 
 
-def _own_and_dependencies(role: Role, what: str) -> Iterator[Layer]:
+def _own_and_dependencies(role: Role, what: str) -> Iterator[Values]:
     yield getattr(role, what)
     for dependency in reversed(role.dependencies):
         yield from _own_and_dependencies(dependency, what)
 
 
-def _filled(layers: Iterable[Layer]) -> Iterator[Layer]:
+def _filled(layers: Iterable[Values]) -> Iterator[Values]:
     return (layer for layer in layers if layer)

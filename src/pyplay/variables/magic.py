@@ -20,19 +20,19 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from pyplay.playbook.model import Role
-    from pyplay.variables.scope import VariableScope
+    from pyplay.variables.place import Place
 
-    Magic = Callable[[VariableScope], Any]
+    Magic = Callable[[Place], Any]
 
 
-def _version(scope: VariableScope) -> dict[str, Any]:
+def _version(scope: Place) -> dict[str, Any]:
     text = scope.manager.settings.compatible_version
     major, minor, revision = map(int, text.split("."))
     return {"string": text, "full": text, "major": major, "minor": minor, "revision": revision}
 
 
 def _play_hosts(name: str) -> Magic:
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         if scope.play is None:
             return MISSING
         found: list[str] | Missing = scope.manager.store.play_value(name, MISSING)
@@ -41,11 +41,11 @@ def _play_hosts(name: str) -> Magic:
     return value
 
 
-def _playbook_dir(scope: VariableScope) -> Any:
+def _playbook_dir(scope: Place) -> Any:
     return scope.play.basedir if scope.play is not None else scope.manager.basedir
 
 
-def _play_name(scope: VariableScope) -> Any:
+def _play_name(scope: Place) -> Any:
     if scope.play is None:
         return MISSING
     name = scope.play.name if scope.play.name is not None else scope.play.hosts
@@ -53,14 +53,14 @@ def _play_name(scope: VariableScope) -> Any:
 
 
 def _role_value(attribute: str) -> Magic:
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         role = scope.task.role if scope.task is not None else None
         return getattr(role, attribute) if role is not None else MISSING
 
     return value
 
 
-def _collection(scope: VariableScope) -> Any:
+def _collection(scope: Place) -> Any:
     """Give the collection of the role, None for a role that is in none."""
     role = scope.task.role if scope.task is not None else None
     if role is None:
@@ -69,7 +69,7 @@ def _collection(scope: VariableScope) -> Any:
 
 
 def _parents(attribute: str) -> Magic:
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         role = scope.task.role if scope.task is not None else None
         found = [getattr(parent, attribute) for parent in _including(role)] if role is not None else []
         return found or MISSING
@@ -86,11 +86,11 @@ def _including(role: Role) -> Iterator[Role]:
         child = parent
 
 
-def _play_roles(scope: VariableScope) -> Any:
+def _play_roles(scope: Place) -> Any:
     return MISSING if scope.play is None else [role.fqcn for role in scope.play.roles]
 
 
-def _dependent_roles(scope: VariableScope) -> Any:
+def _dependent_roles(scope: Place) -> Any:
     if scope.play is None:
         return MISSING
     return list(dict.fromkeys(role.fqcn for top in scope.play.roles for role in _dependencies(top)))
@@ -102,45 +102,45 @@ def _dependencies(role: Role) -> Iterator[Role]:
         yield dependency
 
 
-def _all_roles(scope: VariableScope) -> Any:
+def _all_roles(scope: Place) -> Any:
     if scope.play is None:
         return MISSING
     return list(dict.fromkeys([*_dependent_roles(scope), *_play_roles(scope)]))
 
 
-def _environment(scope: VariableScope) -> Any:
+def _environment(scope: Place) -> Any:
     return MISSING if scope.play is None else list(scope.task.environment) if scope.task is not None else []
 
 
-def _search_path(scope: VariableScope) -> Any:
+def _search_path(scope: Place) -> Any:
     return MISSING if scope.play is None else list(search_path(scope.play, scope.task))
 
 
-def _limit(scope: VariableScope) -> Any:
+def _limit(scope: Place) -> Any:
     return MISSING if scope.manager.options.limit is None else scope.manager.options.limit
 
 
-def _group_names(scope: VariableScope) -> Any:
+def _group_names(scope: Place) -> Any:
     if scope.host is None:
         return []
     return scope.manager.inventory.group_names(scope.host)
 
 
 def _of_host(attribute: str) -> Magic:
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         found = getattr(scope.host, attribute) if scope.host is not None else None
         return MISSING if found is None else found
 
     return value
 
 
-def _sources(scope: VariableScope) -> list[str]:
+def _sources(scope: Place) -> list[str]:
     sources = scope.manager.options.inventory_sources
     return [source if "," in source else os.path.abspath(source) for source in sources]  # noqa: PTH100  # plain text
 
 
 def _address(other: str) -> Magic:
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         found = scope.find(other)
         if found is not MISSING:
             return found
@@ -152,7 +152,7 @@ def _address(other: str) -> Magic:
 def _user(other: str) -> Magic:
     """Give what stands under the name `other`, else the task's `remote_user`, else the option."""
 
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         found = scope.find(other)
         if found is not MISSING:
             return found
@@ -166,7 +166,7 @@ def _user(other: str) -> Magic:
 def _password(other: str) -> Magic:
     """Give what stands under the name `other`, else the password of the option: data, whatever is typed."""
 
-    def value(scope: VariableScope) -> Any:
+    def value(scope: Place) -> Any:
         found = scope.find(other)
         password = scope.manager.options.connection_password
         return found if found is not MISSING or password is None else password
@@ -189,15 +189,15 @@ def _written(text: str | None) -> str | None:
     return as_written(text)
 
 
-def _timeout(scope: VariableScope) -> Any:
+def _timeout(scope: Place) -> Any:
     return scope.manager.options.timeout or scope.manager.settings.timeout
 
 
-def _key_file(scope: VariableScope) -> Any:
+def _key_file(scope: Place) -> Any:
     return _written(scope.manager.options.private_key_file) or MISSING
 
 
-def _connection(scope: VariableScope) -> Any:
+def _connection(scope: Place) -> Any:
     """Give the kind of connection that keyword, option or setting name."""
     raw = scope.task.connection if scope.task is not None else None
     if isinstance(raw, str) and has_template(raw):

@@ -13,7 +13,8 @@ from pyplay.playbook.places import search_path, subdirectory
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.watchful import templar_class
 from pyplay.variables.hostvars import HostVars
-from pyplay.variables.layers import RoleLayers, StaticLayers, role_layers, static_layers
+from pyplay.variables.layers import RoleLayers, WrittenVars, role_layers
+from pyplay.variables.precedence import stack_of
 from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
@@ -27,9 +28,8 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.templar import Templar
+    from pyplay.variables.precedence import Stack, Values
     from pyplay.variables.store import Store
-
-    Layer = Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,7 +37,7 @@ class _Sight:
     """What a task sees on every host alike; `roles` is how many the play had when this was found."""
 
     roles: int
-    static: StaticLayers
+    stack: Stack
     vars_roots: tuple[str, ...]
     search_path: tuple[str, ...]
 
@@ -72,10 +72,10 @@ class VariableManager:
         self._templar = templar_class(settings.untrusted_template_behavior)
         self._vault, self._on_warning = vault, on_warning
         self._vars_files: dict[str, VarsFiles] = {}
-        self._shared: dict[tuple[int, int, int, str, tuple[str, ...]], _Sight] = {}
-        self._sights: dict[tuple[int, int], _Sight] = {}
+        self._shared: dict[tuple[int, int, int, str, tuple[str, ...], bool], _Sight] = {}
+        self._sights: dict[tuple[int, int, bool], _Sight] = {}
         self._of_roles: dict[int, tuple[int, tuple[RoleLayers, ...]]] = {}
-        self._host_layers: dict[tuple[str, tuple[str, ...]], tuple[Layer, ...]] = {}
+        self._host_layers: dict[tuple[str, tuple[str, ...]], tuple[Values, ...]] = {}
         self._host_templars: dict[tuple[str, str], Templar] = {}
         self._groups: dict[str, AtomList] | None = None
         self._version = -1
@@ -86,7 +86,7 @@ class VariableManager:
         Without a host: extra variables and those of play, roles and task. A host that the inventory does not have, as a
         delegate may be, has its name, the variables of the group `all` and what the run found out about it.
         """
-        return self._scope(host, play, task, self._sight(play, task))
+        return self._scope(host, play, task, self._sight(play, task, with_host=host is not None))
 
     def _scope(self, host: str | None, play: Play | None, task: Task | None, sight: _Sight) -> VariableScope:
         found = self.inventory.get_host(host) if host is not None else None
@@ -96,13 +96,13 @@ class VariableManager:
             found,
             play,
             task,
-            static=sight.static,
-            inventory_layers=self._inventory_layers(host, sight.vars_roots) if host is not None else (),
+            stack=sight.stack,
+            inventory_vars=self._inventory_layers(host, sight.vars_roots) if host is not None else (),
         )
 
     def templar(self, host: str | None, play: Play, task: Task | None = None) -> Templar:
         """Give a templar that sees what `task` of `play` sees on `host`."""
-        sight = self._sight(play, task)
+        sight = self._sight(play, task, with_host=host is not None)
         return self._templar(
             self.environment,
             self._scope(host, play, task, sight),
@@ -129,7 +129,7 @@ class VariableManager:
         if found is None:
             if self.inventory.get_host(name) is None:
                 raise KeyError(name)
-            sight = replace(self._sight(None, None), vars_roots=(basedir,))
+            sight = replace(self._sight(None, None, with_host=True), vars_roots=(basedir,))
             found = self._host_templars[name, basedir] = self._templar(
                 self.environment, self._scope(name, None, None, sight), search_path=(), basedir=basedir
             )
@@ -143,30 +143,30 @@ class VariableManager:
             self._groups = {name: AtomList(hosts) for name, hosts in self.inventory.groups_map().items()}
         return self._groups
 
-    def _sight(self, play: Play | None, task: Task | None) -> _Sight:
+    def _sight(self, play: Play | None, task: Task | None, *, with_host: bool) -> _Sight:
         """Give what is the same for all hosts that `task` of `play` runs on."""
-        key = (play.id if play is not None else -1, task.id if task is not None else -1)
+        key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
         roles = len(play.roles) if play is not None else 0  # an include with `public` adds to them
         found = self._sights.get(key)
         if found is None or found.roles != roles:
-            found = self._sights[key] = self._looked_at(play, task, roles)
+            found = self._sights[key] = self._looked_at(play, task, roles, with_host=with_host)
         return found
 
-    def _looked_at(self, play: Play | None, task: Task | None, roles: int) -> _Sight:
+    def _looked_at(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _Sight:
         """Give what `_sight` gives, anew: tasks of a role's file that bring no variables of their own share it."""
         if play is None or task is None or task.vars or task.include_params or any(task.block_vars):
-            return self._found_out(play, task, roles)
+            return self._found_out(play, task, roles, with_host=with_host)
         role = task.role.id if task.role is not None else -1
-        key = (play.id, role, roles, task.origin.path, task.search_dirs)
+        key = (play.id, role, roles, task.origin.path, task.search_dirs, with_host)
         found = self._shared.get(key)
         if found is None:
-            found = self._shared[key] = self._found_out(play, task, roles)
+            found = self._shared[key] = self._found_out(play, task, roles, with_host=with_host)
         return found
 
-    def _found_out(self, play: Play | None, task: Task | None, roles: int) -> _Sight:
-        static = static_layers(play, task, self._role_layers(play, roles), merging=self.merging)
+    def _found_out(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _Sight:
+        written = WrittenVars(self.extra_vars, play, task, self._role_layers(play, roles), self.merging)
         path = search_path(play, task) if play is not None else ()
-        return _Sight(roles, static, self._vars_roots(play, task), path)
+        return _Sight(roles, stack_of(written, with_host=with_host), self._vars_roots(play, task), path)
 
     def _role_layers(self, play: Play | None, roles: int) -> tuple[RoleLayers, ...]:
         if play is None:
@@ -176,7 +176,7 @@ class VariableManager:
             found = self._of_roles[play.id] = (roles, role_layers(play))
         return found[1]
 
-    def _inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Layer, ...]:
+    def _inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Values, ...]:
         """Give the inventory's layers for a host, highest precedence first: those of `all` for one it does not have."""
         self._refresh()
         found = self._host_layers.get((name, vars_roots))

@@ -1,29 +1,35 @@
-"""All variables that one task on one host sees: layers stacked by precedence, looked through by name.
-
-Source: Ansible documentation, "Understanding variable precedence": 22 levels, from role defaults to extra variables;
-and, before all of them, the magic variables that nobody can set.
-"""
+"""All variables that one task on one host sees: the magic ones, then the layers in their order of precedence."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.combining import merge
-from pyplay.source.text import SourceMap
+from pyplay.source.text import SourceMap, origin_of
 from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
-from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
+from pyplay.variables.magic import FALLBACKS, MAGIC
+from pyplay.variables.precedence import FACTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterator
 
+    from pyplay.diagnostics.model import Origin
     from pyplay.inventory.members import Host
     from pyplay.playbook.model import Play, Task
-    from pyplay.variables.layers import StaticLayers
-    from pyplay.variables.manager import VariableManager
+    from pyplay.variables.place import RunValues
+    from pyplay.variables.precedence import Layer, Stack, Values
 
-    Layer = Mapping[str, Any]
+
+@dataclass(frozen=True, slots=True)
+class ValueSource:
+    """The raw value of a variable, the name of the layer that has it, and where it was written, if anywhere."""
+
+    value: Any
+    layer: str
+    origin: Origin | None
 
 
 class VariableScope:
@@ -32,21 +38,21 @@ class VariableScope:
     `host` is that host in the inventory, None if it is not there. Implements `templating.scope.Scope`.
     """
 
-    __slots__ = ("_inventory_layers", "_merging", "_static", "host", "manager", "name", "play", "task")
+    __slots__ = ("_merging", "_stack", "host", "inventory_vars", "manager", "name", "play", "task")
 
     def __init__(
         self,
-        manager: VariableManager,
+        manager: RunValues,
         name: str | None,
         host: Host | None,
         play: Play | None,
         task: Task | None,
         *,
-        static: StaticLayers,
-        inventory_layers: tuple[Layer, ...],
+        stack: Stack,
+        inventory_vars: Sequence[Values],
     ) -> None:
         self.manager, self.name, self.host, self.play, self.task = manager, name, host, play, task
-        self._static, self._inventory_layers = static, inventory_layers
+        self._stack, self.inventory_vars = stack, inventory_vars
         self._merging = manager.merging
 
     def get(self, name: str, /) -> Any:
@@ -65,34 +71,35 @@ class VariableScope:
         """Give the raw value of `name` that users, facts and the inventory set, or MISSING."""
         if self._merging:
             return self._merged(name)
-        host = self.name
-        if host is None:
-            return _first(self._layers(name), name)
-        # What `_layers` gives, without asking layers that are empty: this is where half of a condition's time would go.
-        static, own = self._static, self.manager.store.layers_of(host)
-        value = self.manager.extra_vars.get(name, MISSING)
-        if value is MISSING and static.upper:
-            value = _first(static.upper, name)
-        if value is MISSING and own.set:
-            value = _first(own.set, name)
-        if value is MISSING and static.middle:
-            value = _first(static.middle, name)
-        if value is MISSING and self.play is not None:
-            value = _first((*own.files, *static.play), name) if own.files else _first(static.play, name)
-        if value is MISSING and (name == "ansible_facts" or name in own.facts):
-            value = _first(self._fact_layers(host, name), name)
-        if value is MISSING and name in HOST_MAGIC:
-            value = HOST_MAGIC[name](self)
+        used = self.manager.store.used
+        for layer, written in self._stack:  # `_layers` without a generator: half of a condition's time goes here
+            if not layer.stored or layer.stored in used:
+                for values in written or layer.read(self, name):
+                    if name in values:
+                        return values[name]
+        return MISSING
+
+    def source_of(self, name: str) -> ValueSource | None:
+        """Return where the value of `name` comes from, None if it is undefined.
+
+        Of a mapping that is merged from several layers, the strongest layer is named.
+        """
+        value = self.get(name)
         if value is MISSING:
-            value = _first(self._inventory_layers, name)
-        return _first(static.lower, name) if value is MISSING else value
+            return None
+        if name not in MAGIC or MAGIC[name](self) is MISSING:
+            for layer, values in self._layers(name):
+                if name in values:
+                    key_origin = values.key_origins.get(name) if isinstance(values, SourceMap) else None
+                    return ValueSource(value, layer.name, key_origin or origin_of(values[name]))
+        return ValueSource(value, "magic variables", None)
 
     def defined(self, names: frozenset[str]) -> set[str]:
         """Give those of `names` that users, facts or the inventory set, with one look per layer."""
         found: set[str] = set()
-        for layer in self._layers(""):
-            if layer:
-                found |= layer.keys() & names
+        for _, values in self._layers(""):
+            if values:
+                found |= values.keys() & names
         if self.name is not None and self.manager.inject_facts:
             facts = self.manager.store.facts(self.name).keys() & names
             found.update(name for name in facts if may_be_injected(name))
@@ -100,8 +107,8 @@ class VariableScope:
 
     def names(self) -> Iterator[str]:
         """Give the names of all variables."""
-        for layer in self._layers(None):
-            for name in list(layer):  # a layer may grow in another thread
+        for _, values in self._layers(None):
+            for name in list(values):  # a layer may grow in another thread
                 if name not in MAGIC:
                     yield name
         for name, magic in MAGIC.items():
@@ -114,59 +121,22 @@ class VariableScope:
 
     def is_fact(self, name: str, /) -> bool:
         """Whether the value of `name` is a fact."""
-        if self.name is None:
+        if self.name is None or name not in self.manager.store.facts(self.name) or not may_be_injected(name):
             return False
-        facts = self.manager.store.facts(self.name)
-        if name not in facts:
-            return False
-        return next((layer is facts for layer in self._layers(name) if name in layer), False)
+        source = self.source_of(name)
+        return source is not None and source.layer == FACTS.name
 
-    def _layers(self, name: str | None) -> Iterator[Layer]:
-        """Give the layers that may hold `name` (None: all of them), highest precedence first."""
-        static, store, host = self._static, self.manager.store, self.name
-        yield self.manager.extra_vars
-        yield from static.upper
-        if host is not None:
-            yield store.layer("set_facts", host)
-            yield store.layer("include_vars", host)
-        yield from static.middle
-        if self.play is not None:
-            if host is not None:
-                yield store.layer("vars_files", host)
-            yield store.layer("vars_files", "")
-            yield store.layer("prompts", "")
-            if host is None:
-                yield self.play.file_vars
-            yield from static.play
-        if host is not None:
-            yield from self._fact_layers(host, name)
-            yield from self._host_magic(name)
-            yield from self._inventory_layers
-        yield from static.lower
-
-    def _fact_layers(self, host: str, name: str | None) -> Iterator[Layer]:
-        store = self.manager.store
-        if name is None or name == "ansible_facts":
-            yield {"ansible_facts": store.ansible_facts(host)}
-        if self.manager.inject_facts:
-            facts = store.facts(host)
-            if name is None:
-                yield {fact: value for fact, value in facts.items() if may_be_injected(fact)}
-            elif name in facts and may_be_injected(name):
-                yield facts
-
-    def _host_magic(self, name: str | None) -> Iterator[Layer]:
-        names = HOST_MAGIC if name is None else (name,) if name in HOST_MAGIC else ()
-        for each in names:
-            value = HOST_MAGIC[each](self)
-            if value is not MISSING:
-                yield {each: value}
+    def _layers(self, name: str | None) -> Iterator[tuple[Layer, Values]]:
+        """Yield the mappings that may hold `name` (None: any name), strongest first, each with its layer."""
+        for layer, written in self._stack:
+            for values in written or layer.read(self, name):
+                yield layer, values
 
     def _merged(self, name: str) -> Any:
         """Give `name` with mappings of all layers merged, as `hash_behaviour = merge` asks for."""
         found: list[Any] = []
-        for layer in self._layers(name):
-            value = layer.get(name, MISSING)
+        for _, values in self._layers(name):
+            value = values.get(name, MISSING)
             if value is MISSING:
                 continue
             found.append(value)
@@ -180,12 +150,3 @@ class VariableScope:
         for value in reversed(found):
             result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
         return result
-
-
-def _first(layers: Iterable[Layer], name: str) -> Any:
-    """Give the value of `name` in the first of `layers` that has it, or MISSING."""
-    for layer in layers:
-        value = layer.get(name, MISSING)
-        if value is not MISSING:
-            return value
-    return MISSING

@@ -7,11 +7,10 @@ its round, and decodes those of a host and layer when they are asked for.
 from __future__ import annotations
 
 import threading
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
 
 from pyplay.source.combining import add_vars
 from pyplay.variables.changes import change_inventory
-from pyplay.variables.facts import namespaced
 from pyplay.variables.log import Delta
 
 if TYPE_CHECKING:
@@ -27,15 +26,13 @@ PLAY_LAYERS = ("play", "prompts")
 _NONE: Mapping[str, Any] = {}
 
 
-class HostLayers(NamedTuple):
-    """The layers of one host that hold something, each with what hides it first.
+_PREFIX = "ansible_"
+_WHOLE = frozenset({"ansible_local"})
 
-    `set` are set_facts and include_vars, `files` vars_files, the host's before the play's, and prompts.
-    """
 
-    set: tuple[Mapping[str, Any], ...]
-    files: tuple[Mapping[str, Any], ...]
-    facts: Mapping[str, Any]
+def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
+    """Give `facts` with the names that they have under `ansible_facts`."""
+    return {name if name in _WHOLE else name.removeprefix(_PREFIX): value for name, value in facts.items()}
 
 
 class Store:
@@ -57,7 +54,7 @@ class Store:
         self._layers: dict[str, dict[str, dict[str, Any]]] = {layer: {} for layer in (*HOST_LAYERS, *PLAY_LAYERS)}
         self._pending: dict[tuple[str, str], list[Entry]] = {}
         self._namespaced: dict[str, dict[str, Any]] = {}
-        self._stacks: dict[str, HostLayers] = {}  # what `layers_of` found, until something of it changes
+        self.used: set[str] = set()  # the layers that anything was ever stored in
         self._lock = threading.RLock()  # templates render in threads; what is pending is decoded by one of them
 
     # writing
@@ -73,7 +70,6 @@ class Store:
             of_play = ("vars_files", *PLAY_LAYERS)
             for layer in of_play:
                 self._layers[layer].clear()
-            self._stacks.clear()
             self._pending = {key: entries for key, entries in self._pending.items() if key[0] not in of_play}
         elif self._inventory is not None:
             change_inventory(self._inventory, delta.values)
@@ -85,7 +81,7 @@ class Store:
         with self._lock:
             for entry in self._log.advance(position):
                 if entry.layer in self._layers:
-                    self._outdate(entry.host)
+                    self.used.add(entry.layer)
                     self._pending.setdefault((entry.layer, entry.host), []).append(entry)
                 else:
                     self.apply(Delta(entry.host, entry.layer, self._log.values(entry)))
@@ -93,39 +89,18 @@ class Store:
     def _merge(self, layer: str, host: str, values: Mapping[str, Any]) -> None:
         merging = self.merging and layer == "include_vars"  # no others (observed with ansible-core 2.21)
         add_vars(self._layers[layer].setdefault(host, {}), values, merging=merging)
-        self._outdate(host)
+        self.used.add(layer)
         if layer == "facts":
             self._namespaced.pop(host, None)
 
     def _forget(self, layer: str, host: str) -> None:
         self._layers[layer].pop(host, None)
         self._pending.pop((layer, host), None)
-        self._outdate(host)
         if layer == "facts":
             self._namespaced.pop(host, None)
             self._from_cache.add(host)
 
-    def _outdate(self, host: str) -> None:
-        """Forget which layers of `host` hold something; those of the play are everybody's."""
-        if host:
-            self._stacks.pop(host, None)
-        else:
-            self._stacks.clear()
-
     # reading
-
-    def layers_of(self, host: str) -> HostLayers:
-        """Give the layers of `host` that hold something. Do not change them."""
-        found = self._stacks.get(host)
-        if found is None:
-            with self._lock:
-                read = self.layer
-                own = (read("set_facts", host), read("include_vars", host))
-                files = (read("vars_files", host), read("vars_files", ""), read("prompts", ""))
-                facts = read("facts", host)
-                found = HostLayers(tuple(filter(None, own)), tuple(filter(None, files)), facts)
-                self._stacks[host] = found
-        return found
 
     def layer(self, layer: str, host: str) -> Mapping[str, Any]:
         """Give the values of `host` in `layer`; those of the play are under the host "". Do not change it."""
@@ -160,7 +135,6 @@ class Store:
             if found:
                 found.update(self._layers["facts"].get(host, _NONE))
                 self._layers["facts"][host] = found
-                self._outdate(host)
                 self._namespaced.pop(host, None)
             self._from_cache.add(host)  # only now: until then others wait for the lock
 

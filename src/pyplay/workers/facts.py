@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
-from pyplay.variables.facts import may_be_injected, namespaced
+from pyplay.variables.facts import may_be_injected
+from pyplay.variables.store import namespaced
 from pyplay.workers.values import variable
 
 if TYPE_CHECKING:

@@ -1,0 +1,52 @@
+"""Where variables are asked for: what magic variables and the layers of precedence may read."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Protocol
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.inventory.members import Host
+    from pyplay.inventory.model import Inventory
+    from pyplay.playbook.model import Play, Task
+    from pyplay.source.options import RunOptions
+    from pyplay.source.settings import Settings
+    from pyplay.variables.store import Store
+
+
+class RunValues(Protocol):
+    """What is the same for all tasks and hosts of a run. `VariableManager` implements it."""
+
+    inventory: Inventory
+    settings: Settings
+    options: RunOptions
+    store: Store
+    basedir: str
+    merging: bool
+    inject_facts: bool
+    injects_by_default: bool
+
+    @property
+    def groups(self) -> Mapping[str, Sequence[Any]]:
+        """Host names by group name."""
+        ...
+
+    def hostvars_of(self, play: Play | None) -> Mapping[str, Any]:
+        """Return the magic variable `hostvars` as `play` sees it."""
+        ...
+
+
+class Place(Protocol):
+    """A task of a play on the host called `name`; each may be None. `VariableScope` implements it."""
+
+    manager: RunValues
+    name: str | None
+    host: Host | None
+    play: Play | None
+    task: Task | None
+    inventory_vars: Sequence[Mapping[str, Any]]
+
+    def find(self, name: str) -> Any:
+        """Return the raw value that users, facts or the inventory give to `name`, or MISSING."""
+        ...
