@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import graphlib
+from functools import cache
 from pathlib import Path
 
 import pytest
@@ -27,27 +28,21 @@ def module_name(path: Path) -> str:
     return ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
 
 
-def imports_of(path: Path, *, run_time_only: bool = False) -> set[str]:
+@cache
+def imports_of(path: Path) -> set[str]:
     """Give the pyplay modules that `path` imports, without the leading `pyplay.`."""
     tree = ast.parse(path.read_text())
-    guarded: set[ast.AST] = set()
-    if run_time_only:
-        for node in ast.walk(tree):
-            if isinstance(node, ast.If) and "TYPE_CHECKING" in ast.dump(node.test):
-                guarded.update(child for statement in node.body for child in ast.walk(statement))
     found: set[str] = set()
     for node in ast.walk(tree):
-        if node in guarded:
-            continue
         if isinstance(node, ast.Import):
             found.update(alias.name for alias in node.names)
         elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
             found.update({node.module} | {f"{node.module}.{alias.name}" for alias in node.names})
-    modules = {module_name(p) for p in SOURCE.rglob("*.py")}
-    return {name.removeprefix("pyplay.") for name in found if name.startswith("pyplay.")} & modules
+    return {name.removeprefix("pyplay.") for name in found if name.startswith("pyplay.")} & MODULES
 
 
 FILES = sorted(p for p in SOURCE.rglob("*.py") if p.name != "__main__.py")
+MODULES = {module_name(path) for path in FILES}
 
 
 @pytest.mark.parametrize("path", FILES, ids=[module_name(p) or "pyplay" for p in FILES])
@@ -65,7 +60,8 @@ def test_imports_point_down(path: Path) -> None:
 
 
 def test_there_are_no_import_cycles() -> None:
-    graph = {module_name(p): {t for t in imports_of(p, run_time_only=True) if t != module_name(p)} for p in FILES}
+    """Imports inside functions and under TYPE_CHECKING count, too."""
+    graph = {module_name(p): {t for t in imports_of(p) if t != module_name(p)} for p in FILES}
     try:
         tuple(graphlib.TopologicalSorter(graph).static_order())
     except graphlib.CycleError as error:

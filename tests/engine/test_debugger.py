@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.engine.debugger import QuitRun
+from pyplay.engine.stepper import QuitRun
 
 
 def once_failed(stage: Any) -> Any:

@@ -30,7 +30,8 @@ def of_the_user(value: str) -> str:
 def test_it_is_told_before(expression: str, expected: str) -> None:
     told: list[str] = []
     of_the_user.__module__ = "plugin"
-    environment = standard_environment(load_settings({}, "/"), filters={"of_the_user": of_the_user})
-    environment.outside = told.append
+    environment = standard_environment(
+        load_settings({}, "/"), filters={"of_the_user": of_the_user}, outside=told.append
+    )
     Templar(environment, MapScope({})).render(Trusted("{{ " + expression + " }}"))
     assert told == [expected] * bool(expected)

@@ -96,8 +96,9 @@ class Bench:
     def __post_init__(self) -> None:
         settings = load_settings({"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3"}, self.basedir)
         self.settings = settings
-        self.environment = TemplateEnvironment(settings, filters=FILTERS, tests=TESTS, lookups=GuardedLookups(LOOKUPS))
-        self.environment.outside = refuse_outside
+        self.environment = TemplateEnvironment(
+            settings, filters=FILTERS, tests=TESTS, lookups=GuardedLookups(LOOKUPS), outside=refuse_outside
+        )
         self.builder = ModuleBuilder(ModuleSearch(settings, [self.basedir]))
         self.play = Play(id=1, path=f"{self.basedir}/site.yml", basedir=self.basedir, origin=Origin("site.yml", 1, 1))
         self.base: dict[str, Any] = {"ansible_connection": "local", "inventory_hostname": "h1"}

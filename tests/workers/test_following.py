@@ -11,7 +11,7 @@ from pyplay.inventory.model import Inventory
 from pyplay.playbook.model import Role
 from pyplay.source.text import Trusted
 from pyplay.variables.codec import Codec
-from pyplay.variables.log import Delta, LogWriter
+from pyplay.variables.log import Delta, LogReader, LogWriter
 from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
 from pyplay.workers.executor import WorkerLost
@@ -38,7 +38,13 @@ class Run:
             inventory.add_host(name, [], {"ansible_connection": Trusted("local")})
         self.log = LogWriter()
         variables = VariableManager(
-            inventory, [self.play], bench.settings, {}, bench.options, Store(inventory), environment=bench.environment
+            inventory,
+            [self.play],
+            bench.settings,
+            {},
+            bench.options,
+            Store(inventory, log=LogReader(self.log.fd)),
+            environment=bench.environment,
         )
         known = Known(tasks, {1: self.play}, Codec([self.play], [], tasks.values()))
         setup = WorkerSetup(

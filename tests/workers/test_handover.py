@@ -18,7 +18,8 @@ from pyplay.source.settings import load_settings
 from pyplay.source.text import origin_of
 from pyplay.workers import handover as handing
 from pyplay.workers.early import early_zygote
-from pyplay.workers.handover import Handover, hand_over, packed
+from pyplay.workers.handover import hand_over, packed
+from pyplay.workers.inputs import Handover
 
 if TYPE_CHECKING:
     from pathlib import Path

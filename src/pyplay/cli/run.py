@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.variables import LateVariables
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
-from pyplay.workers.handover import Handover, hand_over
+from pyplay.workers.handover import hand_over
+from pyplay.workers.inputs import Handover
 from pyplay.workers.known import Known
 from pyplay.workers.pool import WorkerPool
 from pyplay.workers.zygote import collect_seldom

@@ -10,8 +10,9 @@ from enum import Enum
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.dataclass import replace
-from pyplay.diagnostics.errors import AuthorError, PyplayError
+from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.patterns import late_pattern
+from pyplay.engine.stepper import QuitRun
 from pyplay.source.text import Trusted
 
 if TYPE_CHECKING:
@@ -24,10 +25,6 @@ if TYPE_CHECKING:
 
 _ASSIGN = late_pattern(r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)")
 _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pdate_task), r(edo), c(ontinue), q(uit)"
-
-
-class QuitRun(PyplayError):  # noqa: N818  # the person's wish, not a fault
-    """The person at the debugger ended the run."""
 
 
 class Verdict(Enum):

@@ -4,10 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.engine.debugger import QuitRun
+from pyplay.diagnostics.errors import PyplayError
 
 if TYPE_CHECKING:
     from pyplay.workers.terminal import Terminal
+
+
+class QuitRun(PyplayError):  # noqa: N818  # the person's wish, not a fault
+    """The person at the terminal ended the run, under --step or in the debugger."""
 
 
 class Stepper:

@@ -138,6 +138,10 @@ class VarsFiles:
         """Leave the callback out: it belongs to this process."""
         return {**self.__dict__, "on_warning": None}
 
+    def send_warnings_to(self, on_warning: Callable[[Diagnostic], None]) -> None:
+        """Warn through `on_warning` from now on: another process has taken these files over."""
+        self.on_warning = on_warning
+
     def group(self, name: str) -> SourceMap | None:
         """Give the variables of the group `name`, None if there are none. Raises PlaybookError."""
         return self._get("group_vars", name)

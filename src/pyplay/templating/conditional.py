@@ -24,7 +24,7 @@ from pyplay.templating.undefined import Undefined, UndefinedUse
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.rendering import Renderer
 
 _EMBEDDED = re.compile(r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\{\{(.*?)\}\}""")
 
@@ -36,7 +36,7 @@ class Verdict(NamedTuple):
     condition: Any = None
 
 
-def check(templar: Templar, value: Any) -> Verdict:
+def check(templar: Renderer, value: Any) -> Verdict:
     """Tell whether `value`, one condition or several, holds. Later ones are not looked at once one does not hold.
 
     Raises TemplateError for what is no condition or not boolean, UndefinedError.
@@ -50,7 +50,7 @@ def check(templar: Templar, value: Any) -> Verdict:
     return Verdict(holds=True)
 
 
-def holds(templar: Templar, condition: Any) -> bool:
+def holds(templar: Renderer, condition: Any) -> bool:
     """Tell whether one condition holds. Raises as `check`."""
     if condition is None or isinstance(condition, bool):
         return condition is not False
@@ -75,7 +75,7 @@ def holds(templar: Templar, condition: Any) -> bool:
         raise faults.undefined_error(error.undefined, templar, origin) from error
 
 
-def _evaluate(templar: Templar, condition: Trusted, text: str) -> Any:
+def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
     if templar.environment.takes_old and "{{" in text and not is_one_template(text):
         opened = _EMBEDDED.sub(lambda match: f"({match[1].strip()})" if match[1] else match[0], text)
         if opened != text:
@@ -92,7 +92,7 @@ def _evaluate(templar: Templar, condition: Trusted, text: str) -> Any:
     return result
 
 
-def _boolean(templar: Templar, result: Any, condition: Any, origin: Origin | None) -> bool:
+def _boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | None) -> bool:
     if isinstance(result, bool):
         return result
     if result is OMIT:
@@ -132,7 +132,7 @@ def _mend(result: Any, condition: Any) -> str:
     return f"write `{text} | length > 0`"
 
 
-def _not_an_expression(templar: Templar, condition: Any) -> bool:
+def _not_an_expression(templar: Renderer, condition: Any) -> bool:
     message = f"a condition must be an expression or a boolean, this is {_kind(condition)}"
     if not templar.environment.broken_conditionals:
         raise TemplateError.of(
@@ -142,7 +142,7 @@ def _not_an_expression(templar: Templar, condition: Any) -> bool:
     return bool(condition)
 
 
-def _empty(templar: Templar, condition: str) -> bool:
+def _empty(templar: Renderer, condition: str) -> bool:
     message, mend = "the condition is empty", "leave it out, or write the expression"
     if not templar.environment.broken_conditionals:
         raise TemplateError.of("empty-condition", message, origin_of(condition), help=mend)
@@ -150,7 +150,7 @@ def _empty(templar: Templar, condition: str) -> bool:
     return True
 
 
-def _accept(templar: Templar, message: str, origin: Origin | None, mend: str) -> None:
+def _accept(templar: Renderer, message: str, origin: Origin | None, mend: str) -> None:
     templar.notices.append(Diagnostic("broken-condition", message, origin, help=mend, severity=Severity.WARNING))
 
 

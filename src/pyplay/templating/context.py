@@ -19,7 +19,7 @@ from pyplay.source.reads import check_words
 from pyplay.templating.scope import MISSING
 
 if TYPE_CHECKING:
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.rendering import Renderer
 
 
 _RUNTIME = {name: getattr(runtime, name) for name in runtime.exported}
@@ -37,7 +37,7 @@ class NameView(Mapping[str, Any]):
 class VarsView(NameView):
     """All variables of a templar by name, rendered when they are read: what `vars` is."""
 
-    def __init__(self, templar: Templar, local: Mapping[str, Any] | None = None) -> None:
+    def __init__(self, templar: Renderer, local: Mapping[str, Any] | None = None) -> None:
         self.templar = templar
         self.local = local or {}
 
@@ -87,7 +87,7 @@ class ScopeContext(Context):
         name: str | None,
         blocks: dict[str, Any],
         globals: Any = None,  # noqa: A002  # Jinja's name
-        templar: Templar | None = None,
+        templar: Renderer | None = None,
     ) -> None:
         # All that Jinja's own sets, but for what is seldom read: one of these is made for every template rendered.
         self.parent, self.vars, self.environment, self.name = parent, {}, environment, name
@@ -169,7 +169,7 @@ class ScopedTemplate(jinja2.Template):
         del shared  # nothing is copied either way
         return derive(self.environment, self.name, self.blocks, vars, locals)
 
-    def open(self, templar: Templar, local: dict[str, Any] | None = None) -> Iterator[Any]:
+    def open(self, templar: Renderer, local: dict[str, Any] | None = None) -> Iterator[Any]:
         """Render for `templar`, giving the parts one after another."""
         context = ScopeContext(self.environment, local or {}, self.name, self.blocks, None, templar)
         return cast("Iterator[Any]", self.root_render_func(context))

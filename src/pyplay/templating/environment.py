@@ -5,7 +5,7 @@ from __future__ import annotations
 import codecs
 import os
 import re
-import threading
+from functools import partial
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, cast
 
@@ -26,19 +26,19 @@ from pyplay.templating.lexer import TemplateLexer
 from pyplay.templating.marks import DISK, is_lazy
 from pyplay.templating.members import hides
 from pyplay.templating.omit import OMIT
+from pyplay.templating.rendering import RenderState
 from pyplay.templating.secrets import SecretTexts
 from pyplay.templating.undefined import Unchosen, Undefined
 from pyplay.templating.values import concat, finish
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterator, Mapping
 
     from jinja2 import nodes
     from jinja2.lexer import Lexer
 
-    from pyplay.diagnostics.model import Diagnostic
     from pyplay.templating.calls import Elsewhere
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.rendering import Renderer
 
 MAX_COMPILED = 20_000
 MAX_TEMPLATES = 500
@@ -52,16 +52,6 @@ _PATH = re.compile(r"\{\{\s*([A-Za-z_]\w*(?:\.[A-Za-z_]\w*)*)\s*\}\}\n?", re.ASC
 _WORDS = frozenset({"true", "false", "none", "True", "False", "None", "not", "and", "or", "in", "is", "if", "else"})
 
 
-class State(threading.local):
-    """What is going on in this thread: templates being rendered (for cycles) and the templar that includes load for."""
-
-    def __init__(self) -> None:
-        self.stack: list[tuple[int, int, str]] = []
-        self.template = ""  # the innermost one
-        self.sink: list[Diagnostic] | None = None  # where notices of the outermost one go
-        self.templar: Templar | None = None
-
-
 def _nothing(_at: str) -> None:
     """Do nothing."""
 
@@ -73,10 +63,41 @@ class JinjaEnvironment(SandboxedEnvironment):
     context_class = ScopeContext
     template_class = ScopedTemplate
     concat = staticmethod(concat)  # native: gives any object
-    owner: TemplateEnvironment
-    own_lexer: TemplateLexer
     checks_output = False
     options: Mapping[str, Any] = MappingProxyType({})
+
+    def __init__(
+        self,
+        owner: TemplateEnvironment,
+        extensions: list[str],
+        filters: Mapping[str, Any],
+        tests: Mapping[str, Any],
+        elsewhere: Mapping[str, Elsewhere],
+    ) -> None:
+        super().__init__(
+            extensions=extensions,
+            undefined=Undefined,
+            trim_blocks=True,
+            optimized=False,
+            auto_reload=False,
+            cache_size=0,
+        )
+        self.owner = owner
+        self.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
+        self.own_lexer = TemplateLexer(self, raw=True)
+        own: Any = self
+        table = partial(CallTable, outside=owner.outside, secrets=owner.secrets)
+        self.filters = table("filter", filters, {**own.filters, **ENGINE_FILTERS}, elsewhere.get("filter"))
+        self.tests = table("test", tests, own.tests, elsewhere.get("test"))
+        names = globals_of(self)
+        names.update(functions.GLOBALS, omit=OMIT, now=watched(functions.now, owner.outside))
+        names[EMBEDDED] = functions.render_constant
+
+    def for_files(self, options: Mapping[str, Any]) -> JinjaEnvironment:
+        """Return a copy for template files with Jinja's `options`."""
+        copy = self.overlay(**options)
+        copy.own_lexer, copy.checks_output, copy.options = TemplateLexer(copy, raw=False), True, dict(options)
+        return copy
 
     @property
     def lexer(self) -> Lexer:
@@ -159,17 +180,17 @@ class Compiled:
     newlines: int = 0
     loads: bool = False
 
-    def run(self, templar: Templar) -> Any:
+    def parts(self, templar: Renderer) -> Iterator[Any]:
+        """Render it for `templar`, part by part."""
+        return self.template.open(templar)
+
+    def run(self, templar: Renderer) -> Any:
         """Give the native value, not yet finished: undefined members and lazy containers are in it."""
         if not self.loads:
             value = concat(self.template.open(templar))
         else:
-            state = templar.environment.state
-            before, state.templar = state.templar, templar
-            try:
+            with templar.environment.state.loading_for(templar):
                 value = concat(self.template.open(templar))
-            finally:
-                state.templar = before
         if self.newlines and isinstance(value, str):
             return value + "\n" * max(0, self.newlines - (len(value) - len(value.rstrip("\n"))))
         return value
@@ -183,7 +204,7 @@ class PathTemplate:
     keys: tuple[str, ...]
     newlines: int = 0
 
-    def run(self, templar: Templar) -> Any:
+    def run(self, templar: Renderer) -> Any:
         """Give the native value, as `Compiled.run`."""
         value = templar.variable(self.name)
         environment = templar.environment.jinja
@@ -202,7 +223,8 @@ class TemplateEnvironment:
     `filters`, `tests` and `lookups` are functions by name, short or `ansible.builtin.` name; they may be mappings that
     find plugins when asked. `settings` gives `jinja2_extensions` and `allow_broken_conditionals`. `inventory_hostnames`
     and `read_bytes` are what lookups need of the outside (see `LookupCall`). `elsewhere` finds, by kind (filter, test),
-    functions of short names that nothing else has. `secrets` collects decrypted texts.
+    functions of short names that nothing else has. `secrets` collects decrypted texts. `outside` is called before a
+    template looks at `marks.DISK` or `marks.CLOCK`.
     """
 
     def __init__(
@@ -216,14 +238,15 @@ class TemplateEnvironment:
         inventory_hostnames: Callable[[str], list[str]] | None = None,
         read_bytes: Callable[[str], bytes] | None = None,
         elsewhere: Mapping[str, Elsewhere] | None = None,
+        outside: Callable[[str], object] | None = None,
     ) -> None:
         self.settings = settings
         self.lookups: Mapping[str, Callable[..., Any]] = lookups if lookups is not None else {}
         self.secrets = secrets if secrets is not None else SecretTexts()
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
-        self.outside: Callable[[str], object] = _nothing  # told what is about to be looked at: `marks.DISK`, `CLOCK`
-        self.state = State()
+        self.outside = outside or _nothing
+        self.state = RenderState()
         self.told: set[str] = set()  # deprecations that this process has said, of those said once
         self.jinja = self._make_jinja(filters or {}, tests or {}, elsewhere or {})
         self._compiled: dict[str, Compiled | PathTemplate] = {}
@@ -231,9 +254,6 @@ class TemplateEnvironment:
         self._templates: dict[tuple[str, str | None, int], Compiled] = {}
         self._files: dict[tuple[str, int, int, int], jinja2.Template] = {}
         self._overlays: dict[tuple[tuple[str, Any], ...], JinjaEnvironment] = {}
-
-    def _look(self, at: str) -> None:
-        self.outside(at)
 
     def _make_jinja(
         self, filters: Mapping[str, Any], tests: Mapping[str, Any], elsewhere: Mapping[str, Elsewhere]
@@ -243,33 +263,7 @@ class TemplateEnvironment:
             from pyplay.templating.extensions import check_extensions  # noqa: PLC0415  # few have any
 
             check_extensions(extensions)
-        jinja = JinjaEnvironment(
-            extensions=extensions,
-            undefined=Undefined,
-            trim_blocks=True,
-            optimized=False,
-            auto_reload=False,
-            cache_size=0,
-        )
-        jinja.owner = self
-        jinja.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
-        jinja.own_lexer = TemplateLexer(jinja, raw=True)
-        own: Any = jinja
-        jinja.filters = CallTable(
-            "filter",
-            filters,
-            {**own.filters, **ENGINE_FILTERS},
-            elsewhere.get("filter"),
-            outside=self._look,
-            secrets=self.secrets,
-        )
-        jinja.tests = CallTable(
-            "test", tests, own.tests, elsewhere.get("test"), outside=self._look, secrets=self.secrets
-        )
-        jinja_globals = globals_of(jinja)
-        jinja_globals.update(functions.GLOBALS, omit=OMIT, now=watched(functions.now, self._look))
-        jinja_globals[EMBEDDED] = functions.render_constant
-        return jinja
+        return JinjaEnvironment(self, extensions, filters, tests, elsewhere)
 
     def make_ready(self) -> None:
         """Compile the patterns that templates are read with, for all processes that are forked later.
@@ -354,9 +348,7 @@ class TemplateEnvironment:
         key = tuple(sorted(options.items()))
         found = self._overlays.get(key)
         if found is None:
-            found = self._overlays[key] = self.jinja.overlay(**options)
-            found.own_lexer, found.checks_output = TemplateLexer(found, raw=False), True
-            found.options = dict(options)
+            found = self._overlays[key] = self.jinja.for_files(options)
         return found
 
     def _path(self, text: str) -> PathTemplate | None:

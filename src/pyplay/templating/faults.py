@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from types import TracebackType
 
     from pyplay.templating.calls import CallTable
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.rendering import Renderer
 
 _NO_CALL = late_pattern(r"[Nn]o (filter|test) named '([^']*)'")
 _FOREIGN = (
@@ -53,7 +53,7 @@ _TOKEN = late_pattern(r"got '([^']+)'|unexpected(?: char)? '([^']+)'|^'([^']+)' 
 _MAX_SHOWN = 60
 
 
-def undefined_error(undefined: Undefined, templar: Templar, used: Origin | None = None) -> UndefinedError:
+def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None = None) -> UndefinedError:
     """Give the error of using `undefined`; `used` is where the outermost template stands."""
     name, text = undefined.name, undefined.text
     origin = undefined.origin or used
@@ -69,7 +69,7 @@ def undefined_error(undefined: Undefined, templar: Templar, used: Origin | None 
     return UndefinedError([Diagnostic(code, undefined.message, origin, length=length, help=helps, notes=notes)])
 
 
-def _lacks_facts(undefined: Undefined, templar: Templar) -> bool:
+def _lacks_facts(undefined: Undefined, templar: Renderer) -> bool:
     """Tell whether what is undefined was probably meant for a fact, and there are none at all."""
     if undefined.owner is missing:
         facts = templar.scope.get("ansible_facts")
@@ -85,7 +85,7 @@ def _members(value: Any) -> Iterable[Any]:
     return (n for n in dir(value) if not n.startswith("_"))
 
 
-def template_error(error: Exception, text: str, origin: Origin | None, templar: Templar) -> AuthorError:
+def template_error(error: Exception, text: str, origin: Origin | None, templar: Renderer) -> AuthorError:
     """Give `error`, which came out of the template `text` at `origin`, as a diagnostic."""
     if isinstance(error, UndefinedUse):
         return undefined_error(error.undefined.placed(text, origin), templar, origin)
@@ -108,7 +108,9 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
     return TemplateError.of("template-failed", f"in template {_shown(text)}: {message}", origin, help=helps)
 
 
-def _syntax_error(error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None, templar: Templar) -> AuthorError:
+def _syntax_error(
+    error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None, templar: Renderer
+) -> AuthorError:
     message = error.message or "the template cannot be read"
     if error.filename:  # of a template file, perhaps one that another includes
         origin, text = Origin(error.filename, error.lineno), ""
@@ -126,7 +128,7 @@ def _syntax_error(error: jinja2.TemplateSyntaxError, text: str, origin: Origin |
     return TemplateError([told])
 
 
-def _mend(text: str, origin: Origin | None, templar: Templar) -> str:
+def _mend(text: str, origin: Origin | None, templar: Renderer) -> str:
     """Return the help for a template that cannot be read: the line as it should be; "" where that is not known."""
     jinja: Any = templar.environment.jinja
     is_expression = "{{" not in text and "{%" not in text
@@ -146,7 +148,7 @@ def _mend(text: str, origin: Origin | None, templar: Templar) -> str:
     return f"write: {line.replace(text.strip(), mended.strip(), 1) if text.strip() in line else mended.strip()}"
 
 
-def unknown_call(kind: str, name: str, text: str, origin: Origin | None, templar: Templar) -> Diagnostic:
+def unknown_call(kind: str, name: str, text: str, origin: Origin | None, templar: Renderer) -> Diagnostic:
     """Return the diagnostic of a filter or test (`kind`) that is not there, which the template `text` names."""
     jinja: Any = templar.environment.jinja
     table: CallTable = jinja.filters if kind == "filter" else jinja.tests

@@ -21,12 +21,12 @@ from pyplay.templating.values import finish, plain, trust_kept
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.rendering import Renderer
 
 ERRORS = ("strict", "warn", "ignore")
 
 
-def find_lookup(templar: Templar, name: str) -> Callable[..., Any]:
+def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
     """Give the lookup of that name, bare or with `ansible.builtin.` before it. Raises LookupFailed."""
     lookups = templar.environment.lookups
     bare = short_name(name)
@@ -39,7 +39,7 @@ def find_lookup(templar: Templar, name: str) -> Callable[..., Any]:
 
 
 def run_lookup(
-    templar: Templar, name: str, terms: Any, options: dict[str, Any] | None = None, *, wantlist: bool = True
+    templar: Renderer, name: str, terms: Any, options: dict[str, Any] | None = None, *, wantlist: bool = True
 ) -> list[Any]:
     """Give the list that the lookup `name` makes of `terms`, which are resolved, as plain data.
 
@@ -68,7 +68,7 @@ def run_lookup(
         raise LookupFailed(f"lookup '{name}': {error or type(error).__name__}") from error
 
 
-def call_lookup(templar: Templar, name: str, terms: list[Any], options: dict[str, Any], *, wantlist: bool) -> Any:
+def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[str, Any], *, wantlist: bool) -> Any:
     """Call the lookup `name` as templates do.
 
     `errors` among the options says what a failure is: an error (`strict`), a warning (`warn`) or nothing (`ignore`);

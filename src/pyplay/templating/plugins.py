@@ -22,19 +22,21 @@ def standard_environment(
     tests: Functions | None = None,
     lookups: Functions | None = None,
     elsewhere: Mapping[str, Callable[[str], Callable[..., Any] | None]] | None = None,
+    guard_lookups: Callable[[Functions], Functions] | None = None,
     **services: Any,
 ) -> TemplateEnvironment:
     """Give the template environment of a run.
 
     `filters`, `tests` and `lookups` are users' own (see `user_plugins`), mappings that may grow while the run goes on;
     they go before those of pyplay, which go before Jinja's. `elsewhere` finds, by kind, functions of short names that
-    nothing else has. `services` are the other arguments of TemplateEnvironment.
+    nothing else has. `guard_lookups` wraps all lookups. `services` are the other arguments of TemplateEnvironment.
     """
+    every_lookup = all_lookups(lookups, (elsewhere or {}).get("lookup"))
     return TemplateEnvironment(
         settings,
         filters=layered(filters, FILTERS),
         tests=layered(tests, TESTS),
-        lookups=all_lookups(lookups, (elsewhere or {}).get("lookup")),
+        lookups=guard_lookups(every_lookup) if guard_lookups else every_lookup,
         elsewhere=elsewhere,
         **services,
     )

@@ -141,6 +141,11 @@ class Templar:
             subdir=self.subdir,
         )
 
+    def searching_first(self, directory: str) -> Templar:
+        """Return a templar that searches files in `directory` before all others."""
+        path = (directory, *self.search_path)
+        return type(self)(self.environment, self.scope, search_path=path, basedir=self.basedir, notices=self.notices)
+
     def take_notices(self) -> list[Diagnostic]:
         """Give the warnings and deprecations since the last call, each once."""
         if not self.notices:
@@ -305,10 +310,8 @@ class Templar:
         entry = (id(self.scope), id(template), name or template)
         if entry in stack or len(stack) >= MAX_DEPTH:
             raise faults.recursion_error(_cycle(stack, entry), origin_of(template))
-        if not stack:
-            state.sink = self.notices
+        outer = state.enter(template, self.notices)
         stack.append(entry)
-        around, state.template = state.template, template
         try:
             value = compiled.run(self)
         except UndefinedUse as error:
@@ -321,7 +324,7 @@ class Templar:
             self._fail(error, template)
         finally:
             stack.pop()
-            state.template = around
+            state.leave(outer)
         if isinstance(value, Undefined):
             return value.placed(template, origin_of(template))
         return value

@@ -19,7 +19,7 @@ from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import concat, finish, text_of
 
 if TYPE_CHECKING:
-    from pyplay.templating.templar import Templar
+    from pyplay.templating.rendering import Renderer
 
 HEADER = "#jinja2:"
 OPTIONS = {
@@ -42,7 +42,7 @@ _ENTRY = late_pattern(r"""\s*([A-Za-z_]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|
 _ESCAPES = {"\\n": "\n", "\\r": "\r", "\\t": "\t", "\\\\": "\\"}
 
 
-def render_text(templar: Templar, content: str, *, path: str | None = None, **options: Any) -> str:
+def render_text(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> str:
     """Give the text of the template `content`; newlines at its end are kept.
 
     `path` is the file it was read from: errors name it, and includes are searched in its directory too. `options` are
@@ -52,7 +52,7 @@ def render_text(templar: Templar, content: str, *, path: str | None = None, **op
     return _text(render_native(templar, content, path=path, **options), templar, path)
 
 
-def render_native(templar: Templar, content: str, *, path: str | None = None, **options: Any) -> Any:
+def render_native(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> Any:
     """Give the template `content` as `render_text` does, but an expression alone as its object (lookup `template`).
 
     The result is not finished: it may be undefined, or hold what is. Text ends with at least as many newlines as
@@ -62,17 +62,16 @@ def render_native(templar: Templar, content: str, *, path: str | None = None, **
     body, header = split_header(content, path)
     set_options.update(header)
     shift = 1 if header else 0
-    templar = _beside(templar, path)
+    if path:
+        templar = templar.searching_first(os.path.dirname(os.path.abspath(path)))  # noqa: PTH100, PTH120  # plain strings
     origin = Origin(path) if path else None
     state = templar.environment.state
-    before, state.templar = state.templar, templar
-    around, state.template = state.template, Trusted("", origin)
-    if not state.stack:
-        state.sink = templar.notices
+    outer = state.enter(Trusted("", origin), templar.notices)
     try:
         compiled = templar.environment.compile_template(body, set_options, path)
         newline = str(set_options.get("newline_sequence") or "\n")
-        return _with_newlines(concat(compiled.template.open(templar)), content, newline)
+        with state.loading_for(templar):
+            return _with_newlines(concat(compiled.parts(templar)), content, newline)
     except UndefinedUse as error:
         place = faults.place_in_files(path, error, shift) if path else None
         return error.undefined.placed("", place or origin)
@@ -83,7 +82,7 @@ def render_native(templar: Templar, content: str, *, path: str | None = None, **
         place = faults.place_in_files(path, error, shift) if path else None
         raise (faults.placed_in_file(fault, path, place) if path else fault) from error
     finally:
-        state.templar, state.template = before, around
+        state.leave(outer)
 
 
 def _with_newlines(value: Any, content: str, newline: str) -> Any:
@@ -99,21 +98,11 @@ def _newlines_at_end(text: str) -> int:
     return max(end.count("\n"), end.count("\r"))
 
 
-def _text(value: Any, templar: Templar, path: str | None) -> str:
+def _text(value: Any, templar: Renderer, path: str | None) -> str:
     try:
         return text_of(finish(value))
     except UndefinedUse as error:
         raise faults.undefined_error(error.undefined, templar, Origin(path) if path else None) from error
-
-
-def _beside(templar: Templar, path: str | None) -> Templar:
-    """Give `templar` with the directory of the template file searched first for includes."""
-    if not path:
-        return templar
-    search_path = (os.path.dirname(os.path.abspath(path)), *templar.search_path)  # noqa: PTH100, PTH120  # plain strings
-    return type(templar)(
-        templar.environment, templar.scope, search_path=search_path, basedir=templar.basedir, notices=templar.notices
-    )
 
 
 def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, Any]]:

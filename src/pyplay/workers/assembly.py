@@ -1,4 +1,4 @@
-"""What a worker makes for itself, once, of what it inherits: its reach, lookups, the context of its tasks."""
+"""What a worker makes for itself, once, of what it inherits: its reach and the context of its tasks."""
 
 from __future__ import annotations
 
@@ -7,11 +7,8 @@ import threading
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Severity
-from pyplay.variables.log import LogReader
-from pyplay.variables.store import Store
-from pyplay.workers.ahead import refuse_outside
 from pyplay.workers.context import TaskContext
-from pyplay.workers.evaluate import Evaluator, GuardedLookups
+from pyplay.workers.evaluate import Evaluator
 from pyplay.workers.executor import Notice
 from pyplay.workers.reach import Reach
 
@@ -29,13 +26,6 @@ def assemble(
     setup: WorkerSetup, emit: Callable[[ItemResult | JobReport | Notice | TaskResult], None], prompter: Prompter
 ) -> tuple[TaskContext, Reach]:
     """Make what this worker's tasks share. Call on the worker's loop."""
-    setup.environment.lookups = GuardedLookups(setup.environment.lookups)
-    setup.environment.outside = refuse_outside
-    if setup.log is not None:
-        before = setup.variables.store
-        setup.variables.store = Store(
-            setup.variables.inventory, log=LogReader(setup.log), cache=before.cache, merging=before.merging
-        )
 
     def tell(diagnostic: Diagnostic) -> None:
         if diagnostic.severity is not Severity.NOTE or setup.options.verbosity > 0:

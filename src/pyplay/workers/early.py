@@ -27,6 +27,7 @@ SHARED = (
     "pyplay.variables.store",
     "pyplay.workers.ahead_rules",
     "pyplay.workers.handover",
+    "pyplay.workers.inputs",
     "pyplay.workers.known",
     "pyplay.workers.messages",
 )

@@ -12,8 +12,11 @@ from pyplay.connection.ssh_library import load_ssh
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import Codec
 from pyplay.variables.fact_cache import fact_cache
+from pyplay.variables.log import LogReader
 from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
+from pyplay.workers.ahead import refuse_outside
+from pyplay.workers.evaluate import GuardedLookups
 from pyplay.workers.ground import Ground
 from pyplay.workers.known import Known
 from pyplay.workers.notices import Notices
@@ -23,7 +26,7 @@ from pyplay.workers.worker import run_worker
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.workers.handover import Handover
+    from pyplay.workers.inputs import Handover
     from pyplay.workers.zygote import RunWorker
 
 
@@ -73,7 +76,7 @@ def setup_of(handover: Handover, log: int) -> WorkerSetup:
     for text in handover.secrets:
         secrets.add(text)
     for files in inventory.vars_files:
-        files.on_warning = notices
+        files.send_warnings_to(notices)
     ground = Ground(
         options,
         settings,
@@ -85,14 +88,16 @@ def setup_of(handover: Handover, log: int) -> WorkerSetup:
     )
     for role in roles.values():
         ground.add_role(role.path)
+    environment = ground.new_environment(guard_lookups=GuardedLookups, outside=refuse_outside)
+    cache = fact_cache(settings, _told_already)
     variables = VariableManager(
         inventory,
         list(plays.values()),
         settings,
         handover.extra_vars,
         options,
-        Store(inventory, cache=fact_cache(settings, _told_already), merging=settings.hash_behaviour == "merge"),
-        environment=ground.environment,
+        Store(inventory, log=LogReader(log), cache=cache, merging=settings.hash_behaviour == "merge"),
+        environment=environment,
         vault=handover.vault,
         on_warning=notices,
     )
@@ -100,7 +105,7 @@ def setup_of(handover: Handover, log: int) -> WorkerSetup:
         options=options,
         settings=settings,
         variables=variables,
-        environment=ground.environment,
+        environment=environment,
         known=Known(
             tasks,
             plays,

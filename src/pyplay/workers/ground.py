@@ -94,7 +94,11 @@ class Ground:
 
     @cached_property
     def environment(self) -> TemplateEnvironment:
-        """The template environment."""
+        """The template environment of a process that may block anywhere."""
+        return self.new_environment()
+
+    def new_environment(self, **guards: Any) -> TemplateEnvironment:
+        """Return a template environment; `guards` are `guard_lookups` and `outside` of `standard_environment`."""
         from pyplay.templating.plugins import standard_environment  # noqa: PLC0415  # Jinja: half of what a listing takes
 
         plugins = self.plugins
@@ -107,6 +111,7 @@ class Ground:
             secrets=self._secrets,
             inventory_hostnames=self._inventory_hostnames,
             read_bytes=self._read_bytes,
+            **guards,
         )
 
     def _inventory_hostnames(self, pattern: str) -> list[str]:

@@ -14,20 +14,15 @@ import pickle
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.playbook.model import Block, Task
 from pyplay.variables.log import open_memory
 from pyplay.workers.early import load
 from pyplay.workers.zygote import Zygote
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Sequence
 
-    from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Role
-    from pyplay.source.options import RunOptions
-    from pyplay.source.settings import Settings
-    from pyplay.source.vault import VaultSecrets
+    from pyplay.workers.inputs import Handover
     from pyplay.workers.zygote import RunWorker
 
 MOST_TASKS, MOST_BYTES = 4000, 1_500_000
@@ -35,28 +30,6 @@ MOST_TASKS, MOST_BYTES = 4000, 1_500_000
 
 _ARG_ORIGINS = list(Task.__slots__).index("arg_origins")
 _NOWHERE: dict[str, Any] = {}
-
-
-@dataclass(slots=True, kw_only=True)
-class Handover:
-    """What workers get from the controller, as plain data.
-
-    `directories` are those of the playbooks, `secrets` the texts that were decrypted so far. `interactive` and
-    `progress` are as in `WorkerSetup`.
-    """
-
-    options: RunOptions
-    settings: Settings
-    directories: Sequence[str]
-    extra_vars: Mapping[str, Any]
-    vault: VaultSecrets | None
-    secrets: tuple[str, ...]
-    inventory: Inventory
-    plays: dict[int, Play]
-    roles: Mapping[Any, Role]
-    tasks: dict[int, Task]
-    interactive: bool = False
-    progress: bool = False
 
 
 def hand_over(handover: Handover, log: int, early: Zygote | None = None) -> Zygote:

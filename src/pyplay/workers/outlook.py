@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from pyplay.inventory.members import Host
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
-    from pyplay.workers.handover import Handover
+    from pyplay.workers.inputs import Handover
 
 
 LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "::1"})

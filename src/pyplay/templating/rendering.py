@@ -1,0 +1,125 @@
+"""The state of a rendering, and what the parts of this package need of the templar that does it."""
+
+from __future__ import annotations
+
+import threading
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.templating.lookups.base import TemplarLike
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Iterator, Mapping
+
+    import jinja2
+
+    from pyplay.diagnostics.model import Diagnostic
+
+    Frame = tuple[int, int, str]  # the ids of scope and template, and what messages call the template
+
+
+class RenderState(threading.local):
+    """What this thread is rendering.
+
+    `stack` holds the templates under way, to find cycles; `template` is the innermost one. `sink` takes the notices of
+    the outermost one. `templar` is whom included and imported files are loaded for.
+    """
+
+    def __init__(self) -> None:
+        self.stack: list[Frame] = []
+        self.template = ""
+        self.sink: list[Diagnostic] | None = None
+        self.templar: Renderer | None = None
+
+    def enter(self, template: str, notices: list[Diagnostic]) -> str:
+        """Make `template` the innermost one. Returns the one around it, for `leave`."""
+        if not self.stack:
+            self.sink = notices
+        outer, self.template = self.template, template
+        return outer
+
+    def leave(self, outer: str) -> None:
+        """Go back to the template that `enter` returned."""
+        self.template = outer
+
+    @contextmanager
+    def loading_for(self, templar: Renderer) -> Generator[None]:
+        """Within the block, search included files where `templar` does."""
+        outer, self.templar = self.templar, templar
+        try:
+            yield
+        finally:
+            self.templar = outer
+
+
+class CompiledFile(Protocol):
+    """A template file that is ready to run."""
+
+    def parts(self, templar: Renderer) -> Iterator[Any]:
+        """Render it for `templar`, part by part."""
+        ...
+
+
+class RenderEnvironment(Protocol):
+    """What all renderings of a process share. `TemplateEnvironment` implements it."""
+
+    settings: Any
+    state: RenderState
+    lookups: Mapping[str, Callable[..., Any]]
+    inventory_hostnames: Callable[[str], list[str]] | None
+    read_bytes: Callable[[str], bytes] | None
+
+    @property
+    def jinja(self) -> jinja2.Environment:
+        """Jinja's own environment."""
+        ...
+
+    @property
+    def takes_old(self) -> bool:
+        """Whether what ansible-core 2.18 accepted is accepted, with a warning."""
+        ...
+
+    @property
+    def broken_conditionals(self) -> bool:
+        """Whether conditions may be other than boolean, with a warning."""
+        ...
+
+    def compile_template(self, text: str, options: Mapping[str, Any], path: str | None) -> CompiledFile:
+        """Compile the content `text` of the file at `path` with Jinja's `options`."""
+        ...
+
+
+class Renderer(TemplarLike, Protocol):
+    """What contexts, faults, conditionals and template files need of a `Templar`."""
+
+    notices: list[Diagnostic]
+    subdir: str
+
+    @property
+    def environment(self) -> RenderEnvironment:
+        """What all renderings share."""
+        ...
+
+    def variable(self, name: str) -> Any:
+        """Return the variable `name`, rendered at its top level; Jinja's `missing` if there is none."""
+        ...
+
+    def render(self, value: Any) -> Any:
+        """Return `value` rendered at its top level."""
+        ...
+
+    def expression(self, expression: str, *, is_condition: bool = False) -> Any:
+        """Return the value of a bare expression, rendered at its top level."""
+        ...
+
+    def searching_first(self, directory: str) -> Renderer:
+        """Return a templar that searches files in `directory` before all others."""
+        ...
+
+    def template_directories(self) -> list[str]:
+        """Return the directories in which included templates are searched, nearest first."""
+        ...
+
+    def find_template(self, name: str) -> str | None:
+        """Return the path of the template file `name`, None if there is none."""
+        ...
