@@ -6,11 +6,11 @@ from textwrap import dedent, indent
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from loading import plain_loader
 
 from pyplay.actions.early_check import EarlyCheck
 from pyplay.actions.tables import OptionTables
 from pyplay.diagnostics.render import render_text
-from pyplay.playbook.loader import PlaybookLoader
 from pyplay.shipping.search import ModuleSearch
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import Settings
@@ -46,7 +46,7 @@ def told(root: Path, playbook: str, around: Elsewhere | None = None, **options: 
     """Give the rendered diagnostics of a playbook, with `root` as `@`."""
     path = root / "site.yml"
     path.write_text(dedent(playbook))
-    plays = PlaybookLoader(Settings()).load_playbook(str(path))
+    plays = plain_loader(Settings()).load_playbook(str(path))
     tables = OptionTables(ModuleSearch(None, [str(root)]))
     found = EarlyCheck(tables, RunOptions(**options), around or Elsewhere()).check(plays)
     return [render_text(fault).replace(str(root), "@") for fault in found]

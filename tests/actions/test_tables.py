@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from loading import plain_loader
+
 from pyplay.actions import tables
 from pyplay.actions.tables import OptionTables
-from pyplay.playbook.loader import PlaybookLoader
 from pyplay.shipping.search import ModuleSearch
 from pyplay.source.settings import load_settings
 
@@ -30,7 +31,7 @@ def test_a_modules_table_is_read_once_for_all_roles(tmp_path: Path, monkeypatch:
     own.mkdir()
     (own / "copy.py").write_text("#!/usr/bin/python\n# a module of the role's own\n")
     settings = load_settings({"HOME": str(tmp_path)}, str(tmp_path))
-    loader = PlaybookLoader(settings)
+    loader = plain_loader(settings)
     loader.load_playbook(str(book))
     read: list[str] = []
     original = tables.read_table

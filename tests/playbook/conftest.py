@@ -4,11 +4,11 @@ from textwrap import dedent
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from loading import plain_loader
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.compile import compile_play
-from pyplay.playbook.loader import PlaybookLoader
 from pyplay.playbook.model import Block, Play, Task
 from pyplay.source.settings import load_settings
 
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.playbook.loader import PlaybookLoader
 
 
 class Project:
@@ -30,7 +31,7 @@ class Project:
 
     def new_loader(self, **more: Any) -> PlaybookLoader:
         settings = load_settings(self.environ, str(self.root))
-        return PlaybookLoader(settings, on_warning=self.warnings.append, **more)
+        return plain_loader(settings, warn=self.warnings.append, **more)
 
     def write(self, files: dict[str, str]) -> None:
         for name, text in files.items():

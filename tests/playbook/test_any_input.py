@@ -6,11 +6,11 @@ from typing import Any
 
 from hypothesis import given, settings
 from hypothesis import strategies as st
+from loading import plain_loader
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.keywords import KEYWORDS
-from pyplay.playbook.loader import PlaybookLoader
 from pyplay.source.settings import load_settings
 
 SETTINGS = load_settings({"HOME": "/nowhere"}, "/nowhere")
@@ -35,7 +35,7 @@ PLAYS = st.lists(
 @settings(max_examples=300, deadline=None)
 @given(PLAYS | VALUES)
 def test_whatever_was_written_is_loaded_or_refused(playbook: Any) -> None:
-    loader = PlaybookLoader(SETTINGS, render=lambda value, _: value, find_module=lambda name, _: name != "a.b.c")
+    loader = plain_loader(SETTINGS, render=lambda value, _: value, find_module=lambda name, _: name != "a.b.c")
     with suppress(AuthorError):
         for play in loader.load_text(json.dumps(playbook), "<test>", basedir="/nowhere"):
             compile_play(play)

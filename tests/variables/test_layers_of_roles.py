@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.playbook.loader import PlaybookLoader
+from loading import plain_loader
+
 from pyplay.source.settings import load_settings
 from pyplay.variables.layers import WrittenVars, role_layers
 
@@ -22,7 +23,7 @@ def test_roles_without_variables_cost_tasks_nothing(tmp_path: Path) -> None:
     (defaults / "main.yml").write_text("colour: red\n")
     book = tmp_path / "site.yml"
     book.write_text("- hosts: all\n  roles: [bare, set, also_bare]\n")
-    loader = PlaybookLoader(load_settings({"HOME": str(tmp_path)}, str(tmp_path)))
+    loader = plain_loader(load_settings({"HOME": str(tmp_path)}, str(tmp_path)))
     [play] = loader.load_playbook(str(book))
     roles = role_layers(play)
     assert [(layers.role.name, dict(layers.defaults[0]), layers.vars) for layers in roles] == [

@@ -9,10 +9,10 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 import pytest
+from loading import plain_loader
 
 from pyplay.cli.names import will_run
 from pyplay.inventory.model import Inventory
-from pyplay.playbook.loader import PlaybookLoader
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import load_settings
 from pyplay.source.text import origin_of
@@ -163,7 +163,7 @@ def test_tasks_travel_with_their_roles_and_without_blocks(tmp_path: Path) -> Non
     tasks.parent.mkdir(parents=True)
     tasks.write_text("- debug: {msg: '{{ x }}'}\n  when: x is defined\n  vars: {y: [1]}\n" * 300)
     (tmp_path / "site.yml").write_text("- hosts: all\n  roles: [r]\n")
-    loader = PlaybookLoader(load_settings({}, str(tmp_path)))
+    loader = plain_loader(load_settings({}, str(tmp_path)))
     loader.load_playbook(tmp_path / "site.yml")
     data = packed(handover(plays=loader.plays, roles=loader.roles, tasks=loader.tasks))
     assert data is not None

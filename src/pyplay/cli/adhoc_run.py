@@ -58,7 +58,7 @@ def run(session: Session, given: Mapping[str, Any], zygote: Zygote | None = None
     if given["tree"]:
         reporter = session.screen.reporter
         reporter.add(TreeReporter(session.screen.output, given["tree"], reporter.warn))
-    session.place = lambda fault: placed(fault, arguments)
+    session.place_warnings(lambda fault: placed(fault, arguments))
     with placing(arguments):
         plays = session.loader.load_text(_playbook(name, given), AD_HOC, basedir=session.directory)
         return run_playbooks(session, [("", plays)], zygote)

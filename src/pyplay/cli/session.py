@@ -7,6 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.extra_vars import parse_extra_vars
+from pyplay.cli.loader_services import InstalledServices
 from pyplay.cli.options import deprecations, running_program
 from pyplay.cli.run_options import Words, run_options
 from pyplay.cli.screen import Screen
@@ -16,7 +17,6 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.inventory.load import load_inventory
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select
-from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.loader import PlaybookLoader
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collections import split_name
@@ -27,10 +27,10 @@ from pyplay.templating.secrets import SecretTexts
 from pyplay.workers.ground import Ground
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Play, Task
+    from pyplay.playbook.model import Play
     from pyplay.report.names import Choice
     from pyplay.shipping.search import ModuleSearch
     from pyplay.source.collections import Collections
@@ -55,7 +55,7 @@ class Session:
         self.words = Words(given)
         self.settings: Settings = load_settings(dict(os.environ), os.getcwd())  # noqa: PTH109  # plain text
         self.secrets = SecretTexts()
-        self.place: Callable[[Diagnostic], Diagnostic] = lambda fault: fault  # where else a warning should be shown
+        self._place: Callable[[Diagnostic], Diagnostic] = lambda fault: fault  # where else a warning should be shown
         warnings = [*self.settings.warnings, *deprecations(given)]
         self.vault: VaultSecrets = vault_secrets(self.words, self.settings, warnings.append)
         merging = self.settings.hash_behaviour == "merge"
@@ -143,21 +143,11 @@ class Session:
     @cached_property
     def loader(self) -> PlaybookLoader:
         """The playbook loader."""
-        return PlaybookLoader(
-            self.settings,
-            extra_vars=self.extra_vars,
-            vault=self.vault,
-            on_warning=self.warn,
-            render=self.render,
-            find_module=self._has_module,
-            known_modules=self._module_names,
-            find_lookup=self._has_lookup,
-            known_lookups=lambda: list(self._ground.lookups),
-            route_module=self._route_module,
-            check_group=lambda group: self.search.in_group("", group),
-            collections=self.collections,
-            on_playbook=self._ground.add_playbook,
-        )
+        return PlaybookLoader(self.settings, self._services, extra_vars=self.extra_vars, vault=self.vault)
+
+    @cached_property
+    def _services(self) -> InstalledServices:
+        return InstalledServices(self._ground, self.warn)
 
     @cached_property
     def store(self) -> Store:
@@ -229,7 +219,7 @@ class Session:
                 faults += error.diagnostics
         if faults:
             raise PlaybookError(dict.fromkeys(faults))  # a playbook may be named twice
-        self.add_role_plugins()
+        self._services.add_role_plugins()
         return plays
 
     def _playbook_path(self, written: str) -> str:
@@ -258,59 +248,15 @@ class Session:
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Give `value` with its templates rendered against plain variables."""
-        from pyplay.templating.scope import MapScope  # noqa: PLC0415  # as above
-        from pyplay.templating.templar import Templar  # noqa: PLC0415  # as above
+        return self._services.render(value, variables)
 
-        return Templar(self.environment, MapScope(variables)).resolve(value)
-
-    def _module_names(self) -> Iterable[str]:
-        """Give the names of all modules, for hints."""
-        return self.search.names()
-
-    def _has_module(self, name: str, task: Task) -> bool | str:
-        """Tell whether a task may name this module, or what would mend it."""
-        if is_builtin(name):
-            return True
-        try:
-            self._searched(lambda: self.search.find(name, roles=_roles_of(task), collections=task.collections))
-        except AuthorError as error:
-            from pyplay.actions.registry import find_action  # noqa: PLC0415  # only for names without a module file
-
-            return find_action(name) is not None or error.diagnostics[0].help
-        return True
-
-    def _searched(self, search: Callable[[], Any]) -> Any:
-        """Give what `search` finds, the second time in the roles that are read by now, too. Raises AuthorError."""
-        try:
-            return search()
-        except AuthorError:
-            for role in self.loader.roles.values():
-                self.search.add_role(role.path)
-            return search()
-
-    def _route_module(
-        self, name: str, collections: Sequence[str], roles: Sequence[str]
-    ) -> tuple[str, Sequence[Diagnostic]]:
-        found = self._searched(lambda: self.search.canonical(name, collections=collections, roles=roles))
-        return found.name, found.notices
-
-    def _has_lookup(self, name: str) -> bool:
-        if name not in self._ground.lookups:
-            self.add_role_plugins()
-        return name in self._ground.lookups
-
-    def add_role_plugins(self) -> None:
-        """Take the plugins that the roles read by now bring."""
-        for role in self.loader.roles.values():
-            self.plugins.add_beside(role.path)
+    def place_warnings(self, place: Callable[[Diagnostic], Diagnostic]) -> None:
+        """From now on show each warning where `place` says that it stands."""
+        self._place = place
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Show a warning."""
-        self.screen.reporter.warn(self.place(diagnostic))
-
-
-def _roles_of(task: Task) -> list[str]:
-    return [task.role.path, *(parent.path for parent in task.role.parents)] if task.role else []
+        self.screen.reporter.warn(self._place(diagnostic))
 
 
 def _is_full_name(playbook: str) -> bool:

@@ -51,8 +51,7 @@ def load_vars_dir(
             if cache is not None:
                 cache[path] = values
         add_vars(found, values, merging=merging)
-        found.key_origins.update(values.key_origins)
-        found.origin = found.origin or values.origin
+        found.add_origins(values)
     return found
 
 

@@ -197,10 +197,10 @@ def check_names(space: Workspace, use: ActionUse, short: str) -> None:
         if name.startswith("_ansible_"):
             message = f"'{name}' cannot be given: names that begin with '_ansible_' are for ansible's own use"
             space.fault("reserved-name", message, use.origins.get(name) or use.origin, length=len(name))
-    if short == "set_fact" and space.on_warning:
+    if short == "set_fact":
         for name in use.args:
             if name in RESERVED:
-                space.on_warning(reserved_variable(name, use.origins.get(name)))
+                space.services.warn(reserved_variable(name, use.origins.get(name)))
 
 
 def check_options(space: Workspace, use: ActionUse, known: tuple[str, ...]) -> None:

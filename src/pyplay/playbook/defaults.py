@@ -39,10 +39,9 @@ def _check(space: Workspace, level: dict[Any, Any], key: Any, context: Context |
     collections = context.fields.get("collections", ()) if context is not None else ()
     try:
         if name.startswith(GROUP):
-            if space.check_group is not None:
-                space.check_group(name.removeprefix(GROUP))
-        elif space.route_module is not None:
-            space.route_module(name, collections, roles)
+            space.services.check_group(name.removeprefix(GROUP))
+        else:
+            space.services.route_module(name, collections, roles)
     except PlaybookError as error:
         if not at_end and error.diagnostics[0].code == "unknown-module":
             space.judge_at_end(partial(_check, space, level, key, context, at_end=True))

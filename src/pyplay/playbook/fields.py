@@ -86,8 +86,7 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
 
 def _warn_of_names(space: Workspace, variables: Mapping[Any, Any]) -> None:
     for warning in reserved_variables(variables):
-        if space.on_warning:
-            space.on_warning(warning)
+        space.services.warn(warning)
 
 
 def _warn_of_tags(space: Workspace, tags: tuple[Any, ...], value: Any, origin: Origin | None) -> None:

@@ -11,19 +11,16 @@ from pyplay.playbook.objects import read_keywords
 from pyplay.playbook.playparse import PlayParser
 from pyplay.playbook.roleparse import RoleParser, compile_role
 from pyplay.playbook.search import find_tasks_file, missing_tasks_file, searched_for_tasks
-from pyplay.playbook.taskparse import TaskParser
 from pyplay.playbook.workspace import Workspace
 from pyplay.source import yaml
 from pyplay.source.text import SourceMap
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Mapping
 
-    from pyplay.diagnostics.model import Diagnostic
     from pyplay.playbook.context import Context
     from pyplay.playbook.model import Play, Role, Task
-    from pyplay.playbook.workspace import FindModule, Render, RouteModule
-    from pyplay.source.collections import Collections
+    from pyplay.playbook.services import LoaderServices
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
 
@@ -37,40 +34,14 @@ class PlaybookLoader:
     def __init__(
         self,
         settings: Settings,
+        services: LoaderServices,
         *,
         extra_vars: Mapping[str, Any] | None = None,
         vault: VaultSecrets | None = None,
-        on_warning: Callable[[Diagnostic], None] | None = None,
-        render: Render | None = None,
-        find_module: FindModule | None = None,
-        known_modules: Callable[[], Iterable[str]] | None = None,
-        find_lookup: Callable[[str], bool] | None = None,
-        known_lookups: Callable[[], Iterable[str]] | None = None,
-        route_module: RouteModule | None = None,
-        check_group: Callable[[str], object] | None = None,
-        collections: Collections | None = None,
-        on_playbook: Callable[[str], object] | None = None,
     ) -> None:
-        """Make a loader.
-
-        `render(value, variables)` renders names of static imports; `find_module(name, task)` tells whether there is a
-        module of that name, or what would mend that there is none; `find_lookup(name)` whether there is a lookup for
-        `with_name`; `known_modules` and `known_lookups` give names for "did you mean". `route_module(name, collections,
-        roles)` gives the full name of a module, searched in `collections` and in the directories `roles`, and the
-        deprecations on the way to it; it may raise PlaybookError, as may `check_group(name)`, which judges the groups
-        in module_defaults. What is not given leaves names as written, and
-        unjudged. `collections` are the installed ones, by default those that the settings lead to. `on_playbook` is
-        called with the directory of each playbook that is read.
-        """
-        self._space = Workspace(
-            settings, extra_vars=extra_vars or {}, render=render, vault=vault, on_warning=on_warning,
-            find_module=find_module, known_modules=known_modules,
-            find_lookup=find_lookup, known_lookups=known_lookups, route_module=route_module, check_group=check_group,
-            collections=collections, on_playbook=on_playbook,
-        )  # fmt: skip
+        self._space = Workspace(settings, services, extra_vars=extra_vars or {}, vault=vault)
         self._roles = RoleParser(self._space)
-        self._tasks = TaskParser(self._space, self._roles.import_role)
-        self._roles.tasks = self._tasks
+        self._tasks = self._roles.tasks
         self._plays = PlayParser(self._space, self._tasks, self._roles)
         self.tasks: dict[int, Task] = self._space.tasks
         self.roles: dict[int, Role] = self._space.roles
@@ -92,7 +63,7 @@ class PlaybookLoader:
         Raises PlaybookError with every fault found.
         """
         with self._space.collecting():
-            raw = yaml.load_text(text, name, vault=self._space.vault, on_warning=self._space.on_warning)
+            raw = yaml.load_text(text, name, vault=self._space.vault, on_warning=self._space.services.warn)
             return self._plays.parse_plays(raw, name, basedir=basedir or os.getcwd())  # noqa: PTH109  # links stay
         return []
 

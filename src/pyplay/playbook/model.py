@@ -55,7 +55,8 @@ class Role:
     Two uses with the same name and parameters share `identity`; the second one is skipped on hosts that completed the
     first, unless `allow_duplicates`. `entry_vars` are the `vars` of the entry in `roles` or `dependencies` that
     names it: its own tasks have them among their `block_vars`, the roles it depends on see them below their own
-    variables. `parents` are the roles that depend on or include this one, nearest first.
+    variables. `parents` are the roles that depend on or include this one, nearest first. The lists are filled
+    after the role is made, because what is in them refers back to it.
     """
 
     id: int
@@ -68,7 +69,7 @@ class Role:
     vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
     params: Mapping[str, Any] = field(default_factory=dict[str, Any])
     entry_vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    dependencies: tuple[Role, ...] = ()
+    dependencies: list[Role] = field(default_factory=list["Role"])
     parents: tuple[Role, ...] = ()
     allow_duplicates: bool = False
     public: bool = True
@@ -220,4 +221,4 @@ class Play:
     tags: tuple[Any, ...] = ()
     keywords: Mapping[str, Any] = field(default_factory=dict[str, Any])  # the play's own inheritable keywords, raw
     validate_argspec: Any = None
-    flush_points: tuple[Task, ...] = ()  # the implicit tasks after pre_tasks, after tasks, after post_tasks
+    flush_points: list[Task] = field(default_factory=list[Task])  # implicit: after pre_tasks, tasks and post_tasks

@@ -6,6 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import arrows, places
+from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import keywords
@@ -34,10 +35,8 @@ SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
 IMPORTED = ("roles", "pre_tasks", "post_tasks", "tasks", "handlers")
 """In which order imported roles follow each other: their variables are the play's, the last one wins. Source: observed
 with ansible-core 2.21."""
-PLAY_FIELDS = (
-    "gather_facts", "gather_subset", "gather_timeout", "fact_path", "max_fail_percentage", "any_errors_fatal",
-    "strategy", "order", "force_handlers", "validate_argspec",
-)  # fmt: skip
+_AS_READ = frozenset(Play.__slots__) - {"hosts", "vars", "vars_files", "vars_prompt", "roles", *SECTIONS}
+"""Attributes of a play that hold the keyword of their name just as it was read."""
 ORDERS = ("inventory", "sorted", "reverse_sorted", "reverse_inventory", "shuffle")
 FLUSHES = 3
 NOTHING: Mapping[str, Any] = {}
@@ -151,10 +150,8 @@ class PlayParser:
         self, raw: SourceMap, path: str, basedir: str, values: Mapping[str, Any], variables: Mapping[str, Any]
     ) -> Play:
         check_keys(self.space, raw, keywords.PLAY)
-        play = Play(id=self.space.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
-        self.space.plays[play.id] = play
-        start = Context(play=play, file=path, trail=Step(path))
-        self._show_vars(play, raw, variables)
+        bare = Play(id=self.space.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
+        start = Context(play=self._for_tags(bare, raw, variables), file=path, trail=Step(path))
         own = read_keywords(self.space, raw, keywords.PLAY, start)
         for name in ("when", "tags"):
             if name in values:
@@ -166,50 +163,45 @@ class PlayParser:
             )  # fmt: skip
         if owner := owner_of(path):
             own["collections"] = (owner, *(name for name in own.get("collections", ()) if name != owner))
-        self._fill(play, raw, own, variables)
-        context = start.inherit(own).placed()
-        self._parts(play, raw, context)
-        play.flush_points = tuple(self._flush(play) for _ in range(FLUSHES))
+        play = self.space.plays[bare.id] = replace(
+            self._with_vars(bare, _merged(own.get("vars"), variables), own.get("vars_files", ())),
+            hosts=self._hosts(raw, own),
+            vars_prompt=self._prompts(own.get("vars_prompt", ()), raw),
+            keywords={name: value for name, value in own.items() if name in keywords.INHERITED},
+            **{name: own[name] for name in own.keys() & _AS_READ},
+        )
+        self._check_order(own.get("order"), raw)
+        self._parts(play, raw, replace(start, play=play).inherit(own).placed())
+        play.flush_points.extend(self._flush(play) for _ in range(FLUSHES))
         return play
 
-    def _show_vars(self, play: Play, raw: SourceMap, variables: Mapping[str, Any]) -> None:
-        """Let a template among the tags see the play's own variables, which are read with all other keywords."""
+    def _for_tags(self, play: Play, raw: SourceMap, variables: Mapping[str, Any]) -> Play:
+        """Return `play` with its variables, unchecked, if a template among its tags needs them before they are read."""
         if "{{" not in str(raw.get("tags")):
-            return
-        given = raw.get("vars")
-        play.vars = _merged(given if is_map(given) else None, variables)
-        files = raw.get("vars_files")
-        if files:
-            known = {**play.vars, "playbook_dir": play.basedir, **self.space.extra_vars}
-            play.file_vars = FileVars(self.space, tuple(files) if is_list(files) else (files,), play.basedir, known)
+            return play
+        own, files = raw.get("vars"), raw.get("vars_files")
+        entries = tuple(files) if is_list(files) else (files,) if files else ()
+        return self._with_vars(play, _merged(own if is_map(own) else None, variables), entries)
+
+    def _with_vars(self, play: Play, variables: Mapping[str, Any], files: tuple[Any, ...]) -> Play:
+        if not files:
+            return replace(play, vars=variables)
+        known = {**variables, "playbook_dir": play.basedir, **self.space.extra_vars}
+        return replace(
+            play, vars=variables, vars_files=files, file_vars=FileVars(self.space, files, play.basedir, known)
+        )
 
     def _parts(self, play: Play, raw: SourceMap, context: Context) -> None:
         """Parse roles and sections. The roles that they import come after the play's own, in core's order."""
         own = self.roles.parse_roles(raw.get("roles"), context, raw.key_origins.get("roles"))
-        imported = {"roles": play.roles}
+        imported = {"roles": play.roles.copy()}
         for section in SECTIONS:
-            play.roles = imported[section] = []
+            known, origin = len(play.roles), raw.key_origins.get(section)
             inner = context.as_handler() if section == "handlers" else context
-            found = self.tasks.parse_list(raw.get(section), inner, section, raw.key_origins.get(section))
-            setattr(play, section, [Block(tasks=found, origin=raw.key_origins.get(section))] if found else [])
-        play.roles = own + [role for section in IMPORTED for role in imported[section]]
-
-    def _fill(self, play: Play, raw: SourceMap, own: dict[str, Any], variables: Mapping[str, Any]) -> None:
-        play.name = own.get("name")
-        play.hosts = self._hosts(raw, own)
-        play.vars = _merged(own.get("vars"), variables)
-        play.vars_files = own.get("vars_files", ())
-        if play.vars_files:
-            known = {**play.vars, "playbook_dir": play.basedir, **self.space.extra_vars}
-            play.file_vars = FileVars(self.space, play.vars_files, play.basedir, known)
-        play.vars_prompt = self._prompts(own.get("vars_prompt", ()), raw)
-        play.serial = own.get("serial", ())
-        play.tags = own.get("tags", ())
-        play.collections = own.get("collections", ())
-        for name in PLAY_FIELDS:
-            setattr(play, name, own.get(name))
-        play.keywords = {name: value for name, value in own.items() if name in keywords.INHERITED}
-        self._check_order(own.get("order"), raw)
+            if tasks := self.tasks.parse_list(raw.get(section), inner, section, origin):
+                getattr(play, section).append(Block(tasks=tasks, origin=origin))
+            imported[section] = play.roles[known:]
+        play.roles[:] = own + [role for section in IMPORTED for role in imported[section]]
 
     def _hosts(self, raw: SourceMap, own: dict[str, Any]) -> Any:
         if "hosts" not in raw:

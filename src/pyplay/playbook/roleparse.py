@@ -13,6 +13,7 @@ from pyplay.playbook.fields import describe
 from pyplay.playbook.model import Block, Role, Task, TaskKind
 from pyplay.playbook.objects import read_keywords
 from pyplay.playbook.search import find_role, role_file, searched_for_role
+from pyplay.playbook.taskparse import TaskParser
 from pyplay.playbook.workspace import is_template
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collection_homes import install_hint
@@ -26,7 +27,6 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.context import Context
-    from pyplay.playbook.taskparse import TaskParser
     from pyplay.playbook.workspace import Workspace
 
 
@@ -49,13 +49,20 @@ class RoleUse:
     imported: bool = False  # by import_role or include_role, not from `roles` or dependencies
 
 
+@dataclass(frozen=True, slots=True)
+class _Home:
+    """The name and directory of a role that is not made yet."""
+
+    name: str
+    path: str
+
+
 class RoleParser:
     """Makes roles. `tasks` is the parser of their tasks."""
 
-    tasks: TaskParser
-
     def __init__(self, space: Workspace) -> None:
         self.space = space
+        self.tasks = TaskParser(space, self.import_role)
         self._metas: dict[str, Mapping[str, Any]] = {}
 
     # the ways to ask for a role
@@ -159,23 +166,24 @@ class RoleParser:
         path, fqcn = found
         if self._cycle(use, path, parents, context):
             return None
-        meta = self._meta(path)
+        meta, home = self._meta(path), _Home(_short_name(fqcn), path)
         role = Role(
-            id=self.space.new_id(), name=_short_name(fqcn), fqcn=fqcn, path=path,
+            id=self.space.new_id(), name=home.name, fqcn=fqcn, path=path,
             entry=use.tasks_from, identity=_identity(path, use), params=use.params, parents=parents,
             public=use.public, origin=use.origin,
             allow_duplicates=self._duplicates(use, meta), collections=_collections(meta, fqcn),
             imported=use.imported, entry_vars={} if resolved else use.variables,
+            defaults=self._variables(home, "defaults", use.defaults_from, use),
+            vars=self._variables(home, "vars", use.vars_from, use),
         )  # fmt: skip
         self.space.roles[role.id] = role
-        role.defaults = self._variables(role, "defaults", use.defaults_from, use)
-        role.vars = self._variables(role, "vars", use.vars_from, use)
+        self.space.services.add_role(path)
         inner = replace(context, role_conditions=0) if resolved else context.inherit_entry(use.values, use.variables)
         around = inner if resolved else context.inherit_entry(use.values)
         outside = around.enter_role(role, os.path.join(path, "meta", "main.yml"))  # noqa: PTH118  # plain text
-        role.dependencies = self._dependencies(role, meta, outside)
-        role.handlers = self._handlers(role, use, inner)
-        role.tasks = self._task_blocks(role, use, meta, inner)
+        role.dependencies.extend(self._dependencies(role, meta, outside))
+        role.handlers.extend(self._handlers(role, use, inner))
+        role.tasks.extend(self._task_blocks(role, use, meta, inner))
         return role
 
     def _missing(self, use: RoleUse, context: Context, beside: str | None) -> None:
@@ -239,7 +247,7 @@ class RoleParser:
                 shown = f"the specification of '{entry}' is a mapping, not {describe(spec)}"
                 self.space.fault("bad-meta", shown, origin_of(spec), mend="write 'options: …' below it")
 
-    def _variables(self, role: Role, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
+    def _variables(self, role: _Home, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
         """Give the variables in `kind` (defaults, vars) of a role: a file, or all files of a directory of that name."""
         merged = SourceMap()
         directory = os.path.join(role.path, kind, name)  # noqa: PTH118  # plain text
@@ -253,19 +261,17 @@ class RoleParser:
             with self.space.noting():
                 raw = self.space.read(file)
                 if isinstance(raw, SourceMap):
-                    if self.space.on_warning:
-                        for warning in reserved_variables(raw):
-                            self.space.on_warning(warning)
+                    for warning in reserved_variables(raw):
+                        self.space.services.warn(warning)
                     merged.update(raw)
-                    merged.key_origins.update(raw.key_origins)
-                    merged.origin = merged.origin or raw.origin
+                    merged.add_origins(raw)
                 elif raw is not None:
                     self.space.fault(
                         "not-a-mapping", f"a file of variables is a mapping, not {describe(raw)}", origin_of(raw)
                     )
         return merged
 
-    def _missing_part(self, role: Role, kind: str, name: str, use: RoleUse) -> None:
+    def _missing_part(self, role: Role | _Home, kind: str, name: str, use: RoleUse) -> None:
         directory = os.path.join(role.path, kind)  # noqa: PTH118  # plain text
         names = [os.path.splitext(other)[0] for other in os.listdir(directory)] if is_dir(directory) else []  # noqa: PTH122, PTH208  # plain text
         match = nearest(name, names)
@@ -325,21 +331,18 @@ class RoleParser:
                 "path": role.path,
             },
         }
-        task = self._task(role, context, "ansible.builtin.validate_argument_spec", args)
-        task.name = name
-        task.tags = (*task.tags, "always")
-        return [task]
+        tags = (*context.fields.get("tags", ()), "always")
+        return [self._task(role, context, "ansible.builtin.validate_argument_spec", args, name=name, tags=tags)]
 
     def _implicit(self, role: Role, context: Context, action: str) -> Task:
-        task = self._task(role, context, "ansible.builtin.meta", {"_raw_params": action})
-        task.kind, task.implicit, task.tags, task.when = TaskKind.META, True, ("always",), ()
-        return task
+        fields: dict[str, Any] = {"kind": TaskKind.META, "implicit": True, "tags": ("always",), "when": ()}
+        return self._task(role, context, "ansible.builtin.meta", {"_raw_params": action}, **fields)
 
-    def _task(self, role: Role, context: Context, action: str, args: dict[str, Any]) -> Task:
+    def _task(self, role: Role, context: Context, action: str, args: dict[str, Any], **fields: Any) -> Task:
         origin = role.origin or context.play.origin
         task = Task(
             id=self.space.new_id(), play_id=context.play.id, action=action, resolved_action=action, origin=origin,
-            args=args, **context.fields,
+            args=args, **{**context.fields, **fields},
         )  # fmt: skip
         self.space.tasks[task.id] = task
         return task

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
 OLD = "compat = 2.18 in the section [pyplay] of ansible.cfg takes it as it was meant"
+_KINDS = {BUILTIN_PREFIX + kind: kind for kind in (TaskKind.META, TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)}
 
 
 class TaskParser:
@@ -107,8 +108,8 @@ class TaskParser:
 
     def _resolve(self, use: ActionUse, values: dict[str, Any], context: Context) -> str | None:
         """Give the full name of what a task runs; None where it was removed or may mean several, which is noted."""
-        route, known = self.space.route_module, builtin.resolve_action(use.name)
-        if route is None or "{{" in use.name:
+        known = builtin.resolve_action(use.name)
+        if "{{" in use.name:
             return known
         searched = context.inherit(values).fields.get("collections", ()) if "collections" in values else ()
         searched = searched or context.fields.get("collections", ())
@@ -116,7 +117,7 @@ class TaskParser:
             return known
         roles = [role.path for role in (context.role, *context.role.parents)] if context.role else []
         try:
-            name, notices = route(use.name, searched, roles)
+            name, notices = self.space.services.route_module(use.name, searched, roles)
         except PlaybookError as error:
             told = [fault for fault in error.diagnostics if fault.code != "unknown-module"]
             for fault in told:
@@ -222,19 +223,21 @@ class TaskParser:
         if use.local:
             fields["delegate_to"] = Trusted(LOCALHOST, use.origin)
         self._loop(raw, fields)
-        task = Task(
-            id=self.space.new_id(), play_id=context.play.id, action=use.name, resolved_action=resolved,
-            origin=raw.origin or use.origin or Origin(context.file), args=use.args, arg_origins=use.origins,
-            kind=TaskKind.HANDLER if context.handler else TaskKind.TASK, **fields,
-        )  # fmt: skip
-        self.space.tasks[task.id] = task
-        if resolved == "ansible.builtin.meta":
-            task.kind = TaskKind.META
+        kind = _KINDS.get(resolved, TaskKind.HANDLER if context.handler else TaskKind.TASK)
+        number, fields["args"] = self.space.new_id(), use.args
+        if kind is TaskKind.META:
             check_meta(self.space, use)
             if context.handler and use.args.get(RAW) == "flush_handlers":
                 self._flush_as_handler(use)
-        elif resolved in ("ansible.builtin.include_tasks", "ansible.builtin.include_role"):
-            self._include(task, raw, use, context)
+        elif resolved in _KINDS:
+            self.contexts[number] = context
+            fields |= self._include(raw, use, context, of_role=kind is TaskKind.INCLUDE_ROLE)
+            if fields.get("vars"):  # its own names and conditions see them as strong as the tasks inside will
+                fields["include_params"] = (*fields.get("include_params", ()), fields["vars"])
+        task = self.space.tasks[number] = Task(
+            id=number, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
+            origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,
+        )  # fmt: skip
         return task
 
     def _loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
@@ -256,22 +259,16 @@ class TaskParser:
             self._check_lookup(fields["loop_with"], raw.key_origins.get(loops[0]))
 
     def _check_lookup(self, name: str | None, origin: Origin | None) -> None:
-        find = self.space.find_lookup
-        if name is None or find is None or find(name):
+        if name is None or self.space.services.find_lookup(name):
             return
-        known = self.space.known_lookups() if self.space.known_lookups else ()
+        known = self.space.services.known_lookups()
         self.space.fault(
             "unknown-lookup", f"there is no lookup '{name}'", origin, length=len(name) + len(keywords.LOOP_PREFIX),
             mend=did_you_mean(name, known),
         )  # fmt: skip
 
-    def _include(self, task: Task, raw: SourceMap, use: ActionUse, context: Context) -> None:
-        """Finish a dynamic include: what it takes, its `apply`, and where it stands for when it is reached."""
-        of_role = task.resolved_action == "ansible.builtin.include_role"
-        task.kind = TaskKind.INCLUDE_ROLE if of_role else TaskKind.INCLUDE_TASKS
-        self.contexts[task.id] = context
-        if task.vars:  # its own names and conditions see them as strong as the tasks inside will
-            task.include_params = (*task.include_params, task.vars)
+    def _include(self, raw: SourceMap, use: ActionUse, context: Context, *, of_role: bool) -> dict[str, Any]:
+        """Check a dynamic include, and return its attributes `args` and `apply`."""
         check_options(self.space, use, builtin.ROLE_OPTIONS if of_role else builtin.INCLUDE_TASKS_OPTIONS)
         for key in raw:
             if (row := keywords.keywords_of(keywords.TASK).get(key)) and not row.on_include:
@@ -281,14 +278,14 @@ class TaskParser:
                     length=len(key), mend=f"put it under 'apply', or use '{use.name.replace('include', 'import')}'",
                 )  # fmt: skip
         args: dict[str, Any] = dict(use.args)
-        task.apply = self._apply(args.pop("apply", None), context)
+        apply = self._apply(args.pop("apply", None), context)
         wanted = ("role", "name") if of_role else ("file", RAW)
         if wanted[0] in args:
             args.setdefault(wanted[1], args.pop(wanted[0]))
         if wanted[1] not in args and VARIABLE not in args:
             what = "role" if of_role else "file"
             self.space.fault("no-target", f"'{use.name}' names no {what}", use.origin, length=len(use.name))
-        task.args = args
+        return {"args": args, "apply": apply}
 
     def _apply(self, raw: Any, context: Context) -> SourceMap | None:
         if raw is None:
@@ -304,17 +301,16 @@ class TaskParser:
         return raw
 
     def _check_module(self, task: Task, use: ActionUse) -> None:
-        find = self.space.find_module
-        if find is None or "{{" in task.action:
+        if "{{" in task.action:
             return
-        found = find(task.action, task)
+        found = self.space.services.find_module(task.action, task)
         if found is True:
             return
         mend = found or "install the collection that it is from, or put it into library/"
         if meant := builtin.nearest_full_name(task.action):
             mend = f"did you mean '{meant}'?"
         elif not found or task.action.count(".") < 2:
-            others = {*builtin.BUILTIN, *(self.space.known_modules() if self.space.known_modules else ())}
+            others = {*builtin.BUILTIN, *self.space.services.known_modules()}
             match = nearest(task.action, others)
             if (
                 match is None

@@ -11,19 +11,15 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
-from pyplay.source.collections import Collections
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.model import Play, Role, Task
+    from pyplay.playbook.services import LoaderServices
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
-
-    Render = Callable[[Any, Mapping[str, Any]], Any]
-    FindModule = Callable[[str, Task], bool | str]
-    RouteModule = Callable[[str, Sequence[str], Sequence[str]], tuple[str, Sequence[Diagnostic]]]
 
 
 class Noting:
@@ -49,29 +45,10 @@ class Workspace:
     """Shared by the parsers of one run. `tasks`, `roles`, `plays` hold everything made, by id."""
 
     def __init__(
-        self,
-        settings: Settings,
-        *,
-        extra_vars: Mapping[str, Any],
-        render: Render | None,
-        vault: VaultSecrets | None,
-        on_warning: Callable[[Diagnostic], None] | None,
-        find_module: FindModule | None,
-        known_modules: Callable[[], Iterable[str]] | None,
-        find_lookup: Callable[[str], bool] | None = None,
-        known_lookups: Callable[[], Iterable[str]] | None = None,
-        route_module: RouteModule | None = None,
-        check_group: Callable[[str], object] | None = None,
-        collections: Collections | None = None,
-        on_playbook: Callable[[str], object] | None = None,
+        self, settings: Settings, services: LoaderServices, *, extra_vars: Mapping[str, Any], vault: VaultSecrets | None
     ) -> None:
-        self.settings, self.extra_vars = settings, extra_vars
-        self.render, self.vault, self.on_warning = render, vault, on_warning
-        self.find_module, self.known_modules = find_module, known_modules
-        self.find_lookup, self.known_lookups = find_lookup, known_lookups
-        self.route_module, self.check_group = route_module, check_group
-        self.collections = Collections.of(settings) if collections is None else collections
-        self._on_playbook = on_playbook
+        self.settings, self.services, self.extra_vars, self.vault = settings, services, extra_vars, vault
+        self.collections = services.collections
         self.tasks: dict[int, Task] = {}
         self.roles: dict[int, Role] = {}
         self.plays: dict[int, Play] = {}
@@ -93,8 +70,7 @@ class Workspace:
     def add_playbook(self, directory: str) -> None:
         """Let collections, plugins and modules beside a playbook in `directory` be found."""
         self.collections.add_beside(directory)
-        if self._on_playbook is not None:
-            self._on_playbook(directory)
+        self.services.add_playbook(directory)
 
     # faults
 
@@ -131,13 +107,11 @@ class Workspace:
         severity: Severity = Severity.WARNING,
     ) -> None:  # fmt: skip
         """Tell about something that does not stop the run."""
-        if self.on_warning:
-            self.on_warning(Diagnostic(code, message, origin, help=mend, length=length, label=label, severity=severity))
+        self.services.warn(Diagnostic(code, message, origin, help=mend, length=length, label=label, severity=severity))
 
     def deprecate(self, code: str, origin: Origin | None, *, length: int = 0, **words: str) -> None:
         """Tell about a deprecated spelling; see `diagnostics.deprecated`."""
-        if self.on_warning:
-            self.on_warning(deprecated(code, words, origin, length))
+        self.services.warn(deprecated(code, words, origin, length))
 
     def noting(self) -> Noting:
         """Note the faults of an AuthorError raised inside, and go on behind the block."""
@@ -152,7 +126,7 @@ class Workspace:
             from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers want other things of this module
 
             self._files[path] = load_file(
-                path, vault=self.vault, on_warning=self.on_warning, duplicates=policy, judge=_objections
+                path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, judge=_objections
             )
         return self._files[path]
 
@@ -169,9 +143,7 @@ class Workspace:
 
     def render_name(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Give `value` with its templates rendered. Raises what the templating engine raises."""
-        if self.render is None or not is_template(value):
-            return value
-        return self.render(value, variables)
+        return self.services.render(value, variables) if is_template(value) else value
 
 
 def _objections(node: Any) -> float:

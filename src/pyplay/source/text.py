@@ -57,6 +57,11 @@ class SourceMap(dict[str, Any]):
         self.origin = origin
         self.key_origins = key_origins if key_origins is not None else {}
 
+    def add_origins(self, other: SourceMap) -> None:
+        """Take over where the keys of `other` stand, after its values were added here."""
+        self.key_origins.update(other.key_origins)
+        self.origin = self.origin or other.origin
+
     def __reduce__(self) -> tuple[Any, ...]:
         """Keep origins over the pipe to workers."""
         return SourceMap, (dict(self), self.origin, self.key_origins)
