@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from hosts import drive
+from ssh_targets import find_target
 
 from pyplay.connection.askpass import Answers, Askpass, write_program
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.ssh_config import SshConfig
-from pyplay.connection.ssh_target import find_target
 
 if TYPE_CHECKING:
     from pathlib import Path

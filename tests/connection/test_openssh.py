@@ -15,12 +15,12 @@ from typing import TYPE_CHECKING, Any
 import asyncssh
 import pytest
 from hosts import builder, drive, embedded, ssh_options
+from ssh_targets import find_target
 
 from pyplay.connection.askpass import Answers
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.openssh_faults import explain_end
 from pyplay.connection.ssh_config import SshConfig
-from pyplay.connection.ssh_target import find_target
 from pyplay.connection.tickets import may_have_tickets
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.diagnostics.model import Diagnostic, Severity

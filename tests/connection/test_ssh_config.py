@@ -8,12 +8,13 @@ from pathlib import Path
 
 import asyncssh
 import pytest
+from ssh_targets import find_target
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.ssh_algorithms import fit_algorithms, list_algorithms
 from pyplay.connection.ssh_config import Answers, SshConfig, SshConfigError, expand, matches, parse_line, words_of
 from pyplay.connection.ssh_table import NeedsSsh
-from pyplay.connection.ssh_target import Jump, SshTarget, find_target, plan_login
+from pyplay.connection.ssh_target import Jump, SshTarget, plan_login
 from pyplay.connection.ssh_words import parse_words
 
 

@@ -6,12 +6,12 @@ import asyncio
 
 import pytest
 from hosts import drive
+from ssh_targets import find_target
 
 from pyplay.connection import ssh_crowd
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.ssh_config import SshConfig
 from pyplay.connection.ssh_crowd import Doors, TurnedAway, door_of
-from pyplay.connection.ssh_target import find_target
 from pyplay.diagnostics.errors import HostUnreachable
 
 

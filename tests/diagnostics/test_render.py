@@ -1,13 +1,12 @@
 from __future__ import annotations
 
-import json
 import re
 from typing import TYPE_CHECKING
 
 import pytest
 
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.diagnostics.render import escape, render_json, render_text
+from pyplay.diagnostics.render import escape, render_text
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -85,17 +84,3 @@ def test_ciphertext_and_hidden_lines_are_not_shown(tmp_path: Path) -> None:
 def test_colour_changes_nothing_but_colour(source: str) -> None:
     fault = Diagnostic("c", "m", Origin(source, 2, 13), length=3, label="l", help="h", notes=("n",))
     assert re.sub(r"\x1b\[[0-9;]*m", "", render_text(fault, color=True)) == render_text(fault)
-
-
-def test_json_has_what_is_known(source: str) -> None:
-    fault = Diagnostic("c", "m", Origin(source, 2, 13), length=3, notes=("n",))
-    assert json.loads(render_json(fault)) == {
-        "code": "c",
-        "severity": "error",
-        "message": "m",
-        "path": "site.yml",
-        "line": 2,
-        "column": 13,
-        "length": 3,
-        "notes": ["n"],
-    }

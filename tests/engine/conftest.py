@@ -12,6 +12,7 @@ import pytest
 from pyplay.diagnostics.errors import UndefinedError
 from pyplay.diagnostics.model import Origin
 from pyplay.engine.batch import Batch
+from pyplay.engine.changes import InventoryChanges
 from pyplay.engine.context import RunContext
 from pyplay.engine.handlers import Handlers
 from pyplay.engine.record import Recorder
@@ -352,6 +353,7 @@ class Stage:
     def context(self, script: Script | None = None) -> RunContext:
         if script is not None:
             self.pool.script = script
+        recorder = Recorder(self.deltas, self.deltas)  # type: ignore[arg-type]
         return RunContext(
             options=self.options,
             settings=self.settings,
@@ -359,7 +361,8 @@ class Stage:
             variables=PlainVariables(),  # type: ignore[arg-type]
             loader=self.loader,
             pool=self.pool,
-            recorder=Recorder(self.deltas, self.deltas),  # type: ignore[arg-type]
+            recorder=recorder,
+            changes=InventoryChanges(recorder, self.inventory),
             reporter=self.kept,
             terminal=self.terminal,
             stepper=Stepper(self.terminal, active=self.options.step),

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.inventory.export import MASKED, InventoryView, json_text
+from pyplay.inventory.export import InventoryView, json_text
 from pyplay.inventory.toml_text import toml_text
 from pyplay.inventory.varfiles import VarsFiles
 from pyplay.inventory.yaml_text import yaml_text
@@ -123,7 +123,7 @@ def test_secrets_are_sealed_or_masked_in_every_form() -> None:
     }
     for text in (json_text(data), yaml_text(data), toml_text(data)):
         assert "hush" not in text
-        assert MASKED in text
+        assert "********" in text
         assert "6162" in text
     for text in (json_text(data, reveal=True), yaml_text(data, reveal=True), toml_text(data, reveal=True)):
         assert "hush" in text

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.catalogue import BASE, all_rows, plain
 from pyplay.source.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES
 from pyplay.source.setting import Kind
@@ -19,7 +20,6 @@ if TYPE_CHECKING:
 ALL = "all"
 BASE_TYPE = "base"
 LISTS = (Kind.LIST, Kind.PATHS, Kind.PATH_LIST)
-HIDDEN = "********"
 TYPES = {
     Kind.BOOL: "boolean",
     Kind.INT: "integer",
@@ -109,7 +109,7 @@ def _entries(entries: Iterable[Entry], *, only_changed: bool) -> list[Any]:
     found: list[Any] = []
     for entry in entries:
         if entry.changed or not only_changed:
-            value = HIDDEN if entry.row.secret and entry.value else plain(entry.value)
+            value = MASK if entry.row.secret and entry.value else plain(entry.value)
             shown = {"name": entry.name, "value": value, "origin": entry.origin}
             if entry.row.idle and entry.changed:
                 shown["without_effect"] = entry.row.idle

@@ -59,7 +59,7 @@ def with_later_faults(session: Session, error: PlaybookError, *, run: bool) -> P
     So all is told together; what may only follow from the first faults is left out.
     """
     plays = [play for play in session.loader.plays.values() if play.flush_points]  # which are read to their end
-    session.add_role_plugins()
+    session.services.add_role_plugins()
     try:
         faults = _faults(session, plays, LateVariables(session, plays), run=run)
     except AuthorError:

@@ -75,6 +75,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
     from pyplay.cli.early import check_plays  # noqa: PLC0415  # as said above
     from pyplay.cli.retry_files import RetryFiles  # noqa: PLC0415
     from pyplay.cli.signals import reporting_before_the_end  # noqa: PLC0415
+    from pyplay.engine.changes import InventoryChanges  # noqa: PLC0415
     from pyplay.engine.context import RunContext  # noqa: PLC0415
     from pyplay.engine.record import Recorder  # noqa: PLC0415
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
@@ -86,6 +87,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
         variables.load()
     check_plays(session, plays, variables, run=True)
     loader, terminal = session.loader, session.screen.terminal
+    recorder = Recorder(session.store, log, session.store.cache)
     context = RunContext(
         options=session.options,
         settings=session.settings,
@@ -93,7 +95,8 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
         variables=variables,
         loader=loader,
         pool=pool,
-        recorder=Recorder(session.store, log, session.store.cache),
+        recorder=recorder,
+        changes=InventoryChanges(recorder, session.inventory),
         reporter=session.screen.reporter,
         terminal=terminal,
         stepper=Stepper(terminal, active=session.options.step),

@@ -143,10 +143,11 @@ class Session:
     @cached_property
     def loader(self) -> PlaybookLoader:
         """The playbook loader."""
-        return PlaybookLoader(self.settings, self._services, extra_vars=self.extra_vars, vault=self.vault)
+        return PlaybookLoader(self.settings, self.services, extra_vars=self.extra_vars, vault=self.vault)
 
     @cached_property
-    def _services(self) -> InstalledServices:
+    def services(self) -> InstalledServices:
+        """What answers the loader's questions."""
         return InstalledServices(self._ground, self.warn)
 
     @cached_property
@@ -219,7 +220,7 @@ class Session:
                 faults += error.diagnostics
         if faults:
             raise PlaybookError(dict.fromkeys(faults))  # a playbook may be named twice
-        self._services.add_role_plugins()
+        self.services.add_role_plugins()
         return plays
 
     def _playbook_path(self, written: str) -> str:
@@ -248,7 +249,7 @@ class Session:
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Give `value` with its templates rendered against plain variables."""
-        return self._services.render(value, variables)
+        return self.services.render(value, variables)
 
     def place_warnings(self, place: Callable[[Diagnostic], Diagnostic]) -> None:
         """From now on show each warning where `place` says that it stands."""

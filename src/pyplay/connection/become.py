@@ -22,6 +22,7 @@ from pyplay.connection.sudo import Sudo
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import BecomeError, RunnerError
 from pyplay.diagnostics.patterns import late_pattern
+from pyplay.remote.module_utils.no_log import MASK
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -303,7 +304,7 @@ def _shown(talk: _Talk, options: BecomeOptions | None, heard: bytearray | None =
     """
     text = (talk.said if heard is None else heard)[-TAIL:].decode("utf-8", "replace")
     if options is not None and options.password:
-        text = text.replace(options.password, "********")
+        text = text.replace(options.password, MASK)
     text = _elided(text.replace("\r", ""), talk.words)
     if 20 * len(_UNREADABLE.findall(text)) > len(text):
         return "bytes that are no text"

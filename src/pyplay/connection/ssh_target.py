@@ -163,14 +163,6 @@ def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshCon
     return Plan(target, why[0] if why else None, tuple(warnings), answers, words)
 
 
-def find_target(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> SshTarget:
-    """Decide everything about a login by asyncssh. Raises SshConfigError, and NeedsSsh where it cannot do it."""
-    plan = plan_login(options, config)
-    if plan.why is not None:
-        raise NeedsSsh(plan.why)
-    return plan.target
-
-
 class _Reader:
     """Reads typed values out of what was found."""
 

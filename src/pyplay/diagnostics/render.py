@@ -1,4 +1,4 @@
-"""Renderings of a diagnostic: text with the line and a caret, and JSON."""
+"""A diagnostic as text, with the line and a caret."""
 
 from __future__ import annotations
 
@@ -59,28 +59,6 @@ def render_core_form(diagnostic: Diagnostic, *, color: bool = False) -> str:
     if origin:
         lines.append(f"Origin: {escape(str(origin))}")
     return "\n".join([*lines, *_details(diagnostic, source, _gutter(origin, source), paint)])
-
-
-def render_json(diagnostic: Diagnostic) -> str:
-    """Give `diagnostic` as one line of JSON; fields that say nothing are left out."""
-    data: dict[str, object] = {
-        "code": diagnostic.code,
-        "severity": diagnostic.severity.value,
-        "message": diagnostic.message,
-    }
-    if origin := diagnostic.origin:
-        data["path"] = origin.path
-        data |= {name: value for name, value in (("line", origin.line), ("column", origin.column)) if value}
-        if diagnostic.length:
-            data["length"] = diagnostic.length
-    for name in ("label", "help", "key"):
-        if value := getattr(diagnostic, name):
-            data[name] = value
-    if diagnostic.notes:
-        data["notes"] = list(diagnostic.notes)
-    import json  # noqa: PLC0415  # only where JSON is asked for
-
-    return json.dumps(data, ensure_ascii=False)
 
 
 def _source(diagnostic: Diagnostic) -> str | None:

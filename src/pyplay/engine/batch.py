@@ -24,21 +24,31 @@ class Batch:
     """The hosts of one batch of a play. `live` are those that still walk, in the play's order."""
 
     def __init__(
-        self, context: RunContext, play: Play, hosts: Sequence[str], blocks: Iterable[Block], handlers: Handlers
+        self,
+        context: RunContext,
+        play: Play,
+        hosts: Sequence[str],
+        blocks: Iterable[Block],
+        handlers: Handlers,
+        *,
+        size: int | None = None,
+        play_hosts: Sequence[str] = (),
+        vars_files: VarsFiles | None = None,
+        forces_handlers: bool = False,
     ) -> None:
         self.context, self.play, self.hosts, self.handlers = context, play, tuple(hosts), handlers
         self.renderer = Renderer(context.variables, play)
         self.iterator = PlayIterator(blocks, hosts, handlers.block)
         self.live: dict[str, None] = dict.fromkeys(hosts)
-        self.size = len(hosts)  # with the hosts that failed in earlier plays
+        self.size = len(hosts) if size is None else size  # with the hosts that failed in earlier plays
         self.ended = False  # end_play: no further batch either
         self.broken = False  # max_fail_percentage: nothing runs any more
-        self.play_hosts: tuple[str, ...] = ()  # the play's hosts over all batches; empty: those of this one
-        self.vars_files: VarsFiles | None = None
+        self.play_hosts = tuple(play_hosts)  # the play's hosts over all batches; empty: those of this one
+        self.vars_files = vars_files
         self._shown_hosts: Sequence[str] | None = None
         self._fallen: set[str] = set()  # hosts that failed without a rescue; some may still run an always, or handlers
         self._left: set[str] = set()  # hosts that could not be reached, or whose include was not there
-        self.forces_handlers = False
+        self.forces_handlers = forces_handlers
         self._forgiven: set[str] = set()  # those of them whose errors were cleared
 
     def wanted(self, task: Task) -> bool:
@@ -70,6 +80,11 @@ class Batch:
         self._forgiven.difference_update(named)
         self.iterator.fail_all(named)
         self._drop_failed(named)
+
+    def end_play(self) -> None:
+        """Let all hosts go, and no further batch begin."""
+        self.ended = True
+        self.let_go(list(self.live))
 
     def abort(self) -> None:
         """Let all that are left fail for good."""

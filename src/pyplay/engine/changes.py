@@ -10,7 +10,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ASKS
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import InventoryError
 
 if TYPE_CHECKING:
@@ -52,10 +52,10 @@ class InventoryChanges:
         self._early.setdefault(item.host, []).append(verdict)
         _tell(asked, verdict, keep=bool(task.changed_when))
 
-    def take(self, task: Task, result: TaskResult, hosts: Sequence[str]) -> None:
-        """Make the changes that a task asks for, `hosts` being those it is for, and let its `changed` say so."""
+    def take(self, task: Task, result: TaskResult, hosts: Sequence[str]) -> TaskResult:
+        """Make the changes that a task asks for on behalf of `hosts`. Returns its result with what came of them."""
         if not self._early and not result.add_hosts and not result.add_groups:
-            return
+            return result
         early = iter(self._early.pop(result.host, ()))
         verdicts = [next(early, None) for _ in (*result.add_hosts, *result.add_groups)]
         for index, call in enumerate(result.add_hosts):
@@ -64,8 +64,7 @@ class InventoryChanges:
             done = hosts if verdicts[index] is None else hosts[1:]
             made = [verdicts[index] or False, *(_verdict(self.add_group, host, call) for host in done)]
             verdicts[index] = next((verdict for verdict in made if isinstance(verdict, str)), any(made))
-        if verdicts:
-            _judge(task, result, [verdict or False for verdict in verdicts])
+        return _judged(task, result, [verdict or False for verdict in verdicts]) if verdicts else result
 
     def add_host(self, call: Mapping[str, Any]) -> bool:
         """Add the host of one add_host call: `host_name`, `groups`, `host_vars` as the module gives them.
@@ -123,19 +122,20 @@ def _verdict(make: Callable[..., bool], *asked: Any) -> Verdict:
         return f"Task failed: {error.diagnostics[0].message}"
 
 
-def _judge(task: Task, result: TaskResult, verdicts: Sequence[Verdict]) -> None:
-    """Let `changed` of the parts that asked for a change, and of the whole, be what came of them."""
+def _judged(task: Task, result: TaskResult, verdicts: Sequence[Verdict]) -> TaskResult:
+    """Return `result` with `changed` and `failed`, of its items and of the whole, as the changes turned out."""
     parts: list[dict[str, Any]] = result.result["results"] if result.looped else [result.result]
     asked = [part for part in parts if any(key in part for key in _KEYS) and not part.get("failed")]
     keep = bool(task.changed_when)
     for part, verdict in zip(asked, verdicts, strict=False):
         _tell(part, verdict, keep=keep)
+    changed, failed = result.changed, result.failed
     if not keep:
-        result.changed = result.result["changed"] = any(verdict is True for verdict in verdicts)
+        changed = result.result["changed"] = any(verdict is True for verdict in verdicts)
     if faults := [verdict for verdict in verdicts if isinstance(verdict, str)]:
-        result.failed = result.result["failed"] = True
+        failed = result.result["failed"] = True
         result.result["msg"] = "One or more items failed" if result.looped else faults[0]
-    result.ignored = result.ignored and result.failed
+    return replace(result, changed=changed, failed=failed, ignored=result.ignored and failed)
 
 
 def _tell(part: dict[str, Any], verdict: Verdict, *, keep: bool) -> None:

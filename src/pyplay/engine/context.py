@@ -6,13 +6,13 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.dataclass import dataclass
-from pyplay.engine.changes import InventoryChanges
 from pyplay.engine.roll import Roll
 from pyplay.engine.stats import Stats
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.engine.changes import InventoryChanges
     from pyplay.engine.record import Recorder
     from pyplay.engine.stepper import Stepper
     from pyplay.inventory.model import Inventory
@@ -95,6 +95,7 @@ class RunContext:
     loader: Loader
     pool: Executor
     recorder: Recorder
+    changes: InventoryChanges
     reporter: Reporter
     terminal: Terminal
     stepper: Stepper
@@ -105,8 +106,3 @@ class RunContext:
     beat: float | None = None
     roll: Roll = field(default_factory=Roll)
     stats: Stats = field(default_factory=Stats)
-    changes: InventoryChanges = field(init=False)
-
-    def __post_init__(self) -> None:
-        """Let changes of the inventory go where all changes go."""
-        object.__setattr__(self, "changes", InventoryChanges(self.recorder, self.inventory))

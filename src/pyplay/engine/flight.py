@@ -25,12 +25,13 @@ class Flight:
         context: RunContext,
         on_result: Callable[[Task, TaskResult], None],
         on_lost: Callable[[Task, WorkerLost, str], None],
+        before: Callable[[Task, str], None],
     ) -> None:
         self._context, self._on_result, self._on_lost = context, on_result, on_lost
         self.flying: dict[str, Task] = {}
         self._turns: OrderedDict[str, None] = OrderedDict()  # hosts whose answers are taken in this order
         self._held: dict[str, list[TaskResult | ItemResult | JobReport]] = {}  # answers that came before their turn
-        self.before: Callable[[Task, str], None] = lambda _task, _host: None  # called before what a host sent is shown
+        self._before = before  # called before what a host sent is shown
 
     def run(
         self, task: Task, hosts: Sequence[str], limit: int, ahead: Ahead = NOTHING, *, in_turn: bool = False
@@ -77,7 +78,7 @@ class Flight:
         task = self.flying.pop(answer.host, None) if ended else self.flying.get(answer.host)
         if task is None:
             return
-        self.before(task, answer.host)
+        self._before(task, answer.host)
         if ended:
             self._on_result(task, answer)
         elif isinstance(answer, ItemResult):
@@ -103,7 +104,7 @@ class Flight:
             for answer in answers:
                 self._take(answer)
         for host, task in self._lost_tasks(lost):
-            self.before(task, host)
+            self._before(task, host)
             self._on_lost(task, lost, host)
 
     def _lost_tasks(self, lost: WorkerLost) -> Iterator[tuple[str, Task]]:

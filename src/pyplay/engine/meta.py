@@ -43,8 +43,7 @@ def _end_batch(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
 
 
 def _end_play(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.ended = True
-    batch.let_go(list(batch.live))
+    batch.end_play()
 
 
 def _end_host(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:

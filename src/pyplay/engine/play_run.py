@@ -53,7 +53,9 @@ class StartAt:
             names = (task.name or "", task.label)
             return any(name == pattern or fnmatch(name, pattern) for name in names)
 
-        return batch.iterator.start_at(wanted)
+        if batch.iterator.start_at(wanted):
+            self.pattern = None
+        return self.pattern is None
 
 
 _DEFAULTED = ("name", "gather_facts", "max_fail_percentage", "strategy", "order", "force_handlers")
@@ -128,9 +130,17 @@ class PlayRun:
             if not walking:
                 continue
             context.roll.ended.clear()
-            batch = Batch(context, play, walking, blocks, self._handlers(renderer, handlers))
-            batch.size, batch.play_hosts, batch.vars_files = len(chosen), tuple(hosts), files
-            batch.forces_handlers = forced
+            batch = Batch(
+                context,
+                play,
+                walking,
+                blocks,
+                self._handlers(renderer, handlers),
+                size=len(chosen),
+                play_hosts=hosts,
+                vars_files=files,
+                forces_handlers=forced,
+            )
             if not self._run_batch(batch, renderer, check):
                 return False
             if batch.ended:
@@ -144,7 +154,6 @@ class PlayRun:
         """
         walking = len(without(batch.hosts, self.context.roll.out))
         if self.start_at.found_in(batch):
-            self.start_at.pattern = None
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
             self._gather_first(batch, renderer)

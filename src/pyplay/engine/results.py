@@ -34,13 +34,13 @@ class Results:
 
     def take(
         self, task: Task, result: TaskResult, sharers: Iterable[str] = (), *, shown: bool = False, counts: bool = False
-    ) -> None:
+    ) -> TaskResult:
         """Take one result. `sharers` get its values, too (run_once); one that is `shown` already is not told.
 
-        A failure that `counts` is one in the recap even where it is rescued.
+        A failure that `counts` is one in the recap even where it is rescued. Returns the result as it was counted.
         """
         hosts = (result.host, *(host for host in sharers if host != result.host))
-        self._context.changes.take(task, result, hosts)
+        result = self._context.changes.take(task, result, hosts)
         self._record(result, hosts)
         if (
             self._batch.vars_files is not None
@@ -58,6 +58,12 @@ class Results:
             self.includes[result.host] = result.includes
         if not shown and (not result.includes or result.failed):
             self._context.reporter.host_ended(result, action=result.action or task.resolved_action)
+        return result
+
+    def take_includes(self) -> dict[str, Sequence[IncludeCall]]:
+        """Return what hosts asked to include since the last call."""
+        asked, self.includes = self.includes, {}
+        return asked
 
     def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:
         """Take that the worker of `host` died while it ran `task`."""

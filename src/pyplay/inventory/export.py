@@ -14,6 +14,7 @@ from pyplay.diagnostics.model import Diagnostic
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.layers import host_layers, merged
 from pyplay.inventory.shapes import as_list, as_mapping
+from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.text import Trusted
 from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
 
@@ -23,10 +24,6 @@ if TYPE_CHECKING:
     from pyplay.inventory.members import Group, Host
     from pyplay.inventory.model import Inventory
     from pyplay.inventory.varfiles import VarsFiles
-
-
-MASKED = "********"
-"""What shows in place of a secret."""
 
 
 class InventoryView:
@@ -203,7 +200,7 @@ def _variables(values: Mapping[str, Any], depth: int) -> list[str]:
 
 def _shown(value: Any) -> Any:
     """Give `value` for people: what is encrypted shows as asterisks (`ansible-inventory` would show it in clear)."""
-    return MASKED if isinstance(value, VaultText) else plain(value)
+    return MASK if isinstance(value, VaultText) else plain(value)
 
 
 def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
@@ -216,10 +213,10 @@ def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
         return {"__ansible_vault": str.__str__(value)}
     if isinstance(value, str):
         if isinstance(value, Secret) and not reveal:
-            return MASKED
+            return MASK
         return {"__ansible_unsafe": value} if mark and not isinstance(value, Trusted) else str.__str__(value)
     if isinstance(value, SECRET_NUMBERS):
-        return value if reveal else MASKED
+        return value if reveal else MASK
     mapping = as_mapping(value)
     if mapping is not None:
         return {plain(key): plain(item, mark=mark, reveal=reveal) for key, item in mapping.items()}

@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.patterns import late_pattern
@@ -127,7 +128,7 @@ class _Reader:
         self.pending.pop(name, None)
         earlier = self.pending_vars.pop(name, None)
         if earlier:
-            part.vars, part.origin = earlier.vars, earlier.origin
+            self.result.groups[name] = replace(part, vars=earlier.vars, origin=earlier.origin)
         for parent, where in self.parents.pop(name, ()):
             self.result.group(parent).children[name] = where
 

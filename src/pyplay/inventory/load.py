@@ -51,11 +51,12 @@ def load_inventory(
     `fresh` bars what plugins kept from earlier runs.
     What cannot be read is a warning; it is an InventoryError where the settings say so.
     """
-    inventory = Inventory()
-    inventory.precedence = settings.precedence
-    inventory.merging = settings.hash_behaviour == "merge"
-    inventory.replace_invalid = settings.force_valid_group_names in ("always", "silently")
-    inventory.mismatch = settings.host_pattern_mismatch
+    inventory = Inventory(
+        precedence=settings.precedence,
+        merging=settings.hash_behaviour == "merge",
+        replace_invalid=settings.force_valid_group_names in ("always", "silently"),
+        mismatch=settings.host_pattern_mismatch,
+    )
     context = ParseContext(
         inventory,
         settings,

@@ -52,15 +52,20 @@ class Inventory:
     `ignore`.
     """
 
-    def __init__(self) -> None:
+    def __init__(
+        self,
+        *,
+        precedence: tuple[str, ...] = PRECEDENCE,
+        merging: bool = False,
+        replace_invalid: bool = False,
+        mismatch: str = "warning",
+    ) -> None:
         self.hosts = Hosts()
         self.groups: dict[str, Group] = {"all": Group("all"), "ungrouped": Group("ungrouped")}
         self.sources: list[str] = []
         self.vars_files: list[VarsFiles] = []
-        self.precedence: tuple[str, ...] = PRECEDENCE
-        self.merging = False
-        self.replace_invalid = False
-        self.mismatch = "warning"
+        self.precedence, self.merging = precedence, merging
+        self.replace_invalid, self.mismatch = replace_invalid, mismatch
         self.version = 0
         self._implicit: dict[str, Host] = {}
         self._cache_version = -1
@@ -76,6 +81,12 @@ class Inventory:
         self.__dict__.update(state)
         self.hosts, self.groups = unpack(state["groups"])
         self._cache, self._cache_version = {}, -1
+
+    def replace_with(self, fresh: Inventory) -> None:
+        """Take over everything of an inventory that was read anew."""
+        version = max(self.version, fresh.version) + 1
+        self.__dict__.update(fresh.__dict__)
+        self.version = version
 
     # -- reading
 

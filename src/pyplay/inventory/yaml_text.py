@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from pyplay.inventory.export import MASKED
+from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
 
@@ -47,7 +47,7 @@ def _vault(dumper: yaml.SafeDumper, value: VaultText) -> yaml.Node:
 
 def _secret(dumper: yaml.SafeDumper, value: object) -> yaml.Node:
     del value
-    return dumper.represent_str(MASKED)
+    return dumper.represent_str(MASK)
 
 
 def _revealed(dumper: Any, value: float) -> yaml.Node:

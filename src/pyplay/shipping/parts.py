@@ -82,13 +82,6 @@ class PartLibrary:
             self._found[name] = self._read(name)
         return self._found[name]
 
-    def require(self, name: str) -> Part:
-        """Give the part that module `name` names. Raises KeyError if the installation lacks it."""
-        part = self.find(name)
-        if part is None:
-            raise KeyError(name)
-        return part
-
     def imports(self, part: Part) -> list[Import]:
         """Give what a part imports, read once. Raises SyntaxError, ValueError."""
         found = self._imports.get(part.name)

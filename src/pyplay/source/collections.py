@@ -206,14 +206,13 @@ class Collections:
         on_warning: Callable[[Diagnostic], None] | None = None,
     ) -> Collections:
         """Give the collections beside `directories` (those of playbooks), then those where the settings say."""
+        on_sys_path = [path for path in sys.path if path and settings.collections_scan_sys_path]
         found = cls(
-            map(_root, settings.collections_path),
+            map(_root, (*settings.collections_path, *on_sys_path)),
             mismatch=settings.collections_on_ansible_version_mismatch,
             version=settings.compatible_version,
             on_warning=on_warning,
         )
-        if settings.collections_scan_sys_path:
-            found.roots += [root for path in sys.path if path and (root := _root(path)) not in found.roots]
         for directory in directories:
             found.add_beside(directory)
         return found

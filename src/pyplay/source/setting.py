@@ -23,7 +23,7 @@ class Kind(StrEnum):
     VERSION = "version"  # three numbers
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(eq=False, slots=True)
 class Setting:
     """One row of the table of settings. `ini` are (section, key); `idle` says why it changes nothing, if so.
 
@@ -49,7 +49,7 @@ class Setting:
 
     def __set_name__(self, owner: type, name: str) -> None:
         """Take the name that the class gives the row."""
-        object.__setattr__(self, "name", name)
+        self.name = name
 
     def __get__(self, instance: object, owner: type) -> Any:
         """Give the row to the class, its default to an instance that has no value of its own."""

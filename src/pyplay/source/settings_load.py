@@ -6,7 +6,7 @@ import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.deprecated import SETTINGS, deprecated
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
@@ -81,8 +81,7 @@ def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str
     if faults:
         raise OptionsError(faults)
     warnings += _deprecated_settings(environ, config, path)
-    found.warnings, found.idle = tuple(warnings), tuple(idle)
-    return found
+    return replace(found, warnings=tuple(warnings), idle=tuple(idle))
 
 
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:

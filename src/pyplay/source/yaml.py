@@ -107,8 +107,7 @@ def load_text(
     With `trusted` false strings stay plain `str` (text that no user wrote). Raises PlaybookError for text that is not
     YAML, or that holds several documents.
     """
-    builder = _Builder(text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted)
-    builder.judge = judge
+    builder = _Builder(text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, judge=judge)
     documents = builder.documents()
     if len(documents) > 1:
         raise PlaybookError.of(
@@ -135,12 +134,13 @@ class _Builder:
         *,
         secret: bool = False,
         trusted: bool = True,
+        judge: Judge | None = None,
     ) -> None:
         self.text, self.name, self.first_line = text, name, line
         self.vault, self.on_warning, self.duplicates = vault, on_warning, duplicates
         self.make_text: Any = Secret if secret else Trusted
         self.secret = secret
-        self.judge: Judge | None = None
+        self.judge = judge
         self.plain = not trusted
         self.scalars = scalars.ScalarReader()
         self.plain_keys: dict[str, Any] = {}  # what plain keys mean, by their text

@@ -55,10 +55,7 @@ def _explained(
         return _unreadable(error, text, name, first_line)
     beyond = mark.line >= len(lines)  # the end of a text without a newline at its end
     row, column = (len(lines) - 1, len(lines[-1])) if beyond else (mark.line, mark.column)
-    place = _Place(lines, row, column, name, first_line)
-    context = getattr(error, "context_mark", None)
-    place.context_line = context.line if context is not None else place.row
-    place.problem = f"{getattr(error, 'context', None) or ''} {getattr(error, 'problem', None) or ''}".strip()
+    place = _Place(lines, row, column, name, first_line, error=error)
     for check in _SURE:
         if found := check(place):
             return found
@@ -144,11 +141,14 @@ _SLIPS = {
 class _Place:
     """Where the parser stopped, and the lines around it."""
 
-    def __init__(self, lines: list[str], row: int, column: int, name: str, first_line: int) -> None:
+    def __init__(
+        self, lines: list[str], row: int, column: int, name: str, first_line: int, *, error: yaml.YAMLError
+    ) -> None:
         self.lines, self.row, self.column = lines, row, column
         self.name, self.first_line = name, first_line
-        self.context_line = row
-        self.problem = ""
+        context = getattr(error, "context_mark", None)
+        self.context_line: int = context.line if context is not None else row
+        self.problem = f"{getattr(error, 'context', None) or ''} {getattr(error, 'problem', None) or ''}".strip()
 
     @property
     def line(self) -> str:

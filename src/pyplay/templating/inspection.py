@@ -54,13 +54,6 @@ class Inspector:
             return
         yield from self._told(condition, origin_of(condition), expression=True)
 
-    def of_file(self, path: str, text: str, options: Mapping[str, Any]) -> Iterator[Diagnostic]:
-        """Give the faults of the template file at `path`, whose content is `text`."""
-        try:
-            self._environment.compile_template(text, options, path)
-        except jinja2.TemplateSyntaxError as error:
-            yield from self._faults(error, path, Origin(path, error.lineno))
-
     def _of_text(self, text: str, origin: Origin | None) -> Iterator[Diagnostic]:
         yield from self._told(text, origin, expression=False)
 

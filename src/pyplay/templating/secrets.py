@@ -10,10 +10,11 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.remote.module_utils.no_log import MASK
+
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-MASK = "********"
 SHORTEST = 4
 """Shorter secrets are not masked in texts: replacing every `1` would tell more than it hides."""
 

@@ -22,7 +22,7 @@ def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
         elif kind == "add_group":
             _add_group(inventory, change)
         elif kind == "refresh":
-            _replace(inventory, change)
+            inventory.replace_with(change)
 
 
 def _add_group(inventory: Inventory, change: Mapping[str, Any]) -> None:
@@ -32,9 +32,3 @@ def _add_group(inventory: Inventory, change: Mapping[str, Any]) -> None:
         inventory.join(inventory.group_name(change["group"]), (host.name,))
     elif host is not None:
         inventory.add_host(host.name, [change["group"]])
-
-
-def _replace(inventory: Inventory, fresh: Inventory) -> None:
-    version = inventory.version
-    inventory.__dict__.update(fresh.__dict__)
-    inventory.version = max(version, fresh.version) + 1

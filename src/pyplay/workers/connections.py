@@ -238,7 +238,8 @@ class Connections:
             try:
                 return await ready()
             except (HostUnreachable, RunnerError) as error:
-                turn.silent = _fell_silent(error)
+                if _fell_silent(error):
+                    turn.note_silence()
                 if not (turn.silent and turn.crowded):
                     raise
         async with self._pace.turn():

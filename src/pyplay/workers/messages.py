@@ -117,5 +117,3 @@ class TaskResult:
     label: Any = None
     diff: bool = False  # show result's diff
     action: str = ""  # full name of the module that ran; empty: the task's
-    warnings: tuple[str, ...] = ()
-    deprecations: tuple[dict[str, Any], ...] = ()

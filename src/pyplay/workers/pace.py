@@ -63,10 +63,14 @@ class Room:
 
 @dataclass(eq=False, slots=True)
 class Turn:
-    """One host's turn. `silent` is for its holder to set: the host was there, and then did not answer in time."""
+    """One host's turn. `silent`: the host was there, and then did not answer in time."""
 
     beside: int  # hosts that were under way when it began, itself among them
     silent: bool = False
+
+    def note_silence(self) -> None:
+        """Take note that the host did not answer in time."""
+        self.silent = True
 
     @property
     def crowded(self) -> bool:

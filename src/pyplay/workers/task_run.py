@@ -9,7 +9,7 @@ from contextlib import aclosing
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ASKS
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.templating.syntax import is_template
 from pyplay.workers import outcome
@@ -245,7 +245,7 @@ class TaskRun:
         session = Session(overlay, lost=self._session.lost)
         base = watching(self._base, () if self._register is None else (self._register,))
         noticed = self._base.notices if first else []
-        base.notices += noticed
+        base.notices.extend(noticed)
         run = self._item_run(item_vars, base=base, session=session, turn=turn)
 
         async def fly() -> ItemOutcome:
@@ -367,37 +367,39 @@ class TaskRun:
             action=self._action(),
         )
         if self._templates:
-            await self._project(finished)
-        self._add_requests(finished)
+            finished = await self._with_projections(finished)
+        finished = self._with_requests(finished)
         add_notices(result, self._base.take_notices())
         return finished
 
-    async def _project(self, finished: TaskResult) -> None:
-        """Make the variables of `register`; one that cannot be made fails the task."""
+    async def _with_projections(self, finished: TaskResult) -> TaskResult:
+        """Return the result with the variables of `register`; one that cannot be made fails the task."""
         result = finished.result
         own = self._outcomes[-1].result if self._outcomes else result
         read: dict[str, Any] = {"result": outcome.public(own)}
         if finished.looped:
             read["loop_result"] = outcome.public(result)
         templar = self._base.with_vars({**self._session.overlay, TASK: read})
-        finished.projected, faults = await self._context.evaluator.run(project, templar, self._templates)
+        projected, faults = await self._context.evaluator.run(project, templar, self._templates)
         if faults:
             result.pop("skipped", None)
             result.update(failed=True, msg="; ".join(faults))
-            finished.failed, finished.skipped, finished.ignored = True, False, self._ignored(unreachable=False)
+            finished = replace(finished, failed=True, skipped=False, ignored=self._ignored(unreachable=False))
+        return replace(finished, projected=projected)
 
-    def _add_requests(self, finished: TaskResult) -> None:
-        """Copy what add_host, group_by and set_stats ask of the controller out of the items' results."""
+    def _with_requests(self, finished: TaskResult) -> TaskResult:
+        """Return the result with what add_host, group_by and set_stats ask of the controller."""
         good = [found.result for found in self._outcomes if not found.result.get("failed")]
         asked = [(result[ASKS], result) for result in good if ASKS in result]
         if not asked:
-            return
+            return finished
         keys = ("add_group", "parent_groups")
-        finished.stats = tuple(result["ansible_stats"] for kind, result in asked if kind == "stats")
-        finished.add_hosts = tuple(result["add_host"] for kind, result in asked if kind == "add_host")
-        finished.add_groups = tuple({key: result[key] for key in keys} for kind, result in asked if kind == "add_group")
-        if finished.add_hosts or finished.add_groups:  # the controller may find that the change cannot be made
-            finished.ignored = self._ignored(unreachable=False)
+        stats = tuple(result["ansible_stats"] for kind, result in asked if kind == "stats")
+        hosts = tuple(result["add_host"] for kind, result in asked if kind == "add_host")
+        groups = tuple({key: result[key] for key in keys} for kind, result in asked if kind == "add_group")
+        may_fail = hosts or groups  # the controller may find that the change cannot be made
+        ignored = self._ignored(unreachable=False) if may_fail else finished.ignored
+        return replace(finished, stats=stats, add_hosts=hosts, add_groups=groups, ignored=ignored)
 
     def _action(self) -> str:
         """Give the full name of the module that ran, which a task may name by a template."""

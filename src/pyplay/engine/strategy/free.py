@@ -37,7 +37,6 @@ class Free(Walk):
         self._shown: Task | None = None
         self._warned = False
         self._out = 0
-        self.flight.before = self._show
         own_slots = self.pinned or len(batch.hosts) <= self.forks  # else a slot is another's once a task has ended
         self._stretches = Stretches(batch, allowed=own_slots)
 
@@ -93,7 +92,7 @@ class Free(Walk):
 
     def _act(self, task: Task, host: str) -> None:
         before = len(self.batch.live)
-        self.act_unseen(task, (host,), self._show)
+        self.act_unseen(task, (host,), self.before_answer)
         self.results.settle()
         if len(self.batch.live) > before:  # clear_host_errors brought hosts back
             known = {*self._ready, *self.flight.flying, host, *(h for held in self._waiting.values() for h in held)}
@@ -107,7 +106,7 @@ class Free(Walk):
             limit = self.limit(task, host)
         except AuthorError as error:
             self.commit(task, {host: self.batch.iterator.peek(host)[0]})
-            self._show(task, host)
+            self.before_answer(task, host)
             self.fail_task(task, (host,), error)
             self._ready.append(host)
             return True
@@ -116,7 +115,7 @@ class Free(Walk):
         self._waiting.setdefault(task.id, deque()).append(host)
         return True
 
-    def _show(self, task: Task, host: str) -> None:
+    def before_answer(self, task: Task, host: str) -> None:
         """Announce `task` again whenever the last result shown was of another one."""
         if task is not self._shown:
             self._shown = task

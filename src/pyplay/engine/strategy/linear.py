@@ -77,7 +77,7 @@ class Linear(Walk):
         verdict = self.inspect(task, result)
         if verdict is Verdict.REDO:
             return
-        self.results.take(task, result, self._sharers, shown=verdict is not None)
+        result = self.results.take(task, result, self._sharers, shown=verdict is not None)
         if self._sharers and (result.failed or result.unreachable) and not result.ignored:
             self.results.fatal.add(result.host)
 

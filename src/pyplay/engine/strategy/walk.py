@@ -34,8 +34,11 @@ class Walk:
         self.batch, self.context = batch, batch.context
         self.results = Results(batch)
         self.includes = Includes(batch, self.results)
-        self.flight = Flight(batch.context, self.on_result, self.on_lost)
+        self.flight = Flight(batch.context, self.on_result, self.on_lost, self.before_answer)
         self.forks = max(1, batch.context.options.forks)
+
+    def before_answer(self, task: Task, host: str) -> None:
+        """Prepare for showing what `host` sent about `task`. In lock-step the task has been announced already."""
 
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Take the end of `task` on a host."""
@@ -120,7 +123,7 @@ class Walk:
 
     def expand_includes(self, task: Task, *, keep: bool = False) -> None:
         """Load what hosts asked for in `task`, in the order of the batch."""
-        asked, self.results.includes = self.results.includes, {}
+        asked = self.results.take_includes()
         if asked:
             calls = {host: asked[host] for host in self.batch.hosts if host in asked} if len(asked) > 1 else asked
             self.includes.expand(task, calls, keep=keep)

@@ -132,11 +132,3 @@ class LookupCall:
                 f"lookup {lookup}: there is no file {name}", help=f"searched, each with {subdir}/: {places}"
             )
         return path
-
-
-class Lookup(Protocol):
-    """A lookup: from terms to a list of results."""
-
-    def __call__(self, terms: Any, call: LookupCall, **options: Any) -> list[Any]:
-        """Give the results."""
-        ...

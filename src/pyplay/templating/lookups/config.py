@@ -97,8 +97,9 @@ def _option(name: str, definitions: Mapping[str, Any], call: LookupCall) -> tupl
         return None
     from pyplay.templating.shims.plugin_options import PluginOptions, read_ini  # noqa: PLC0415  # as above
 
-    options = PluginOptions(definitions, lambda: read_ini(getattr(call.settings, "config_file", None)))
-    options.variables = call.variables
+    options = PluginOptions(
+        definitions, lambda: read_ini(getattr(call.settings, "config_file", None)), variables=call.variables
+    )
     return options.get(name)
 
 

@@ -72,9 +72,12 @@ class PluginConfig:
         self, plugin_type: str, name: str, variables: Any, direct: Mapping[str, Any] | None
     ) -> PluginOptions:  # fmt: skip
         path: Any = getattr(self._settings, "config_file", None)
-        options = PluginOptions(self.get_configuration_definitions(plugin_type, name), lambda: read_ini(path))
-        options.direct, options.variables = dict(direct or {}), variables
-        return options
+        return PluginOptions(
+            self.get_configuration_definitions(plugin_type, name),
+            lambda: read_ini(path),
+            direct=direct,
+            variables=variables,
+        )
 
     def _setting(self, name: str) -> tuple[Any, str]:
         from pyplay.source.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few plugins ask for

@@ -57,11 +57,16 @@ class PluginOptions:
     """The options of one call. `direct` are those given in the template; they go before all else."""
 
     def __init__(
-        self, definitions: Mapping[str, Any], ini: Callable[[], configparser.ConfigParser | None] = lambda: None
+        self,
+        definitions: Mapping[str, Any],
+        ini: Callable[[], configparser.ConfigParser | None] = lambda: None,
+        *,
+        direct: Mapping[str, Any] | None = None,
+        variables: Any = None,
     ) -> None:
         self.definitions = definitions
-        self.direct: dict[str, Any] = {}
-        self.variables: Any = {}
+        self.direct = dict(direct or {})
+        self.variables: Any = {} if variables is None else variables
         self._ini = ini
         self._parsed: configparser.ConfigParser | None = None
 

@@ -3,7 +3,7 @@
 import _socket  # `socket` wraps it in enums and files: two milliseconds of its import
 import struct
 
-GETLINK, GETADDR, GETROUTE = 18, 22, 26
+GETADDR, GETROUTE = 22, 26
 _REQUEST, _DUMP = 1, 0x300
 _ERROR, _DONE = 2, 3
 TABLE_LOCAL, TYPE_LOCAL = 255, 2

@@ -1,0 +1,22 @@
+"""Where a login by asyncssh goes, without logging in."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.connection.ssh_table import NeedsSsh
+from pyplay.connection.ssh_target import SshTarget, plan_login
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.connection.base import ConnectionOptions
+    from pyplay.connection.ssh_config import SshConfig
+
+
+def find_target(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> SshTarget:
+    """Decide everything about a login by asyncssh. Raises SshConfigError, and NeedsSsh where it cannot do it."""
+    plan = plan_login(options, config)
+    if plan.why is not None:
+        raise NeedsSsh(plan.why)
+    return plan.target
