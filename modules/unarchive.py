@@ -5,12 +5,12 @@ The archive comes from the controller unless `remote_src` is set.
 
 # The controller's half offers the archive under the name `src` unless `remote_src` is set; `_name` is its name.
 
+import bisect
 import errno
 import fnmatch
 import grp
 import os
 import pwd
-import re
 import shutil
 import stat
 import tarfile
@@ -19,8 +19,9 @@ import time
 import zipfile
 import zlib
 
-from pyplay.remote.module_utils import channel, files, process, staging, trees
+from pyplay.remote.module_utils import channel, files, process, staging, tar_options, trees
 from pyplay.remote.module_utils.modes import current_umask
+from pyplay.remote.module_utils.module import gone
 
 OPTIONS = {
     "options": {
@@ -58,12 +59,12 @@ OPTIONS = {
 class Member:
     """One entry of an archive: what shall be at `name` below the destination."""
 
-    __slots__ = ("checksum", "gid", "group", "kind", "link", "mode", "mtime", "name", "owner", "size", "uid")
+    __slots__ = ("checksum", "gid", "group", "kind", "link", "mode", "mtime", "name", "offset", "owner", "size", "uid")
 
     def __init__(self, name, kind, mode, size, mtime):
         """Take path, kind (file, directory, link, hard, other), permissions (None: unknown), size and time."""
         self.name, self.kind, self.mode, self.size, self.mtime = name, kind, mode, size, mtime
-        self.link = self.owner = self.group = self.uid = self.gid = self.checksum = None
+        self.link = self.owner = self.group = self.uid = self.gid = self.checksum = self.offset = None
 
 
 class Tar:
@@ -76,6 +77,8 @@ class Tar:
         self.module = module
         self.path = path
         self.pack = None
+        self.directory, self.options = tar_options.split_directory(module.args["extra_opts"])
+        self.in_place = tar_options.works_in_place(self.options)
 
     def opens(self):
         """Tell whether this is such an archive."""
@@ -117,16 +120,37 @@ class Tar:
         member = Member(name, kind, info.mode & 0o7777, info.size, info.mtime)
         member.link = info.linkname or None
         member.owner, member.group, member.uid, member.gid = info.uname, info.gname, info.uid, info.gid
+        member.offset = info.offset
         return member
+
+    def selected(self, names, excluded):
+        """Return the members to unpack, under the names that the extra options give them (--strip-components …)."""
+        members = self.members()
+        offsets = [member.offset for member in members]
+        chosen = {member.offset: member for member in members if wanted(member.name, names, excluded)}
+        if not self.options:
+            return list(chosen.values())
+        rc, out, _ = self.module.run_command(self._argv("-t") + list(tar_options.LIST) + self.options, binary=True)
+        listed = tar_options.listed(out)
+        if rc != 0 or not listed:  # not GNU tar, or options that unpacking will complain of
+            return list(chosen.values())
+        renamed = []
+        for offset, name, link in listed:
+            member = chosen.get(offsets[bisect.bisect_right(offsets, offset) - 1])
+            if member is not None:
+                member.name = os.path.join(name, "") if member.kind == "directory" else name
+                member.link = link
+                renamed.append(member)
+        return renamed
 
     def unpack(self, names, excluded, args, top):
         """Unpack into the directory `top`; gives how tar ended."""
         words = ["--keep-newer-files"] if args["keep_newer"] else []
-        words += args["extra_opts"] + ["--exclude=" + pattern for pattern in excluded]
+        words += self.options + ["--exclude=" + pattern for pattern in excluded]
         words += ["--"] + names if names else []
         begin = self._argv("-x")
         rc, out, err = self.module.run_command(begin + words, cwd=top)
-        shown = begin + ["-C", args["dest"]] + words
+        shown = begin + ["-C", args["dest"]] + (["-C", self.directory] if self.directory else []) + words
         if rc != 0:
             lines = (err or out).strip().splitlines() or ["tar ended with status %d" % rc]
             reason = next((line for line in lines if "annot" in line), lines[0])  # the last one says that there was one
@@ -138,6 +162,8 @@ class Zip:
     """A zip archive."""
 
     handler = "ZipArchive"
+    directory = ""
+    in_place = False
 
     def __init__(self, module, path):
         """Take the archive's path."""
@@ -164,6 +190,10 @@ class Zip:
                     member.link = archive.read(info).decode("utf-8", "surrogateescape")
                 found.append(member)
         return found
+
+    def selected(self, names, excluded):
+        """Return the members to unpack."""
+        return [member for member in self.members() if wanted(member.name, names, excluded)]
 
     def unpack(self, names, excluded, args, top):
         """Unpack into the directory `top`, with the permissions that the archive has; gives how unzip ended."""
@@ -231,10 +261,17 @@ def refuse(module, name):
 class Destination:
     """The directory to unpack into, held, so that members are looked at and changed where they are."""
 
-    def __init__(self, module):
-        """Hold it."""
+    def __init__(self, module, directory):
+        """Hold `dest`, or the `directory` that tar's -C leads to from there. Raises ModuleFailed."""
         self.module = module
-        self.tree = trees.Tree(module.args["dest"], strict=True)
+        dest = module.args["dest"]
+        path = os.path.join(dest, directory)
+        below = not os.path.isabs(directory) and trees.Tree.stays(directory, 0)
+        try:
+            with trees.Tree(dest if below else path) as top, trees.Entered(top, directory if below else "") as held:
+                self.tree = trees.Tree(path, True, held)
+        except OSError as error:
+            module.fail("cannot unpack into %s: %s" % (path, error.strerror or error), lacks=gone(error, path))
         self.above, self.place = None, -1  # the directory that was entered last
 
     def __enter__(self):
@@ -296,7 +333,7 @@ class Destination:
         for name in names:
             place, base = self.find(name)
             if place >= 0:
-                shown = os.path.join(self.module.args["dest"], name)
+                shown = os.path.join(self.tree.path, name)
                 changed = bool(files.apply(base, attributes, self.module.check_mode, shown, place)) or changed
         return changed
 
@@ -436,18 +473,12 @@ def choose(module, path):
     return module.fail("%s is no archive that the host can unpack (tar, zip)" % module.args["src"])
 
 
-IN_PLACE = re.compile(
-    r"-C|-P|-g|-G|-O|--(directory|absolute-names|listed-incremental|incremental|to-stdout|to-command|backup|suffix|"
-    r"recursive-unlink|one-top-level)\b"
-)
-"""Options of tar that make it work somewhere else, or with files that no member names: it is let work in place."""
-
-
 def unpack(module, archive, members, there):
     """Unpack beside the destination and move in what is whole; gives how the program ended."""
     args = module.args
-    if archive.handler != Zip.handler and any(IN_PLACE.match(word) for word in args["extra_opts"]):
-        return archive.unpack(args["include"], args["exclude"], args, args["dest"])
+    if archive.in_place:
+        top = files.name_of(there.tree.descriptor, there.tree.path)
+        return archive.unpack(args["include"], args["exclude"], args, top)
     keep = bool(args["keep_newer"] or args["extra_opts"])
     names = {member.name for member in members}
     with staging.Stage(there.tree) as stage:
@@ -472,9 +503,18 @@ def give_attributes(module, members, top):
             files.apply(path, attributes, False, os.path.join(module.args["dest"], member.name))
 
 
+def attributed(members):
+    """Return the names that get the task's owner and mode.
+
+    As in Ansible these are the members, their top directories, and `dest` itself ("") where tar stripped a whole name.
+    """
+    names = [member.name.rstrip("/") for member in members]
+    return [name for name in dict.fromkeys(names + [name.split("/")[0] for name in names]) if name != "."]
+
+
 def bring(module, archive, members, there):
     """Unpack what differs and set attributes; gives whether anything changed, and the beginning of the result."""
-    below = [member for member in members if member.name not in (".", "./")]
+    below = [member for member in members if member.name not in ("", ".", "./")]
     different = [member for member in below if differs(member, there, module.args)]
     result = {}
     if module.diff and different:
@@ -482,7 +522,7 @@ def bring(module, archive, members, there):
     if different and not module.check_mode:
         result["extract_results"] = unpack(module, archive, members, there)
         there.forget()
-    changed = there.settle(member.name for member in below)
+    changed = there.settle(attributed(members))
     return changed or bool(different), result
 
 
@@ -499,10 +539,10 @@ def run(module):
             module.fail("the archive %s is empty" % args["src"])
         archive = choose(module, source.path)
         try:
-            members = [member for member in archive.members() if wanted(member.name, args["include"], args["exclude"])]
+            members = archive.selected(args["include"], args["exclude"])
         except (tarfile.TarError, zipfile.BadZipFile, OSError) as error:
             module.fail("the archive %s cannot be read: %s" % (args["src"], error))
-        with Destination(module) as there:
+        with Destination(module, archive.directory) as there:
             if not module.check_mode:
                 staging.sweep(there.tree.descriptor)
             try:

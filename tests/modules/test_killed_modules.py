@@ -63,6 +63,7 @@ CASES = [
     Case("unarchive", "tar", {"src": "@/x.tgz", "dest": "@/d", "remote_src": True}, OLD),
     Case("unarchive", "zip", {"src": "@/x.zip", "dest": "@/d", "remote_src": True}, OLD),
     Case("unarchive", "mode", {"src": "@/x.tgz", "dest": "@/d", "remote_src": True, "mode": "u=rwX,go="}, OLD),
+    Case("unarchive", "-C", {"src": "@/x.tgz", "dest": "@/", "remote_src": True, "extra_opts": ["-C", "d"]}, OLD),
     Case("get_url", "file", {"url": "file://@/s", "dest": "@/d/f", "force": True}, {"s": LONG, "d/f": "old"}),
     Case("known_hosts", "key", {"path": "@/d/f", "name": "h", "key": f"h {KEY}"}, {"d/f": LONG}),
     Case("authorized_key", "key", {"path": "@/d/f", "user": "root", "key": KEY}, {"d/f": LONG}),

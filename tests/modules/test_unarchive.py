@@ -172,3 +172,54 @@ def test_what_killed_runs_left_is_removed_even_if_nothing_is_unpacked(module: Ru
     for _ in range(2):
         module("unarchive", src=tmp_path / "x", dest=dest, remote_src=True)
         assert [path.name for path in dest.iterdir()] == ["f"]
+
+
+ODD_NAME = 'q"\\ ü??-\n' + "long" * 30
+MOVING = [
+    (["--strip-components=1"], "sub"),
+    (["--strip-components", "1", "-v"], "sub"),
+    (["--transform", "s/^top/new/"], "new/sub"),
+    (["--one-top-level=one"], "one/top/sub"),
+    (["--one-top-level=@/in/one"], "in/one/top/sub"),
+    (["-C", "in"], "in/top/sub"),
+    (["-Cin", "--strip-components=1"], "in/sub"),
+    (["--directory=@/in"], "in/top/sub"),
+]
+
+
+@pytest.mark.parametrize(("words", "folder"), MOVING, ids=str)
+def test_members_are_judged_and_staged_where_the_options_put_them(
+    module: RunModule, tmp_path: Path, words: list[str], folder: str
+) -> None:
+    dest, archive = tmp_path / "dest", tmp_path / "a.tar"
+    (dest / "in").mkdir(parents=True)
+    words = [word.replace("@", str(dest)) for word in words]
+
+    def unpack() -> dict[str, object]:
+        return module("unarchive", src=archive, dest=dest, remote_src=True, mode="0750", extra_opts=words)
+
+    members = [("top/sub/f", FILE, "1"), (f"top/sub/{ODD_NAME}", FILE, "22"), ("top/sub/l", LINK, "f")]
+    make_tar(archive, [*members, ("top/sub/h", HARD, "top/sub/missing")])
+    assert unpack()["failed"] is True
+    assert seen(dest) == {}
+    make_tar(archive, members)
+    assert [unpack()["changed"] for _ in range(2)] == [True, False]
+    assert seen(dest) == {f"{folder}/f": "1", f"{folder}/{ODD_NAME}": "22", f"{folder}/l": "-> f"}
+    assert stat.S_IMODE((dest / folder / ODD_NAME).stat().st_mode) == 0o750
+
+
+@pytest.mark.parametrize("word", ["--backup=simple", "--back=simple", "--suffix=~"])
+def test_backups_of_tar_have_the_old_content(module: RunModule, tmp_path: Path, word: str) -> None:
+    (tmp_path / "f").write_text("older")
+    make_tar(tmp_path / "a.tar", [("f", FILE, "new")])
+    module("unarchive", src=tmp_path / "a.tar", dest=tmp_path, remote_src=True, extra_opts=[word])
+    assert [(tmp_path / name).read_text() for name in ("f", "f~")] == ["new", "older"]
+
+
+def test_a_link_that_leads_out_only_through_a_member_is_not_followed(module: RunModule, tmp_path: Path) -> None:
+    dest = tmp_path / "dest"
+    dest.mkdir()
+    (dest / "a").symlink_to("b/b/b/../../..")
+    make_tar(tmp_path / "a.tar", [("b", LINK, "."), ("a/escaped", FILE, "x")])
+    module("unarchive", src=tmp_path / "a.tar", dest=dest, remote_src=True)
+    assert not (tmp_path / "escaped").exists()

@@ -1,6 +1,6 @@
 prepare:
   - file: {path: "{{ d }}/{{ item }}", state: directory}
-    loop: [a, b, c, e]
+    loop: [a, b, c, e, s]
   - copy: {src: packed.tar, dest: "{{ d }}/p.tar"}
 present:
   - unarchive: {src: packed.tar, dest: "{{ d }}/a", owner: nobody}
@@ -11,6 +11,8 @@ present:
     when: not checking  # as above
   - unarchive: {src: packed.zip, dest: "{{ d }}/e", list_files: true}
   - unarchive: {src: packed.zip, dest: "{{ d }}/e", creates: "{{ d }}/a"}
+  - unarchive: {src: packed.tar, dest: "{{ d }}/s", owner: nobody, list_files: true, extra_opts: [--strip-components=1]}
+    when: not checking  # as above
 errors:
   - unarchive: {src: nope.tgz, dest: "{{ d }}/a"}
   - unarchive: {src: plain, dest: "{{ d }}/a"}

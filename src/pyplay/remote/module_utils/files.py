@@ -181,16 +181,16 @@ class Held:
 
     __slots__ = ("descriptor", "name", "status")
 
-    def __init__(self, path: str, directory: object = None) -> None:
-        """Hold `path`; a relative one counts from the descriptor `directory`, if given."""
-        self.name = path
+    def __init__(self, path: str, directory: object = None, full_path: str = "") -> None:
+        """Hold `path`. With `directory`, a descriptor, it is relative to that, and `full_path` is its whole path."""
+        self.name = path if directory is None else full_path
         self.descriptor = -1
         if not hasattr(os, "O_PATH"):
-            self.status = os.lstat(path)
+            self.status = os.lstat(path, dir_fd=directory)
             return
         self.descriptor = os.open(path, os.O_PATH | os.O_NOFOLLOW, dir_fd=directory)
         self.status = os.fstat(self.descriptor)
-        self.name = name_of(self.descriptor, path)
+        self.name = name_of(self.descriptor, self.name)
 
     def __enter__(self) -> "Held":
         return self
@@ -217,14 +217,14 @@ class Original:
 
     __slots__ = ("base", "data", "descriptor", "place", "target")
 
-    def __init__(self, path: str, follow: bool = True) -> None:
-        """Read the file at `path`."""
+    def __init__(self, path: str, follow: bool = True, directory: object = None) -> None:
+        """Read the file at `path`; `directory` is a descriptor of the path's directory, if that is held already."""
         self.data = None
         self.place = self.descriptor = -1
         self.target = os.path.realpath(path) if follow else os.path.abspath(path)
-        directory, self.base = os.path.split(self.target)
+        parent, self.base = os.path.split(self.target)
         try:
-            self.place = os.open(directory, getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY)
+            self.place = hold_directory(parent) if directory is None else os.dup(directory)
             flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
             self.descriptor = os.open(self.base or ".", flags, dir_fd=self.place)
         except FileNotFoundError:
@@ -384,7 +384,7 @@ def apply(path: str, wanted: Wanted, check: bool, shown: str = "", directory: ob
     changes = Changes()
     shown = shown or path
     try:
-        with Held(path, directory) as held:
+        with Held(path, directory, shown) as held:
             _apply_all(held.name, held.status, wanted, changes, check, shown)
     except (FileNotFoundError, NotADirectoryError):
         return changes
@@ -839,7 +839,7 @@ class Replacement:
             self._take_on(name_of(held, self.target), os.fstat(held), keep, changes)
             return
         try:
-            with Held(self.base, self.place) if self.beside else Held(self.target) as old:
+            with Held(self.base, self.place, self.target) if self.beside else Held(self.target) as old:
                 if stat.S_ISREG(old.status.st_mode):
                     self._take_on(old.name, old.status, keep, changes)
                     return
@@ -906,7 +906,7 @@ class Replacement:
         Raises OSError.
         """
         self._take_on(source, status, None, Changes())
-        os.utime(name_of(self.descriptor, self.temporary), ns=(status.st_atime_ns, status.st_mtime_ns))
+        os.utime(self.descriptor, ns=(status.st_atime_ns, status.st_mtime_ns))
         self._move()
 
     def _attributes(self, descriptor: int, path: str, wanted: Wanted, changes: Changes) -> None:

@@ -6,7 +6,7 @@ import os
 import stat
 import tempfile
 
-from pyplay.remote.module_utils import files, trees
+from pyplay.remote.module_utils import directories, files, trees
 
 PREFIX = ".pyplay-unpacked-"
 _ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
@@ -76,8 +76,7 @@ class Stage:
     def _make(self, place: int) -> str:
         while True:
             name = PREFIX + os.urandom(6).hex()
-            os.mkdir(name, 0o700, dir_fd=place)
-            self.outer = os.open(name, _ENTER, dir_fd=place)
+            self.outer = directories.make_private(name, place)
             try:
                 fcntl.flock(self.outer, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
@@ -164,6 +163,7 @@ class Stage:
         inside = self.tree.inside(text)
         if inside is not None:
             text = os.path.join("../" * depth, inside) or "."
+        text = os.path.normpath(text)  # `a/..` could lead anywhere once `a` has become a link, too
         if os.path.isabs(text) or not self.tree.stays(text, depth):
             if passed:
                 raise OSError(errno.EXDEV, "the link %s in it leads out of it" % inner)
@@ -193,6 +193,20 @@ class Stage:
             return  # as above
         finally:
             os.close(place)
+
+    def copy(self, path: str) -> bool:
+        """Copy a file or link of the tree into the stage, for a program to edit; return whether there is one.
+
+        The path must have been mirrored. Raises OSError.
+        """
+        above, name = os.path.split(path)
+        stage = trees.Tree(self.path, True, self.descriptor)
+        try:
+            with stage, trees.Entered(stage, above) as target, trees.Entered(self.tree, above) as source:
+                _copy(name, source, target)
+        except FileNotFoundError:
+            return False
+        return True
 
     def _keep(self, inner: str) -> None:
         status = os.lstat(inner, dir_fd=self.descriptor)
@@ -285,11 +299,7 @@ class Stage:
                 files.take_attributes(old, new, status)
             return
         if stat.S_ISREG(status.st_mode):
-            held = os.open(name, os.O_RDONLY | os.O_NOFOLLOW, dir_fd=source)
-            beside = files.Replacement(name, follow=False, directory=target)
-            with open(held, "rb", buffering=0) as stream, beside as new:
-                files.pass_on(stream, new)
-                new.commit_as(files.name_of(held, name), status)
+            _copy(name, source, target)
             return
         beside = files.temporary_prefix(name) + os.urandom(6).hex()
         if stat.S_ISLNK(status.st_mode):
@@ -316,6 +326,24 @@ class Stage:
                 os.utime(target, ns=(now.st_atime_ns, now.st_mtime_ns))
             except PermissionError:
                 pass
+
+
+def _copy(name: str, source: int, target: int) -> None:
+    """Copy a file with its attributes, or a link, from one held directory to another. Raises OSError."""
+    if stat.S_ISLNK(os.lstat(name, dir_fd=source).st_mode):
+        os.symlink(os.readlink(name, dir_fd=source), name, dir_fd=target)
+        return
+    held = os.open(name, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK, dir_fd=source)
+    try:
+        status = os.fstat(held)
+        if not stat.S_ISREG(status.st_mode):
+            raise OSError(errno.EINVAL, "%s is not a regular file" % name)
+        beside = files.Replacement(name, follow=False, directory=target)
+        with open(held, "rb", buffering=0, closefd=False) as stream, beside as new:
+            files.pass_on(stream, new)
+            new.commit_as(files.name_of(held, ""), status)
+    finally:
+        os.close(held)
 
 
 def _rename(name: str, status: object, source: int, target: int) -> None:

@@ -51,11 +51,11 @@ class Tree:
     who may write there could otherwise lead to any directory. `strict`: never to what is outside.
     """
 
-    def __init__(self, path: str, strict: bool = False) -> None:
-        """Hold the directory at `path`. Raises OSError."""
+    def __init__(self, path: str, strict: bool = False, held: object = None) -> None:
+        """Hold the directory at `path`; `held` is a descriptor of it, if there is one already. Raises OSError."""
         self.path = path
         self.strict = strict
-        self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY)
+        self.descriptor = os.open(path, os.O_RDONLY | os.O_DIRECTORY) if held is None else os.dup(held)
 
     def __enter__(self) -> "Tree":
         return self
