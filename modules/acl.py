@@ -1,9 +1,12 @@
 """Set, remove and read access control lists of files."""
 
+import contextlib
+import itertools
 import os
+import re
+import stat
 
-from pyplay.remote.module_utils import accounts
-from pyplay.remote.module_utils.module import ModuleFailed, lacking
+from pyplay.remote.module_utils import accounts, files
 
 OPTIONS = {
     "options": {
@@ -41,6 +44,9 @@ OPTIONS = {
     "returns": {"acl": "The entries of the list.", "msg": "What was done."},
 }
 
+BATCH = 200
+"""Files that are held open for one call of setfacl."""
+
 
 def split_entry(entry, module):
     """Give (default, type, entity, permissions) of a written entry."""
@@ -65,21 +71,21 @@ def build_entry(kind, entity, permissions, nfs):
 
 
 def command(module, action, entry=None, test=False):
-    """Give the words for getfacl or setfacl."""
+    """Return the words for getfacl or setfacl, without the files."""
     args = module.args
     nfs = args["use_nfsv4_acls"]
     program = {"get": "nfs4_getfacl" if nfs else "getfacl"}.get(action, "nfs4_setfacl" if nfs else "setfacl")
     words = [module.find_program(program, required=True)]
     if action == "get" and not nfs:
         words += ["--omit-header", "--absolute-names"]
-    if args["recursive"]:
+    if args["recursive"] and (nfs or action == "get"):
         words.append("--recursive" if not nfs else "-R")
     if not nfs:
         if action != "get" and args["recalculate_mask"] != "default":
             words.append("--mask" if args["recalculate_mask"] == "mask" else "--no-mask")
         if action != "get" and test:
             words.append("--test")
-        if not args["follow"]:
+        if action == "get" and not args["follow"]:
             words.append("--physical")
         if args["default"]:
             words.append("-d")  # before -m and -x, which it is about
@@ -87,16 +93,66 @@ def command(module, action, entry=None, test=False):
         words.append("--test")
     if action != "get":
         words += [("-a" if nfs else "-m") if action == "set" else "-x", entry]
-    return words + ["--" if not nfs else args["path"]] + ([args["path"]] if not nfs else [])
+    return words if nfs else words + ["--"]
 
 
-def lines_of(module, words):
-    """Run a program and give the lines that are no comments."""
-    try:
-        _, out, _ = module.run_command(words, check=True)
-    except ModuleFailed as failed:
-        raise ModuleFailed(str(failed), lacking(unknown_entity(module.args), failed.result)) from failed
+def lines_of(module, words, batch=None):
+    """Run a program on `path`, or on a batch of (held file, its path), and return the lines that are no comments."""
+    names = {held.name: path for held, path in batch or ()}
+    descriptors = tuple(held.descriptor for held, _ in batch or () if held.descriptor >= 0)
+
+    def readable(text):
+        return re.sub(r"/proc/self/fd/\d+", lambda match: names.get(match.group(), match.group()), text)
+
+    rc, out, err = module.run_command(words + (list(names) or [module.args["path"]]), pass_fds=descriptors)
+    if rc != 0:
+        shown, out, err = " ".join(words + [module.args["path"]]), readable(out), readable(err)
+        msg = ": ".join(["%s ended with status %d" % (shown, rc)] + (err or out).strip().splitlines()[-1:])
+        module.fail(msg, lacks=unknown_entity(module.args), cmd=shown, rc=rc, stdout=out, stderr=err)
     return [line.strip() for line in out.splitlines() if line.strip() and not line.startswith("#")]
+
+
+def targets(args):
+    """Yield (`files.Held`, path) of `path` and, with `recursive`, of all below it. The caller closes them."""
+    top = os.path.realpath(args["path"]) if args["follow"] else os.path.abspath(args["path"])
+    yield files.Held(top), args["path"]
+    if not args["recursive"] or not os.path.isdir(top):
+        return
+    for base, directories, names, parent in os.fwalk(top, onerror=unless_gone):
+        for name in directories + names:
+            path = os.path.join(base, name)
+            with contextlib.suppress(FileNotFoundError):
+                yield files.Held(name, parent, path), path
+
+
+def unless_gone(error):
+    """Raise the error of a walk, unless it is about something that was removed meanwhile."""
+    if not isinstance(error, FileNotFoundError):
+        raise error
+
+
+def takes_entry(args, mode):
+    """Whether setfacl would change a file with this mode: no link, and no default list of a file in a tree."""
+    return stat.S_ISDIR(mode) or not (stat.S_ISLNK(mode) or (args["recursive"] and args["default"]))
+
+
+def change(module, action, entry):
+    """Set or remove an entry and return whether any list differed. Raises OSError, ModuleFailed.
+
+    setfacl gets descriptors. Given paths, it checks for a link and then writes by name, which a user can race.
+    """
+    changed, remaining = False, targets(module.args)
+    while True:
+        with contextlib.ExitStack() as stack:
+            batch = [(stack.enter_context(held), path) for held, path in itertools.islice(remaining, BATCH)]
+            if not batch:
+                return changed
+            batch = [(held, path) for held, path in batch if takes_entry(module.args, held.status.st_mode)]
+            rehearsal = lines_of(module, command(module, action, entry, test=True), batch) if batch else []
+            if any(not line.endswith("*,*") for line in rehearsal):  # setfacl marks an unchanged list with *
+                changed = True
+                if not module.check_mode:
+                    lines_of(module, command(module, action, entry), batch)
 
 
 def unknown_entity(args):
@@ -106,15 +162,13 @@ def unknown_entity(args):
     return None if not name or find is None or name.isdigit() or find(name) is not None else (kind, name)
 
 
-def changes(module, words):
-    """Tell by a rehearsal of setfacl whether it would change a list: it marks unchanged ones with *."""
-    return any(not line.endswith("*,*") for line in lines_of(module, words))
-
-
-def nfs_changes(module, entry, state):
-    """Tell whether an NFSv4 list lacks, or has, the entry."""
+def change_nfs(module, action, entry):
+    """Set or remove an entry of an NFSv4 list and return whether the list differed."""
     present = any(line.replace(" ", "") == entry for line in lines_of(module, command(module, "get")))
-    return present != (state == "present")
+    changed = present != (action == "set")
+    if changed and not module.check_mode:
+        lines_of(module, command(module, action, entry))
+    return changed
 
 
 def check_options(module):
@@ -152,10 +206,10 @@ def run(module):
         permissions = args["permissions"] if state == "present" or nfs else None
         entry = args["entry"] if nfs and args["entry"] else build_entry(args["etype"], args["entity"], permissions, nfs)
         action = "set" if state == "present" else "remove"
-        rehearsal = command(module, action, entry, test=True)
-        changed = nfs_changes(module, entry, state) if nfs else changes(module, rehearsal)
-        if changed and not module.check_mode:
-            module.run_command(command(module, action, entry), check=True)
+        try:
+            changed = (change_nfs if nfs else change)(module, action, entry)
+        except OSError as error:
+            module.fail("cannot change the lists of %s: %s" % (args["path"], error))
         msg = "%s is %s" % (entry, state)
     return {"changed": changed, "msg": msg, "acl": lines_of(module, command(module, "get"))}
 

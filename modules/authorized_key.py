@@ -1,11 +1,10 @@
 """Keep the SSH keys that may log in as a user."""
 
-import errno
 import os
 import pwd
 import re
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import directories, files
 
 OPTIONS = {
     "options": {
@@ -126,54 +125,45 @@ def edit(lines, asked, args):
     return result
 
 
-def prepare_directory(module, path, entry):
-    """Make the directory of the file, with its owner and mode; tells whether that changes anything."""
-    directory = os.path.dirname(path)
-    attributes = files.Wanted(owner=entry.pw_uid, group=entry.pw_gid, mode=0o700)
-    if not os.path.isdir(directory):
-        if not module.check_mode:
-            files.make_directories(directory, 0o700, attributes)
-        return True
-    return bool(files.apply(directory, attributes, module.check_mode))
-
-
-def read(module, path, entry):
-    """Return the file as `files.Original`, None where it is one of another place, and its text.
-
-    What a link leads to, or has further names, is read with the rights of the user, to whom the new file will belong:
-    he may have made the name, of a file that root alone may read.
-    """
+def update(module, path, entry, asked, directory):
+    """Edit the file in a held directory (None if there is none); return (changed, text before, text after)."""
+    args = module.args
     try:
-        try:
-            original = files.Original(path, module.args["follow"])
-        except OSError as error:
-            if error.errno != errno.ELOOP or module.args["follow"]:
-                raise
-            return None, read_as(entry, path)
-        if original.data is not None and not module.args["follow"] and os.fstat(original.descriptor).st_nlink > 1:
-            return None, read_as(entry, path)
-        return original, original.text()
+        original, data = (None, None) if directory is None else directories.read_for(entry, path, directory)
     except OSError as error:
-        return module.fail("cannot read %s: %s" % (path, error.strerror or error))
+        module.fail("cannot read %s: %s" % (path, error.strerror or error))
+    before = (data or b"").decode("utf-8", "surrogateescape")
+    lines = edit(before.splitlines(), asked, args)
+    after = "".join(line + "\n" for line in lines)
+    changed = lines != before.splitlines()
+    attributes = files.Wanted(mode=0o600) if entry is None else files.Wanted(entry.pw_uid, entry.pw_gid, 0o600)
+    if changed and not module.check_mode:
+        if directory is None:
+            files.fail(path, "cannot write into the directory %s: it does not exist" % os.path.dirname(path))
+        with files.Replacement(path, attributes, False, original, directory) as new:
+            new.write(after.encode("utf-8", "surrogateescape"))
+            new.commit()
+    elif data is not None and args["state"] == "present":
+        changed = bool(files.apply(os.path.basename(path), attributes, module.check_mode, path, directory)) or changed
+    return changed, before, after
 
 
-def read_as(entry, path):
-    """Return the text of a file, read with the rights of a user where we are root; "" where nothing is there."""
-    mine = os.geteuid(), os.getegid(), os.getgroups()
-    drop = mine[0] == 0 and entry is not None
+def open_directory(module, path, create=None):
+    """Return the directory of the file at `path` as a `UserDirectory`. Raises ModuleFailed."""
+    parent = os.path.dirname(path)
     try:
-        if drop:
-            os.initgroups(entry.pw_name, entry.pw_gid)
-            os.setegid(entry.pw_gid)
-            os.seteuid(entry.pw_uid)
-        return files.read_bytes(path).decode("utf-8", "surrogateescape")
-    except FileNotFoundError:
-        return ""
-    finally:
-        if drop:
-            os.seteuid(mine[0])
-            os.setegid(mine[1])
-            os.setgroups(mine[2])
+        return directories.UserDirectory(os.path.realpath(parent) if module.args["follow"] else parent, create)
+    except OSError as error:
+        return module.fail("cannot use the directory %s: %s" % (parent, error.strerror or error))
+
+
+def prepare_directory(module, path, entry):
+    """Make the directory of the file, with its owner and mode; return whether that changes anything."""
+    parent = os.path.dirname(path)
+    attributes = files.Wanted(entry.pw_uid, entry.pw_gid, 0o700)
+    missing = not os.path.isdir(parent)
+    with open_directory(module, path, None if module.check_mode else attributes) as directory:
+        return missing or directory is None or bool(files.apply(".", attributes, module.check_mode, parent, directory))
 
 
 def run(module):
@@ -181,23 +171,12 @@ def run(module):
     args = module.args
     path, entry = location(module)
     asked = asked_keys(module)
-    original, before = read(module, path, entry)
-    lines = edit(before.splitlines(), asked, args)
-    after = "".join(line + "\n" for line in lines)
-    changed = lines != before.splitlines()
-    if entry is not None and args["manage_dir"] and args["state"] == "present":
-        changed = prepare_directory(module, path, entry) or changed
-    attributes = files.Wanted(mode=0o600)
-    if entry is not None:
-        attributes = files.Wanted(owner=entry.pw_uid, group=entry.pw_gid, mode=0o600)
-    if lines != before.splitlines() and not module.check_mode:
-        data = after.encode("utf-8", "surrogateescape")
-        with files.Replacement(path, attributes, args["follow"], original) as new:
-            new.write(data)
-            new.commit()
-    elif os.path.exists(path) and args["state"] == "present":
-        given = (attributes, module.check_mode)
-        changed = bool(original.apply(path, *given) if original else files.apply(path, *given)) or changed
+    manages = entry is not None and args["manage_dir"] and args["state"] == "present"
+    prepared = manages and prepare_directory(module, path, entry)
+    target = os.path.realpath(path) if args["follow"] else path
+    with open_directory(module, target) as directory:
+        edited, before, after = update(module, target, entry, asked, directory)
+    changed = edited or prepared
     result = dict(args, changed=changed, keyfile=path)
     if args["path"] and os.path.exists(args["path"]):
         result.update(files.describe(args["path"]))

@@ -1,8 +1,10 @@
 """Apply a patch file with GNU patch."""
 
 import os
+import re
 
-from pyplay.remote.module_utils import channel
+from pyplay.remote.module_utils import channel, files, quoted, staging, trees
+from pyplay.remote.module_utils.module import gone
 
 OPTIONS = {
     "options": {
@@ -27,30 +29,101 @@ OPTIONS = {
 }
 
 
-def words(module, patch, source, reverse, rehearse):
-    """Give the words for patch."""
-    args = module.args
-    found = [patch, "--quiet", "--forward", "--batch", "--reject-file=-", "--strip=%d" % args["strip"]]
-    found.append("--input=%s" % source)
-    if args["basedir"] is not None:
-        found.append("--directory=%s" % args["basedir"])
-    if rehearse:
-        found.append("--dry-run")
-    for name, word in (("binary", "--binary"), ("ignore_whitespace", "--ignore-whitespace")):
-        if args[name]:
-            found.append(word)
-    if args["backup"] and not rehearse:
-        found += ["--backup", "--version-control=numbered"]
-    if reverse:  # --batch would turn a patch that does not fit around
-        found = [word for word in found if word not in ("--forward", "--batch")] + ["--force", "--reverse"]
-    if args["dest"] is not None:
-        found += ["--", args["dest"]]
-    return found
+class Patch:
+    """GNU patch with the task's options and patch file."""
+
+    def __init__(self, module, source, name):
+        """Take the patch file, and the name of the file to patch: None for those that the patch names."""
+        self.module, self.source, self.name = module, source, name
+        self.program = module.find_program("patch", required=True)
+        self.reverse = module.args["state"] == "absent"
+
+    def _run(self, directory, reverse, *more, **how):
+        args = self.module.args
+        words = [self.program, "--reject-file=-", "--strip=%d" % args["strip"], "--input=" + self.source, *more]
+        words += ["--force", "--reverse"] if reverse else ["--forward", "--batch"]  # --batch turns a misfit around
+        words += ["--" + name.replace("_", "-") for name in ("binary", "ignore_whitespace") if args[name]]
+        words += [] if self.name is None else ["--", self.name]
+        return self.module.run_command(words, cwd=directory, **how)
+
+    def is_applied(self, directory):
+        """Whether the patch could be applied the other way, which means that it is applied this way."""
+        return self._run(directory, not self.reverse, "--quiet", "--dry-run")[0] == 0
+
+    def touched(self, directory):
+        """Return the names of the files that the patch reads or writes."""
+        if self.name is not None:
+            return [self.name]
+        _, out, _ = self._run(directory, self.reverse, "--dry-run", "--quoting-style=c", binary=True)
+        names = []
+        for line in out.split(b"\n"):
+            if line.startswith((b"checking ", b"patching ")):
+                target, *sources = re.split(rb'(?<=") \((?:already renamed|renamed|copied|read) from ', line)
+                names += quoted.names_in(target)
+                for source in sources:  # not every version quotes these
+                    names += quoted.names_in(source) if source.startswith(b'"') else [os.fsdecode(source[:-1])]
+        return sorted({os.path.normpath(name) for name in names})
+
+    def apply(self, directory):
+        """Patch the files in a directory, or only try in check mode. Raises ModuleFailed."""
+        more = ["--backup", "--version-control=numbered"] if self.module.args["backup"] else []
+        rc, out, err = self._run(directory, self.reverse, "--quiet", *["--dry-run"] if self.module.check_mode else more)
+        if rc != 0:
+            self.module.fail((err or out).strip() or "patch ended with status %d" % rc, rc=rc, stdout=out, stderr=err)
 
 
-def applied(module, patch, source, reverse):
-    """Tell whether the patch could be applied the other way, which means that it is applied this way."""
-    return module.run_command(words(module, patch, source, not reverse, True))[0] == 0
+def locate(args):
+    """Return the directory to work in, and `dest` relative to it (None without one)."""
+    if args["dest"] is None:
+        return args["basedir"], None
+    directory, name = os.path.split(os.path.join(args["basedir"] or "", args["dest"]))
+    while directory and not os.path.isdir(directory):  # the patch may make it
+        directory, parent = os.path.split(directory)
+        name = os.path.join(parent, name)
+    return directory or ".", name
+
+
+def apply_staged(patch, tree, names):
+    """Patch copies of the files and move the results in. Raises OSError, ModuleFailed.
+
+    patch sets the owner and mode of its temporary file by name; the owner of the directory could swap it for a link.
+    """
+    staging.sweep(tree.descriptor)
+    with staging.Stage(tree) as stage:
+        for parent in sorted({os.path.dirname(name) for name in names}):
+            stage.mirror(parent)
+            for backup in numbered_backups(tree, parent):
+                stage.mirror(backup, whole=True)
+        copied = [name for name in names if stage.copy(name)]
+        stage.adorn(occupied=True)
+        patch.apply(stage.path)
+        deleted = [name for name in copied if files.lstat(name, stage.descriptor) is None]
+        stage.move()
+    for name in deleted:
+        delete(tree, name)
+
+
+def numbered_backups(tree, parent):
+    """Return the paths of earlier backups in a directory, by which patch chooses the next number."""
+    try:
+        with trees.Entered(tree, parent) as held:
+            return [os.path.join(parent, name) for name in os.listdir(held) if re.search(r"\.~\d+~$", name)]
+    except FileNotFoundError:
+        return []
+
+
+def delete(tree, path):
+    """Remove a file and, as patch does, the directories that this leaves empty."""
+    parent, name = os.path.split(path)
+    with trees.Entered(tree, parent) as held:
+        os.unlink(name, dir_fd=held)
+    while parent:
+        parent, name = os.path.split(parent)
+        with trees.Entered(tree, parent) as held:
+            try:
+                os.rmdir(name, dir_fd=held)
+            except OSError:
+                return
 
 
 def received(module):
@@ -66,13 +139,19 @@ def received(module):
 
 def apply(module, source):
     """Apply or take back the patch in `source`; gives whether that changes anything."""
-    patch = module.find_program("patch", required=True)
-    reverse = module.args["state"] == "absent"
-    if applied(module, patch, source, reverse):
-        return False
-    rc, out, err = module.run_command(words(module, patch, source, reverse, module.check_mode))
-    if rc != 0:
-        module.fail((err or out).strip() or "patch ended with status %d" % rc, rc=rc, stdout=out, stderr=err)
+    directory, name = locate(module.args)
+    patch = Patch(module, source, name)
+    try:
+        with trees.Tree(directory, strict=True) as tree:
+            held = files.name_of(tree.descriptor, directory)
+            if patch.is_applied(held):
+                return False
+            if module.check_mode:
+                patch.apply(held)
+            else:
+                apply_staged(patch, tree, patch.touched(held))
+    except OSError as error:
+        module.fail("cannot patch files in %s: %s" % (directory, error.strerror or error), lacks=gone(error, directory))
     return True
 
 

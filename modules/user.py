@@ -5,7 +5,7 @@ import re
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import account_programs, accounts, files
+from pyplay.remote.module_utils import account_programs, accounts, directories, files
 
 OPTIONS = {
     "options": {
@@ -264,8 +264,7 @@ def home_directory(account):
     try:
         mask = int(args["umask"], 8) if args["umask"] else login_umask()
         files.make_directories(os.path.dirname(home))
-        os.mkdir(home, 0o700)
-        held = os.open(home, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW)
+        held = directories.make_private(home)
         try:
             if os.path.isdir(skeleton):
                 fill(files.name_of(held, home), skeleton)
@@ -299,8 +298,8 @@ def fill(home, skeleton):
 
 def give_away(directory, uid, gid):
     """Make a user the owner of all in a directory, which is held by a descriptor, and then of the directory."""
-    for _, directories, names, held in os.fwalk(".", topdown=False, dir_fd=directory):
-        for name in directories + names:
+    for _, subdirectories, names, held in os.fwalk(".", topdown=False, dir_fd=directory):
+        for name in subdirectories + names:
             os.chown(name, uid, gid, dir_fd=held, follow_symlinks=False)
     os.fchown(directory, uid, gid)
 
@@ -319,10 +318,20 @@ def ssh_key(account, result):
     result["ssh_key_file"] = path
     result.update(ssh_public_key=None, ssh_fingerprint="")
     if os.path.exists(path + ".pub"):
-        result["ssh_public_key"] = files.read_bytes(path + ".pub").decode("utf-8", "replace").strip()
+        result["ssh_public_key"] = public_key(account, path + ".pub")
     if os.path.exists(path):
         rc, out, err = account.module.run_command(["ssh-keygen", "-l", "-f", path])
         result["ssh_fingerprint"] = out.strip() if rc == 0 else err.strip()
+
+
+def public_key(account, path):
+    """Return the text of the user's public key. Raises ModuleFailed where a link leads to what the user cannot read."""
+    try:
+        with directories.UserDirectory(os.path.dirname(path)) as held:
+            data = None if held is None else directories.read_for(account.entry, path, held)[1]
+    except OSError as error:
+        account.module.fail("cannot read %s: %s" % (path, error.strerror or error))
+    return None if data is None else data.decode("utf-8", "replace").strip()
 
 
 def make_key(account, home, path):
@@ -330,16 +339,17 @@ def make_key(account, home, path):
     entry = account.entry
     if not os.path.isdir(home):
         account.module.fail("the home directory %s is not there, an SSH key needs it" % home, lacks=("path", home))
-    directory = os.path.dirname(path)
-    files.make_directories(directory, 0o700, files.Wanted(entry.pw_uid, entry.pw_gid))
     scratch = tempfile.mkdtemp()  # not where the user could put links in the way
     try:
         generate(account, os.path.join(scratch, "key"))
-        for made, name, mode in (("key", path, 0o600), ("key.pub", path + ".pub", 0o644)):
-            wanted = files.Wanted(entry.pw_uid, entry.pw_gid, mode)
-            with files.Replacement(name, wanted, follow=False) as new:
-                files.copy_into(os.path.join(scratch, made), new)
-                new.commit()
+        with directories.UserDirectory(os.path.dirname(path), files.Wanted(entry.pw_uid, entry.pw_gid)) as held:
+            for made, name, mode in (("key", path, 0o600), ("key.pub", path + ".pub", 0o644)):
+                wanted = files.Wanted(entry.pw_uid, entry.pw_gid, mode)
+                with files.Replacement(name, wanted, follow=False, directory=held) as new:
+                    files.copy_into(os.path.join(scratch, made), new)
+                    new.commit()
+    except OSError as error:
+        account.module.fail("cannot write %s: %s" % (path, error.strerror or error))
     finally:
         shutil.rmtree(scratch)
 

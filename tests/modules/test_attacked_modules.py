@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import os
 import re
+import shutil
 import stat
 import tarfile
 import tempfile
@@ -51,6 +52,12 @@ class Row:
 
 
 ROWS = [
+    Row(
+        "acl",
+        {"path": "@", "entry": "user:7#:rw", "state": "present", "recursive": True},
+        (FILE, SUB),
+        again=({"path": "@", "entry": "user:7#", "state": "absent", "recursive": True},),
+    ),
     Row(
         "apt_repository",
         {"repo": "deb http://h/# s c", "filename": "@/mine.list", "update_cache": False},
@@ -117,6 +124,12 @@ ROWS = [
         "mount",
         {"fstab": "@/mine", "path": "%/mnt#", "src": "none", "fstype": "tmpfs", "state": "present", "backup": True},
     ),
+    Row(
+        "patch",
+        {"basedir": "@", "src": "%/diff", "remote_src": True},
+        ("mine.o||temporary",),
+        again=({"dest": "@/mine", "src": "%/diff", "remote_src": True, "state": "absent"},),
+    ),
     Row("replace", {"path": "@/mine", "regexp": "$", "replace": "#", "backup": True}),
     Row("selinux", {"configfile": "@/mine", "state": "disabled"}),
     Row("sysctl", {"sysctl_file": "@/mine", "name": "x.y", "value": "#", "reload": False}),
@@ -146,7 +159,6 @@ ELSEWHERE = {
     "deb822_repository": "writes below /etc/apt",
     "git": "a program writes the working directory; the archive goes through files.Replacement",
     "hostname": "writes the system's settings",
-    "patch": "a program writes; the patch is a temporary file of root",
     "rpm_key": "a program writes its database; what is fetched is a temporary file of root",
     "tempfile": "makes a file or directory anew, never one that is there",
     "user": "home directories stay root's until they are whole; keys are made in a directory of root",
@@ -158,7 +170,7 @@ OURS = {
         f"files.{name}"
         for name in ("Replacement", "replace_content", "apply", "backup", "make_directories", "put_link")
     ),
-    *("textfile.finish", "urls.Download", "files.copy_with_attributes", "trees.remove", "trees.Tree"),
+    *("textfile.finish", "urls.Download", "files.copy_with_attributes", "trees.remove", "trees.Tree", "files.Held"),
 }
 BY_PATH = {
     *(
@@ -182,7 +194,6 @@ ALLOWED = {
     ("modules/tempfile.py", "tempfile.mkdtemp"): "made anew",
     ("modules/tempfile.py", "tempfile.mkstemp"): "made anew",
     ("modules/unarchive.py", "tempfile.mkstemp"): "made anew",
-    ("modules/user.py", "os.mkdir"): "a home in a directory that root made, or that is there",
     ("modules/user.py", "shutil.copy2"): "into a home that nobody else may enter yet",
     ("modules/user.py", "shutil.copytree"): "into a home that nobody else may enter yet",
     ("modules/user.py", "shutil.rmtree"): "a directory that was made anew",
@@ -256,6 +267,7 @@ def prepare(place: Path) -> tuple[Path, Path, Path]:
     for folder in (hall, lair, lair / "sub", place / "parts", *(place / f"tree{n}/sub" for n in "01")):
         folder.mkdir(parents=True)
     (hall / "kept").write_text("kept")
+    (place / "diff").write_text("--- mine\n+++ mine\n@@ -1,2 +1,2 @@\n-# mine\n+# patched\n [mine]\n")
     for number in "01":
         (place / "parts" / number).write_text(f"part {number}")
         for name in ("mine", "sub/mine", "sub/kept"):
@@ -315,12 +327,15 @@ def test_root_is_not_led_astray(module: RunModule, place: Path, row: Row, port: 
 
     A link that is followed (most do, as in Ansible) leads to the victim: it is edited then, as the task says.
     """
+    program = {"acl": "setfacl", "patch": "patch"}.get(row.module)
+    if program and not shutil.which(program):
+        pytest.skip(f"{program} is not installed")
     victim, hall, lair = prepare(place)
     before = status_of(hall), status_of(hall / "kept")
     untouched = status_of(victim) if row.module == "file" else None
     done, end, number = 0, time.monotonic() + SECONDS, 0
     with attack(SWAP_ALL, lair, victim, hall, *row.swaps):
-        while time.monotonic() < end:
+        while time.monotonic() < end or (not done and number < 200):  # the attacker makes many calls fail
             number += 1
             for args in (row.args, *row.again):
                 done += not module(row.module, **options(args, place, number, port)).get("failed", False)

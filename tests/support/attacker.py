@@ -82,6 +82,12 @@ def again(name, other, kind):
 print("ready", flush=True)
 while True:
     for name, other, kind in pairs:
+        if kind == "temporary":
+            for made in os.listdir("."):
+                if made.startswith(name):
+                    os.symlink(victim, "new")
+                    os.rename("new", made)
+            continue
         for made in os.listdir(".") if kind == "new" else ():
             if made.startswith(name) and not os.path.islink(made):
                 os.rename(made, ".old" + os.urandom(4).hex())
@@ -93,6 +99,7 @@ while True:
 """Exchanges files for links to the victim and directories for links to root's directory, and makes new ones of both.
 
 A name of the kind `new` is the beginning of those of directories that root makes: links replace them.
+One of the kind `temporary` is the same for files.
 """
 
 
