@@ -25,6 +25,7 @@ from pyplay.report.events import Reporter
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
+from pyplay.workers.ahead_messages import RoundAhead
 from pyplay.workers.messages import IncludeCall, ItemResult, Round, TaskResult
 
 if TYPE_CHECKING:
@@ -97,7 +98,7 @@ class ScriptedPool:
     script: Script
     tasks: dict[int, Task]
     order: list[tuple[str, str]] = field(default_factory=list)  # (task, host) as dispatched
-    rounds: list[Round] = field(default_factory=list)
+    rounds: list[RoundAhead] = field(default_factory=list)
     peak: int = 0
     released: list[str] = field(default_factory=list)
     reset: list[str] = field(default_factory=list)
@@ -111,14 +112,13 @@ class ScriptedPool:
 
     def dispatch(self, work: Round) -> None:
         task = self.tasks[work.task_id]
-        self.rounds.append(work)
+        self.rounds.append(
+            work if isinstance(work, RoundAhead) else RoundAhead(work.task_id, work.hosts, work.position)
+        )
         for host in work.hosts:
             self.order.append((task.name or task.action, host))
             self.waiting.append((host, task))
         self.peak = max(self.peak, len(self.waiting))
-
-    def foretells(self, host: str, task_id: int) -> bool:
-        return False
 
     @property
     def has_answers(self) -> bool:

@@ -8,7 +8,7 @@ import os
 import re
 import subprocess
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from embedded_hosts import USER, EmbeddedHost, Fleet, HostRules
 
@@ -20,6 +20,8 @@ from pyplay.shipping.search import ModuleSearch
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Coroutine
+
+    from pyplay.shipping.session import LanePlace
 
 LAB = os.environ.get("PYPLAY_LAB")
 LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))
@@ -130,3 +132,8 @@ async def until(condition: object, seconds: float = 10) -> bool:
             return True
         await asyncio.sleep(0.05)
     return bool(condition())
+
+
+async def call_in_lane(client: RunnerClient, module: Any, args: Any, place: LanePlace) -> Any:
+    """Return the answer to a call that has `place` in a lane."""
+    return await (await client.session()).send(client.prepare(module, args), place)

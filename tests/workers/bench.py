@@ -7,7 +7,7 @@ import pickle
 from collections import ChainMap
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.model import Origin
@@ -27,13 +27,14 @@ from pyplay.templating.lookups.registry import LOOKUPS
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 from pyplay.templating.tests.registry import TESTS
-from pyplay.workers.ahead import refuse_outside
+from pyplay.workers.ahead import refuse_ahead, refuse_outside
 from pyplay.workers.connections import Connections
 from pyplay.workers.context import TaskContext
 from pyplay.workers.evaluate import Evaluator, GuardedLookups
+from pyplay.workers.foretelling_pool import ForetellingPool
+from pyplay.workers.items_ahead import LoopGate
 from pyplay.workers.known import Known
 from pyplay.workers.messages import ItemResult, TaskResult
-from pyplay.workers.pool import WorkerPool
 from pyplay.workers.reach import start_runner
 from pyplay.workers.remote import TaskRemote
 from pyplay.workers.setup import WorkerSetup
@@ -41,6 +42,9 @@ from pyplay.workers.task_run import TaskRun
 from pyplay.workers.terminal import ControllerTerminal
 from pyplay.workers.worker import run_worker
 from pyplay.workers.zygote import Zygote
+
+if TYPE_CHECKING:
+    from pyplay.workers.pool import WorkerPool
 
 _LISTS = ("when", "until", "changed_when", "failed_when", "notify")
 _RENAMED = {"async": "async_seconds"}
@@ -97,7 +101,11 @@ class Bench:
         settings = load_settings({"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3"}, self.basedir)
         self.settings = settings
         self.environment = TemplateEnvironment(
-            settings, filters=FILTERS, tests=TESTS, lookups=GuardedLookups(LOOKUPS), outside=refuse_outside
+            settings,
+            filters=FILTERS,
+            tests=TESTS,
+            lookups=GuardedLookups(LOOKUPS, refuse_ahead),
+            outside=refuse_outside,
         )
         self.builder = ModuleBuilder(ModuleSearch(settings, [self.basedir]))
         self.play = Play(id=1, path=f"{self.basedir}/site.yml", basedir=self.basedir, origin=Origin("site.yml", 1, 1))
@@ -132,10 +140,10 @@ class Bench:
             remote=lambda request: TaskRemote(request, context, means),
             emit=self.emitted.append, prompter=self.prompter, sleep=sleep,
         )  # fmt: skip
-        results = []
+        results, gate = [], LoopGate(self.settings)
         try:
             for task in tasks:
-                found = await TaskRun(context, task, host).run()
+                found = await TaskRun(context, task, host, gate).run()
                 results.append(found)
                 self._keep(found)
         finally:
@@ -221,7 +229,9 @@ def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> Worke
     setup.interactive = terminal.interactive
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
     zygote.settle([])
-    pool = WorkerPool(setup.known, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress)
+    pool = ForetellingPool(
+        setup.known, setup.environment.secrets, size=size, terminal=terminal, progress=setup.progress
+    )
     pool.start(zygote)
     return pool
 

@@ -14,13 +14,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from bench import Bench
-from hosts import builder, drive, runner
+from hosts import builder, call_in_lane, drive, runner
 
 from pyplay.diagnostics.errors import RunnerEnded
 from pyplay.diagnostics.model import Origin
 from pyplay.playbook.model import LoopControl, Task, TaskKind
-from pyplay.shipping.session import CallHeld
-from pyplay.workers import ahead
+from pyplay.shipping.session import CallHeld, LanePlace
+from pyplay.workers import ahead, lanes
 from pyplay.workers.ahead_rules import may_go_ahead
 
 if TYPE_CHECKING:
@@ -129,24 +129,6 @@ def test_all_is_as_one_after_another(inventory: Path, tmp_path: Path) -> None:
     assert (tmp_path / "ssh/w/order").read_text().split() == ["one", "two", "three", "four", "five", "six"]
 
 
-class CountedTurn:
-    lane = 1
-    group = 0
-    follows = None
-
-    def __init__(self, log: list[str]) -> None:
-        self._log = log
-
-    def goes(self, way: object) -> bool:
-        return way is not None
-
-    def sent(self) -> None:
-        self._log.append("sent")
-
-    def withdrawn(self) -> None:
-        self._log.append("withdrawn")
-
-
 def test_a_lane_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
     async def scene() -> None:
         log: list[str] = []
@@ -156,7 +138,9 @@ def test_a_lane_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
 
         async def call(number: int) -> None:
             args = {"_raw_params": line % (number, number), "_uses_shell": True}
-            answer = await client.call(module, args, turn=CountedTurn(log))
+            pending = (await client.session()).send(client.prepare(module, args), LanePlace(1, 0))
+            log.append("sent")
+            answer = await pending
             assert json.loads(answer.stdout)["rc"] == 0
             log.append(f"done {number}")
 
@@ -176,7 +160,7 @@ def test_what_an_item_brings_to_the_controllers_disk_is_seen_by_the_next(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     """As on a host that shares a disk with the controller, or is the controller."""
-    monkeypatch.setattr(ahead, "LOCAL_KINDS", ())
+    monkeypatch.setattr(lanes, "LOCAL_KINDS", ())
     for name in ("0", "1", "2"):
         (tmp_path / name).write_text(f"old {name}")
     time.sleep(2 * ahead.LAG / 1e9)  # a file's age is what tells
@@ -193,9 +177,7 @@ def test_of_a_runner_that_ended_only_the_call_that_ran_has_failed() -> None:
         module = builder().build("ansible.builtin.command")
 
         def call(line: str, lane: int) -> Any:
-            turn = CountedTurn([])
-            turn.lane = lane
-            return client.call(module, {"_raw_params": line, "_uses_shell": True}, turn=turn)
+            return call_in_lane(client, module, {"_raw_params": line, "_uses_shell": True}, LanePlace(lane, 0))
 
         async with runner() as client:
             ends = "sleep 0.1; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9"

@@ -8,10 +8,11 @@ from typing import TYPE_CHECKING, Any
 from bench import PickleCodec
 
 from pyplay.templating.secrets import SecretTexts
+from pyplay.workers.ahead_messages import Foretold
 from pyplay.workers.frames import FrameReader
 from pyplay.workers.messages import TaskResult
 from pyplay.workers.outbox import Outbox
-from pyplay.workers.wire import Foretold, Secrets
+from pyplay.workers.wire import Secrets
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
+from pyplay.workers.ahead_messages import RoundAhead
 from pyplay.workers.executor import Progress, WorkerLost
 from pyplay.workers.frames import frame
 from pyplay.workers.messages import ItemResult, Round, TaskResult
@@ -132,7 +133,7 @@ SKIPPED = "command: 'true'\nwhen: false"
 
 def test_what_is_foretold_needs_no_round(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool(SKIPPED, SKIPPED, "debug: {msg: x}", "debug: {msg: y}", size=1, progress=True)
-    pool.dispatch(Round(0, ("h1",), 0, ahead=(1, 2)))
+    pool.dispatch(RoundAhead(0, ("h1",), 0, ahead=(1, 2)))
     first = answers(pool, 1)
     assert [type(answer) for answer in first] == [Progress, TaskResult]
     for number in (1, 2):
@@ -148,7 +149,7 @@ def test_what_is_foretold_needs_no_round(make_pool: Callable[..., WorkerPool]) -
 
 def test_what_is_foretold_is_forgotten_where_another_task_comes(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool(SKIPPED, SKIPPED, SKIPPED, "debug: {msg: y}", size=1)
-    pool.dispatch(Round(0, ("h1", "h2"), 0, ahead=(1, 2)))
+    pool.dispatch(RoundAhead(0, ("h1", "h2"), 0, ahead=(1, 2)))
     answers(pool, 2)
     pool.dispatch(Round(3, ("h1",), 0))
     assert results(pool, 1)["h1"].result["msg"] == "y"

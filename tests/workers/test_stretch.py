@@ -13,13 +13,13 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 from bench import Bench, Means, task_of
-from hosts import builder, drive, runner
+from hosts import builder, call_in_lane, drive, runner
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.connection.open import Connector
-from pyplay.shipping.session import CallHeld, RunnerSession
+from pyplay.shipping.session import CallHeld, LanePlace, RunnerSession
 from pyplay.source.settings import load_settings
 from pyplay.source.yaml import load_text
 from pyplay.workers import stretch as stretches
@@ -28,6 +28,7 @@ from pyplay.workers.ahead_rules import FORESIGHT, WINDOW, may_be_in_stretch, may
 from pyplay.workers.connections import Connections
 from pyplay.workers.context import TaskContext
 from pyplay.workers.evaluate import Evaluator
+from pyplay.workers.items_ahead import LoopGate
 from pyplay.workers.reach import start_runner
 from pyplay.workers.remote import TaskRemote
 from pyplay.workers.stretch import Stretch, StretchItem, TaskTurn
@@ -109,7 +110,7 @@ async def walk(bench: Told, tasks: list[Task], *, ahead: bool, told: list[str]) 
         evaluator=Evaluator(), remote=lambda request: TaskRemote(request, context, means),
         emit=bench.emit, prompter=bench.prompter, sleep=asyncio.sleep,
     )  # fmt: skip
-    stretch, results, foretold = Stretch(context, "h1"), [], list[Any]()
+    stretch, results, foretold = Stretch(context, "h1", LoopGate(bench.settings)), [], list[Any]()
     try:
         for number, task in enumerate(tasks):
             bench.at = task.id
@@ -247,13 +248,13 @@ def test_a_loop_that_must_wait_sends_its_items_when_it_is_due(
 @pytest.mark.usefixtures("sent")
 def test_the_calls_of_one_task_go_side_by_side(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     lanes: list[tuple[str, bool]] = []
-    whole = RunnerSession.call
+    whole = RunnerSession.send
 
-    async def noted(session: Any, module: Any, args: bytes, *, options: Mapping[str, Any], **more: Any) -> Any:
-        lanes.append((module.name, bool(options.get("lane"))))
-        return await whole(session, module, args, options=options, **more)
+    def noted(session: Any, call: Any, place: LanePlace | None = None) -> Any:
+        lanes.append((call.module.name, bool(place and place.lane)))
+        return whole(session, call, place)
 
-    monkeypatch.setattr(RunnerSession, "call", noted)
+    monkeypatch.setattr(RunnerSession, "send", noted)
     (tmp_path / "tree").mkdir()
     for name in "ab":
         (tmp_path / "tree" / name).write_text(name)
@@ -557,31 +558,15 @@ def test_which_tasks(tmp_path: Path, entry: str, expected: bool) -> None:  # noq
     assert may_be_in_stretch(task, Bench(str(tmp_path)).settings) is expected
 
 
-class Place:
-    """A turn in lane 1."""
-
-    lane = 1
-
-    def __init__(self, follows: list[list[object]] | None, group: int) -> None:
-        self.follows, self.group = follows, group
-
-    def goes(self, way: object) -> bool:
-        return way is not None
-
-    def sent(self) -> None:
-        pass
-
-    def withdrawn(self) -> None:
-        pass
-
-
 @pytest.mark.parametrize("ends", ["false", "true", "kill -9 $$; kill -9 $PPID"])
 def test_the_runner_bars_what_follows_a_call_that_did_not_end_well(tmp_path: Path, ends: str) -> None:
     async def scene() -> None:
         module = builder().build("ansible.builtin.command")
 
         def call(line: str, follows: list[list[object]] | None, group: int) -> Any:
-            return client.call(module, {"_raw_params": line, "_uses_shell": True}, turn=Place(follows, group))
+            return call_in_lane(
+                client, module, {"_raw_params": line, "_uses_shell": True}, LanePlace(1, group, follows)
+            )
 
         async with runner() as client:
             calls = [
@@ -603,7 +588,9 @@ def test_an_item_that_failed_bars_the_next_task_and_no_other_item(tmp_path: Path
         module = builder().build("ansible.builtin.command")
 
         def call(line: str, follows: list[list[object]] | None, group: int) -> Any:
-            return client.call(module, {"_raw_params": line, "_uses_shell": True}, turn=Place(follows, group))
+            return call_in_lane(
+                client, module, {"_raw_params": line, "_uses_shell": True}, LanePlace(1, group, follows)
+            )
 
         changed = [[str(tmp_path), 1, 2, 3]]
         async with runner() as client:
@@ -634,9 +621,12 @@ def test_the_runner_bars_what_was_made_of_a_file_that_changed(tmp_path: Path, ch
         first = {"_raw_params": change.replace("FILE", str(source)) or "true", "_uses_shell": True}
         async with runner() as client:
             calls = [
-                client.call(module, first, turn=Place(None, 1)),
-                client.call(
-                    module, {"_raw_params": "true"}, turn=Place([stamp, [f"{tmp_path}/elsewhere", 1, 2, 3]], 2)
+                call_in_lane(client, module, first, LanePlace(1, 1, None)),
+                call_in_lane(
+                    client,
+                    module,
+                    {"_raw_params": "true"},
+                    LanePlace(1, 2, [stamp, [f"{tmp_path}/elsewhere", 1, 2, 3]]),
                 ),
             ]
             answers = await asyncio.gather(*calls, return_exceptions=True)

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.variables import LateVariables
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
+from pyplay.workers.foretelling_pool import ForetellingPool
 from pyplay.workers.handover import hand_over
 from pyplay.workers.inputs import Handover
 from pyplay.workers.known import Known
-from pyplay.workers.pool import WorkerPool
 from pyplay.workers.zygote import collect_seldom
 
 if TYPE_CHECKING:
@@ -45,7 +45,7 @@ def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote |
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     known = Known(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
-    pool = WorkerPool(known, session.secrets, terminal=terminal, progress=handover.progress)
+    pool = ForetellingPool(known, session.secrets, terminal=terminal, progress=handover.progress)
     if early is not None and session.plugins.ran:  # perhaps there are values of classes that it cannot know
         early.close()
         early = None
@@ -67,7 +67,7 @@ def _check_settings(session: Session) -> None:
         _ = session.environment
 
 
-def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool: WorkerPool) -> int:
+def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool: ForetellingPool) -> int:
     """Check the plays and walk the hosts through them.
 
     What that needs here is loaded beside what the zygote loads for the workers.
@@ -95,6 +95,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
         variables=variables,
         loader=loader,
         pool=pool,
+        is_foretold=pool.foretells,
         recorder=recorder,
         changes=InventoryChanges(recorder, session.inventory),
         reporter=session.screen.reporter,

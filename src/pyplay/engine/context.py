@@ -103,6 +103,7 @@ class RunContext:
     encrypt: Callable[[str, Mapping[str, Any]], str]
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]
+    is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `stretches` alone
     beat: float | None = None
     roll: Roll = field(default_factory=Roll)
     stats: Stats = field(default_factory=Stats)

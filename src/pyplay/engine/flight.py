@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import OrderedDict, deque
 from typing import TYPE_CHECKING
 
-from pyplay.engine.stretches import NOTHING
 from pyplay.workers.executor import Notice, Progress, WorkerLost
 from pyplay.workers.messages import ItemResult, JobReport, Round, TaskResult
 
@@ -13,7 +12,6 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.engine.context import RunContext
-    from pyplay.engine.stretches import Ahead
     from pyplay.playbook.model import Task
 
 
@@ -23,23 +21,22 @@ class Flight:
     def __init__(
         self,
         context: RunContext,
+        rounds: Callable[[Task, Sequence[str], int], Sequence[Round]],
         on_result: Callable[[Task, TaskResult], None],
         on_lost: Callable[[Task, WorkerLost, str], None],
         before: Callable[[Task, str], None],
     ) -> None:
         self._context, self._on_result, self._on_lost = context, on_result, on_lost
+        self._rounds = rounds  # makes the rounds of a task for hosts, at a position of the store
         self.flying: dict[str, Task] = {}
         self._turns: OrderedDict[str, None] = OrderedDict()  # hosts whose answers are taken in this order
         self._held: dict[str, list[TaskResult | ItemResult | JobReport]] = {}  # answers that came before their turn
         self._before = before  # called before what a host sent is shown
 
-    def run(
-        self, task: Task, hosts: Sequence[str], limit: int, ahead: Ahead = NOTHING, *, in_turn: bool = False
-    ) -> None:
+    def run(self, task: Task, hosts: Sequence[str], limit: int, *, in_turn: bool = False) -> None:
         """Run `task` on all `hosts`, at most `limit` at a time, and come back when every one has ended.
 
-        `ahead` is what will surely follow if all goes well. `in_turn` takes what hosts answer in
-        the order of `hosts`, where the order of what they change shows.
+        `in_turn` takes what hosts answer in the order of `hosts`, where the order of what they change shows.
         """
         waiting = deque(hosts)
         if self._turns or in_turn:
@@ -48,14 +45,15 @@ class Flight:
         while waiting or self.flying:
             room = min(limit - len(self.flying), len(waiting))
             if room > 0:
-                self.send(task, [waiting.popleft() for _ in range(room)], position, ahead)
+                self.send(task, [waiting.popleft() for _ in range(room)], position)
             self.receive()
 
-    def send(self, task: Task, hosts: Sequence[str], position: int | None = None, ahead: Ahead = NOTHING) -> None:
+    def send(self, task: Task, hosts: Sequence[str], position: int | None = None) -> None:
         """Begin `task` on `hosts`, which read the store at `position` (default: all there is)."""
         at = self._context.recorder.position if position is None else position
         self.flying.update(dict.fromkeys(hosts, task))
-        self._context.pool.dispatch(Round(task.id, tuple(hosts), at, ahead.tasks, ahead.held))
+        for work in self._rounds(task, hosts, at):
+            self._context.pool.dispatch(work)
 
     def receive(self) -> None:
         """Wait for something to come back and take all there is."""

@@ -18,23 +18,22 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.playbook.model import TaskKind
+from pyplay.workers.ahead_messages import RoundAhead
 from pyplay.workers.ahead_rules import FORESIGHT, WINDOW, may_be_foreseen, may_be_in_stretch, may_be_skipped_ahead
+from pyplay.workers.messages import Round
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from pyplay.engine.batch import Batch
     from pyplay.engine.state import HostState
     from pyplay.playbook.model import Role, Task
 
 
-@dataclass(frozen=True, slots=True)
-class Ahead:
-    """The ids of tasks that follow one, and of those among them, and that one, that are held."""
+Ahead = tuple[tuple[int, ...], tuple[int, ...]]
+"""The `ahead` and `held` of a `RoundAhead`."""
 
-    tasks: tuple[int, ...] = ()
-    held: tuple[int, ...] = ()
-
-
-NOTHING = Ahead()
+NOTHING: Ahead = ((), ())
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 
@@ -59,30 +58,37 @@ class Stretches:
 
     def __init__(self, batch: Batch, *, allowed: bool) -> None:
         context, files = batch.context, batch.vars_files
-        self._batch = batch
+        self._batch, self._is_foretold = batch, context.is_foretold
         self._on = allowed and context.settings.send_ahead and not context.stepper.active
         self._on = self._on and not context.settings.enable_task_debugger and not (files and files.varying)
         self._plans: dict[str, _Plan] = {}
         self._held: dict[int, bool] = {}
 
-    def after(self, task: Task, host: str) -> Ahead:
-        """Give what `host` will be given after `task`, which it has just been given."""
+    def rounds(self, task: Task, hosts: Sequence[str], position: int) -> list[Round]:
+        """Return the rounds that give `task` to `hosts`: one for all hosts that have the same tasks ahead."""
         if not self._on:
-            return NOTHING
+            return [Round(task.id, tuple(hosts), position)]
+        groups: dict[Ahead, list[str]] = {}
+        for host in hosts:
+            groups.setdefault(self._after(task, host), []).append(host)
+        return [RoundAhead(task.id, tuple(group), position, *ahead) for ahead, group in groups.items()]
+
+    def _after(self, task: Task, host: str) -> Ahead:
+        """Give what `host` will be given after `task`, which it has just been given."""
         plan, state = self._plans.get(host), self._batch.iterator.state(host)
         if plan and plan.steps and self._is_next(plan, task, state):
             plan.steps.popleft()
         else:
             plan = self._plans[host] = _Plan()
             plan.meets(task)
-        if self._batch.context.pool.foretells(host, task.id):
+        if self._is_foretold is not None and self._is_foretold(host, task.id):
             return NOTHING  # nothing will be sent
         if task.kind not in _INCLUDES:
             self._extend(plan, task, state)
         if not plan.steps:
             return NOTHING
         ids = tuple([following.id for _, following in plan.steps])
-        return Ahead(ids, tuple([number for number in (task.id, *ids) if self._held.get(number)]))
+        return (ids, tuple([number for number in (task.id, *ids) if self._held.get(number)]))
 
     @staticmethod
     def _is_next(plan: _Plan, task: Task, state: HostState) -> bool:

@@ -23,7 +23,7 @@ from pyplay.shipping.interpreter import (
     parse_hello,
 )
 from pyplay.shipping.payload import runner_payload
-from pyplay.shipping.session import CallHeld, RunnerSession, RunnerStale
+from pyplay.shipping.session import ModuleCall, RunnerSession, RunnerStale
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -33,7 +33,6 @@ if TYPE_CHECKING:
     from pyplay.shipping.interpreter import Interpreter
     from pyplay.shipping.result import CallResult
     from pyplay.shipping.session import Blob
-    from pyplay.shipping.turn import Turn
 
 START_TIMEOUT = 30.0
 SHARED = 1 << 14  # bytes of arguments: larger calls take a process of their own, which gives the memory back
@@ -145,24 +144,30 @@ class RunnerClient:
         module: BuiltModule,
         args: Mapping[str, Any],
         *,
+        timeout: float | None = None,  # noqa: ASYNC109  # enforced on the host too
+        **options: Any,
+    ) -> CallResult:
+        """Prepare a call with `options` and run it. Raises TimeoutError after `timeout` seconds, and as `run` does."""
+        async with asyncio.timeout(timeout):
+            return await self.run(self.prepare(module, args, **options))
+
+    def prepare(
+        self,
+        module: BuiltModule,
+        args: Mapping[str, Any],
+        *,
         blobs: Mapping[str, Blob] | None = None,
         sink: Callable[[bytes], None] | None = None,
         on_line: Callable[[str], None] | None = None,
         environment: Mapping[str, str] | None = None,
         interpreters: Mapping[str, str] | None = None,
         job: AsyncJob | None = None,
-        turn: Turn | None = None,
-        timeout: float | None = None,  # noqa: ASYNC109  # enforced on the host too
-    ) -> CallResult:
-        """Run `module` with `args` (option values together with the `_ansible_*` ones).
+    ) -> ModuleCall:
+        """Return the call of `module` with `args` (option values together with the `_ansible_*` ones).
 
         `blobs` are contents that the module may ask for by name: bytes, or the path of a local file. `sink` takes what
-        it streams back, `on_line` lines to show while it runs. `environment` is the task's; `job` makes it
-        an async job, see there. `turn` is its place in a lane. After `timeout` seconds the
-        module's process group is ended and TimeoutError raised; cancelling the call ends it as well.
-        `interpreters` says what runs programs of other languages, not what their first line names (`ruby` → path).
-        Raises HostUnreachable if the Runner is lost, RunnerError if the host cannot run the module, CallHeld if it was
-        sent ahead and not started.
+        it streams back, `on_line` lines to show while it runs. `environment` is the task's; `job` makes it an async
+        job. `interpreters` says what runs programs in other languages instead of their first line (`ruby` → path).
         """
         encoded = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode("utf-8", "surrogateescape")
         plain = _plain_arguments(module, args)
@@ -175,34 +180,30 @@ class RunnerClient:
             options["interpreters"] = dict(interpreters)
         if job is not None:
             options["job"] = {"jid": job.jid, "limit": job.limit, "dir": job.directory}
-        if turn is not None:
-            options["lane"] = turn.lane
-            options["group"] = turn.group
-            if turn.follows is not None:
-                options["follows"] = turn.follows
-        async with asyncio.timeout(timeout):
-            for _ in range(RENEWALS):
-                session = await self._current()
-                if turn is not None and not turn.goes(session):
-                    raise CallHeld
-                try:
-                    return await session.call(
-                        module,
-                        encoded,
-                        plain=plain,
-                        blobs=blobs,
-                        sink=sink,
-                        on_line=on_line,
-                        options=options,
-                        on_sent=turn.sent if turn is not None else None,
-                    )
-                except RunnerStale:
-                    if turn is not None:
-                        turn.withdrawn()
-                        if turn.follows is not None:
-                            raise CallHeld from None
-                    await self._renew(session)
+        return ModuleCall(module, encoded, plain, blobs or {}, sink, on_line, options)
+
+    async def run(self, call: ModuleCall) -> CallResult:
+        """Send a call and return its answer. Cancelling it ends the module's process group.
+
+        Raises HostUnreachable if the Runner is lost, RunnerError if the host cannot run the module.
+        """
+        refusals = 0
+        while True:
+            session = await self.session()
+            try:
+                return await session.send(call)
+            except RunnerStale:
+                refusals += 1
+                await self.replace_stale(session, refusals)
+
+    async def replace_stale(self, session: RunnerSession, refusals: int) -> None:
+        """Replace a Runner that refused a call, which `refusals` Runners have refused by now.
+
+        Raises RunnerError if those are too many, and what `start` raises.
+        """
+        if refusals >= RENEWALS:
             raise RunnerError(f"the host started no call: {RENEWALS} Runners one after another wanted to be renewed")
+        await self._renew(session)
 
     def renew(self) -> None:
         """Have the next call start a new Runner; the calls that run end in peace in the old one."""
@@ -215,7 +216,8 @@ class RunnerClient:
         if self._session is not None:
             await self._session.close()
 
-    async def _current(self) -> RunnerSession:
+    async def session(self) -> RunnerSession:
+        """Return the Runner that takes the next call."""
         if self._session is None:
             raise RunnerError("the Runner was not started")
         if self._session is self._outdated:

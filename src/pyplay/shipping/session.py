@@ -14,7 +14,7 @@ from pyplay.shipping.frames import HEAD, FrameSplitter, Kind, encode_frame
 from pyplay.shipping.result import CallResult
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Mapping
+    from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
 
     from pyplay.connection.base import Process
     from pyplay.shipping.build import BuiltModule
@@ -39,6 +39,39 @@ class RunnerStale(Exception):  # noqa: N818  # an answer, not a fault
 
 class CallHeld(Exception):  # noqa: N818  # an answer, not a fault
     """The Runner did not start the call, which was sent ahead: it was not sure that its turn would come."""
+
+
+@dataclass(frozen=True, slots=True)
+class ModuleCall:
+    """A call that is ready to be sent; `RunnerClient.prepare` makes it. `options` go into the frame's header."""
+
+    module: BuiltModule
+    args: bytes
+    plain: bytes
+    blobs: Mapping[str, Blob]
+    sink: Callable[[bytes], None] | None
+    on_line: Callable[[str], None] | None
+    options: Mapping[str, Any]
+
+
+@dataclass(frozen=True, slots=True)
+class LanePlace:
+    """A call's place in a lane. The Runner starts the calls of a lane one at a time, in the order of sending.
+
+    `lane` counts from 1; 0 is none. A call whose `follows` is None starts whatever became of earlier ones. Otherwise it
+    starts only if all earlier calls of another `group` ended well and none was held back. The members of `follows` are
+    the local files that it was made of (path, ctime in ns, size, inode): if the host has such a file and it has
+    changed, the call is held back.
+    """
+
+    lane: int
+    group: int
+    follows: list[list[object]] | None = None
+
+    def header(self) -> dict[str, Any]:
+        """Return what the call's frame says of it."""
+        place = {"lane": self.lane, "group": self.group}
+        return place if self.follows is None else {**place, "follows": self.follows}
 
 
 @dataclass(slots=True)
@@ -113,38 +146,25 @@ class RunnerSession:
             await asyncio.wait([call.answer for call in self._calls.values()])
             await asyncio.sleep(0)  # lets the callers take their answers off the list
 
-    async def call(
-        self,
-        module: BuiltModule,
-        args: bytes,
-        *,
-        plain: bytes = b"",
-        blobs: Mapping[str, Blob] | None = None,
-        sink: Callable[[bytes], None] | None = None,
-        on_line: Callable[[str], None] | None = None,
-        options: Mapping[str, Any] | None = None,
-        on_sent: Callable[[], None] | None = None,
-    ) -> CallResult:
-        """Run a module with encoded arguments; `on_sent` is called when they are on their way.
+    def send(self, request: ModuleCall, place: LanePlace | None = None) -> Awaitable[CallResult]:
+        """Send a call at once, and return its answer, which must be awaited. Cancelling that ends the module.
 
-        Cancelling it has the Runner end the module.
-
-        Raises RunnerStale if the Runner must be made anew first, CallHeld if a call sent ahead was not started,
+        Raises RunnerStale if the Runner must be replaced first, CallHeld if the call's lane held it back,
         HostUnreachable if the Runner is lost, RunnerError.
         """
         if self._lost is not None:
             raise self._lost
         self._number += 1
-        number = self._number
-        options = options or {}
-        call = _Call(self._loop.create_future(), blobs or {}, sink, on_line, options.get("lane", 0))
-        data = self._call_frame(number, module, args, plain, call, options)
-        self._calls[number] = call
+        options = request.options if place is None else {**request.options, **place.header()}
+        call = _Call(self._loop.create_future(), request.blobs, request.sink, request.on_line, options.get("lane", 0))
+        data = self._call_frame(self._number, request, call, options)
+        self._calls[self._number] = call
         self._write(data)
-        if on_sent is not None:
-            on_sent()
+        return self._answer_to(self._number, call, large=len(data) > PIECE)
+
+    async def _answer_to(self, number: int, call: _Call, *, large: bool) -> CallResult:
         try:
-            if len(data) > PIECE:
+            if large:
                 await self._process.drain()
             return await call.answer
         except asyncio.CancelledError:
@@ -176,10 +196,9 @@ class RunnerSession:
         self._wrote = self._loop.time()
         self._process.write(data)
 
-    def _call_frame(  # noqa: PLR0917  # `call`, cut out for its length
-        self, number: int, module: BuiltModule, args: bytes, plain: bytes, call: _Call, options: Mapping[str, Any]
-    ) -> bytes:
+    def _call_frame(self, number: int, request: ModuleCall, call: _Call, options: Mapping[str, Any]) -> bytes:
         """Give the frame of a call; with it go the module's parts that this Runner has not got yet."""
+        module, args, plain = request.module, request.args, request.plain
         header: dict[str, Any] = {"module": module.digest, "args": len(args), **options}
         body: list[bytes] = []
         new: list[list[Any]] = []

@@ -11,6 +11,7 @@ from pyplay.workers.context import TaskContext
 from pyplay.workers.evaluate import Evaluator
 from pyplay.workers.executor import Notice
 from pyplay.workers.reach import Reach
+from pyplay.workers.remote import TaskRemote
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -40,10 +41,10 @@ def assemble(
             loop.call_soon_threadsafe(tell, diagnostic)
 
     setup.notices.listen(tell_from_anywhere)
-    reach = Reach(setup, prompter, tell)
+    reach = Reach(setup.search, setup.settings, prompter, tell)
 
     def remote(request: RemoteRequest) -> Remote:
-        return reach.remote(request, context)
+        return TaskRemote(request, context, reach)
 
     context = TaskContext(
         options=setup.options,

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import field
-from itertools import count
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.dataclass import dataclass
@@ -14,7 +13,7 @@ from pyplay.workers.module_defaults import BuiltinNames
 from pyplay.workers.predictions import Predictions
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Iterator, Mapping
+    from collections.abc import Awaitable, Callable, Mapping
 
     from pyplay.actions.base import Prompter, Remote
     from pyplay.diagnostics.errors import HostUnreachable
@@ -23,9 +22,9 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.templar import Templar
-    from pyplay.workers.ahead import CallTurn
     from pyplay.workers.background import Background
     from pyplay.workers.evaluate import Evaluator
+    from pyplay.workers.gate import Gate
     from pyplay.workers.messages import ItemResult, JobReport, TaskResult
     from pyplay.workers.module_defaults import ModuleNames
 
@@ -52,7 +51,7 @@ class RemoteRequest:
 
     `owner` is the host the task is for: what it opened is closed when that host has no play left. `target` is where the
     task runs, the owner or the delegate. `templar` sees what the task sees, `overlay` is what items and registered
-    results add to it. `turn`: the call is one of those that are sent ahead. `lost`: an earlier item of the task found
+    results add to it. Its calls pass `gate`. `lost`: an earlier item of the task found
     that the target cannot be reached, so that it is not tried again.
     """
 
@@ -66,7 +65,7 @@ class RemoteRequest:
     diff: bool
     private: bool
     background: Background | None = None
-    turn: CallTurn | None = None
+    gate: Gate
     lost: HostUnreachable | None = None
 
 
@@ -92,7 +91,6 @@ class TaskContext:
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)
     unsure: dict[Task, bool] = field(default_factory=dict["Task", bool])  # what `is_unsure` found
-    lanes: Iterator[int] = field(default_factory=lambda: count(1))  # numbers for loops whose items are sent ahead
 
     def is_unsure(self, task: Task) -> bool:
         """Tell whether values of the keywords of `task` must be looked at for each host; found out once."""

@@ -25,6 +25,7 @@ SHARED = (
     "pyplay.source.vault",
     "pyplay.templating.user_plugins",
     "pyplay.variables.store",
+    "pyplay.workers.ahead_messages",
     "pyplay.workers.ahead_rules",
     "pyplay.workers.handover",
     "pyplay.workers.inputs",

@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
-from pyplay.workers.ahead import refuse_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -38,15 +37,15 @@ class BlockingLookup(BaseException):
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
     """Lookups by name; those that may block refuse to run on the main thread. `found` may find plugins when asked."""
 
-    def __init__(self, found: Mapping[str, Callable[..., Any]]) -> None:
-        self._found = found
+    def __init__(self, found: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
+        self._found, self._before_call = found, before_call
         self._guarded: dict[str, GuardedLookup] = {}
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
         run = self._guarded.get(name)
         if run is None:
             found = self._found[name]
-            run = self._guarded[name] = GuardedLookup(found, quick=short_name(name) in QUICK_LOOKUPS)
+            run = self._guarded[name] = GuardedLookup(found, self._before_call, quick=short_name(name) in QUICK_LOOKUPS)
         return run
 
     def __iter__(self) -> Iterator[str]:
@@ -59,13 +58,13 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
 class GuardedLookup:
     """The lookup `run`, which refuses to be called, or loaded, on the main thread unless it is `quick`."""
 
-    def __init__(self, run: Callable[..., Any], *, quick: bool) -> None:
+    def __init__(self, run: Callable[..., Any], before_call: Callable[[], None], *, quick: bool) -> None:
         functools.update_wrapper(self, run)
-        self._run, self._quick = run, quick
+        self._run, self._before_call, self._quick = run, before_call, quick
 
     def __call__(self, *args: Any, **options: Any) -> Any:
         """Return its results."""
-        refuse_ahead()  # what it reads may be what an item before this one changes
+        self._before_call()
         self._refuse_here()
         return self._run(*args, **options)
 

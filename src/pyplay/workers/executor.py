@@ -57,10 +57,6 @@ class Executor(Protocol):
         """Begin one task on the round's hosts, side by side. Does not wait. The engine bounds hosts in flight."""
         ...
 
-    def foretells(self, host: str, task_id: int) -> bool:
-        """Tell whether the answer is there already that dispatching this task to `host` would give."""
-        ...
-
     @property
     def has_answers(self) -> bool:
         """Whether `receive` gives something without waiting for it."""

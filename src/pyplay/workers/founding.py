@@ -15,7 +15,7 @@ from pyplay.variables.fact_cache import fact_cache
 from pyplay.variables.log import LogReader
 from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
-from pyplay.workers.ahead import refuse_outside
+from pyplay.workers.ahead import refuse_ahead, refuse_outside
 from pyplay.workers.evaluate import GuardedLookups
 from pyplay.workers.ground import Ground
 from pyplay.workers.known import Known
@@ -88,7 +88,9 @@ def setup_of(handover: Handover, log: int) -> WorkerSetup:
     )
     for role in roles.values():
         ground.add_role(role.path)
-    environment = ground.new_environment(guard_lookups=GuardedLookups, outside=refuse_outside)
+    environment = ground.new_environment(
+        guard_lookups=partial(GuardedLookups, before_call=refuse_ahead), outside=refuse_outside
+    )
     cache = fact_cache(settings, _told_already)
     variables = VariableManager(
         inventory,

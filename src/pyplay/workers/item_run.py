@@ -49,9 +49,9 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
-    from pyplay.workers.ahead import CallTurn
     from pyplay.workers.background import Background
     from pyplay.workers.context import TaskContext
+    from pyplay.workers.gate import Gate
     from pyplay.workers.messages import JobState
 
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
@@ -99,7 +99,7 @@ class Session:
 class ItemRun:
     """One item of one task on one host. `register` is the rendered name the result goes by, if any.
 
-    `on_retry` is called with the outcome of each attempt that is to be repeated. `turn`: it is sent ahead. `private` is
+    `on_retry` is called with the outcome of each attempt that is to be repeated. Its calls pass `gate`. `private` is
     what no_log says where that is known, and that `when` holds.
     """
 
@@ -115,12 +115,12 @@ class ItemRun:
         session: Session,
         register: str | None,
         on_retry: Callable[[ItemOutcome], None],
-        turn: CallTurn | None = None,
+        gate: Gate,
         private: bool | None = None,
     ) -> None:
         self._context, self._task, self._play, self._host, self._base = context, task, play, host, base
         self._item_vars, self._session, self._register, self._on_retry = item_vars, session, register, on_retry
-        self._turn = turn
+        self._gate = gate
         self._admitted, self._outcome = private is not None, ItemOutcome({}, private=bool(private))
         self._delegate_words: dict[str, Any] | None = None
         self._arguments: Mapping[str, Any] | None = None  # rendered for the first attempt, the same for all
@@ -375,7 +375,7 @@ class ItemRun:
                 diff=diff,
                 private=self._outcome.private,
                 background=background,
-                turn=self._turn,
+                gate=self._gate,
                 lost=self._session.lost.get(self._target),
             )
         )

@@ -7,9 +7,10 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay.workers import outcome
+from pyplay.workers.ahead_messages import Foretold
 from pyplay.workers.frames import frame
 from pyplay.workers.messages import ItemResult, TaskResult
-from pyplay.workers.wire import Foretold, Secrets
+from pyplay.workers.wire import Secrets
 
 if TYPE_CHECKING:
     from collections.abc import Callable

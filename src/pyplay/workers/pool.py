@@ -18,7 +18,6 @@ from pyplay.workers.wire import (
     Bug,
     CancelAll,
     CloseDown,
-    Foretold,
     PromptAnswer,
     PromptRequest,
     Release,
@@ -56,8 +55,7 @@ class WorkerPool:
     """Workers forked by a zygote; implements `executor.Executor`.
 
     At most `size` workers are used (None: one per core), each forked when it gets its first host. `known` are the plays
-    and tasks of both sides, `secrets` takes the texts that workers decrypted. `terminal` answers prompts. `progress`:
-    tell when a host's turn comes, also where its result is there beforehand.
+    and tasks of both sides, `secrets` takes the texts that workers decrypted. `terminal` answers prompts.
     """
 
     def __init__(
@@ -67,9 +65,8 @@ class WorkerPool:
         *,
         size: int | None = None,
         terminal: Terminal | None = None,
-        progress: bool = False,
     ) -> None:
-        self._shared, self._codec, self._secrets, self._progress = known, known.codec, secrets, progress
+        self._shared, self._codec, self._secrets = known, known.codec, secrets
         self._size = max(1, size or len(os.sched_getaffinity(0)))
         self._terminal = terminal or ControllerTerminal()
         self._selector = selectors.DefaultSelector()
@@ -79,7 +76,6 @@ class WorkerPool:
         self._definitions: list[bytes] = []
         self._pending: list[Answer] = []
         self._asked: deque[tuple[_Worker, PromptRequest]] = deque()  # put when all that came before was taken
-        self._foretold: dict[str, deque[TaskResult]] = {}  # by host, what its worker knows of the tasks that follow
         self._kept: dict[str, str | None] = {}  # what was answered to questions that are put once
         self._zygote: Zygote | None = None
 
@@ -101,11 +97,9 @@ class WorkerPool:
             self._send(worker, message)
 
     def dispatch(self, work: Round) -> None:
-        """Begin one task on the round's hosts, side by side. What is foretold of it is its answer."""
+        """Begin one task on the round's hosts, side by side."""
         shares: dict[int, list[str]] = {}
         for host in work.hosts:
-            if self._foretold and self._come_true(host, work.task_id):
-                continue
             shares.setdefault(self._owner(host), []).append(host)
         for index, hosts in shares.items():
             worker = self._worker(index)  # the first begins while the next is forked
@@ -114,29 +108,9 @@ class WorkerPool:
             share = work if len(hosts) == len(work.hosts) else replace(work, hosts=tuple(hosts))
             self._send(worker, self._encoded(RunRound(share)))
 
-    def foretells(self, host: str, task_id: int) -> bool:
-        """Tell whether the worker of `host` has told beforehand what comes of the task."""
-        results = self._foretold.get(host)
-        return results is not None and results[0].task_id == task_id
-
-    def _come_true(self, host: str, task_id: int) -> bool:
-        """Tell whether the result of a task is known, and take it; what is known is forgotten where another comes."""
-        results = self._foretold.get(host)
-        if results is None:
-            return False
-        result = results.popleft()
-        if not results or result.task_id != task_id:
-            del self._foretold[host]
-        if result.task_id != task_id:
-            return False
-        if self._progress:
-            self._pending.append(Progress(host, task_id))
-        self._pending.append(result)
-        return True
-
     @property
     def has_answers(self) -> bool:
-        """Whether something that was foretold has come true and was not given yet."""
+        """Whether answers wait to be received."""
         return bool(self._pending)
 
     def receive(self, timeout: float | None = None) -> Iterable[Answer]:
@@ -259,12 +233,12 @@ class WorkerPool:
             for text in message.texts:
                 self._secrets.add(text)
             return
-        if isinstance(message, Foretold):
-            self._foretold[message.results[0].host] = deque(message.results)
-            return
         if isinstance(message, TaskResult):
             worker.running.pop((message.host, message.task_id), None)
-        self._pending.append(message)
+        self._take_answer(message)
+
+    def _take_answer(self, answer: Answer) -> None:
+        self._pending.append(answer)
 
     def _prompt(self, request: PromptRequest) -> PromptAnswer:
         if request.purpose == "show":

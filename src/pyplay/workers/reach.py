@@ -5,8 +5,6 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING
 
-from pyplay.workers.remote import TaskRemote
-
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
@@ -15,23 +13,21 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.shipping.build import ModuleBuilder
     from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.search import ModuleSearch
+    from pyplay.source.settings import Settings
     from pyplay.workers.connection_options import Destination
     from pyplay.workers.connections import Connections
-    from pyplay.workers.context import RemoteRequest, TaskContext
-    from pyplay.workers.setup import WorkerSetup
 
 
 class Reach:
     """Connections, Runners and built modules of one worker. `tell` takes what is found out about connections."""
 
-    def __init__(self, setup: WorkerSetup, prompter: Prompter, tell: Callable[[Diagnostic], None]) -> None:
-        self._setup, self._prompter, self._tell = setup, prompter, tell
+    def __init__(
+        self, search: ModuleSearch, settings: Settings, prompter: Prompter, tell: Callable[[Diagnostic], None]
+    ) -> None:
+        self._search, self._settings, self._prompter, self._tell = search, settings, prompter, tell
         self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None
-
-    def remote(self, request: RemoteRequest, context: TaskContext) -> TaskRemote:
-        """Give one call's way to its host."""
-        return TaskRemote(request, context, self)
 
     @property
     def builder(self) -> ModuleBuilder:
@@ -39,7 +35,7 @@ class Reach:
         if self._builder is None:
             from pyplay.shipping.build import ModuleBuilder  # noqa: PLC0415  # as said above
 
-            self._builder = ModuleBuilder(self._setup.search)
+            self._builder = ModuleBuilder(self._search)
         return self._builder
 
     @property
@@ -60,7 +56,7 @@ class Reach:
             ask_passphrase=passphrase_asker(self._prompter),
             tell=self._tell,
         )
-        return Connections(connector, partial(start_runner, share=self._setup.settings.share_process))
+        return Connections(connector, partial(start_runner, share=self._settings.share_process))
 
     async def release(self, hosts: Iterable[str]) -> None:
         """Close what only `hosts` used."""

@@ -14,12 +14,11 @@ from pyplay.actions.registry import find_action
 from pyplay.connection.base import PLAIN_SHELL
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.dataclass import replace
-from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
+from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.diagnostics.late_modules import late_modules
 from pyplay.shipping.result import parse_result
 from pyplay.shipping.search import needs_action
 from pyplay.workers import option_words
-from pyplay.workers.ahead import NotAhead
 from pyplay.workers.departures import departing
 from pyplay.workers.hints import add_become_hint
 from pyplay.workers.keywords import environment_of
@@ -93,11 +92,8 @@ class TaskRemote:
             raise needs_action(module.name, module.half)
         destination = await self._prepare()
         self._check_lost()
-        turn = self._request.turn
-        if turn is not None:
-            turn.admit(module, destination)
-            if "_source" in args:
-                turn.made_of(str(args["_source"]))
+        gate = self._request.gate
+        gate.before_call(module, destination, args)
         runner = await self._means.connections.runner(destination, self._request.owner)
         await self._make_way(module.name, args, destination)
         given = {**_for_json(args), **self._internal(module, destination, check_mode=check_mode)}
@@ -108,27 +104,13 @@ class TaskRemote:
         )
         background = self._request.background if main else None
         job = background.job() if background is not None else None
+        call = runner.prepare(
+            module, given, blobs=blobs, sink=sink, environment=self._environment, interpreters=interpreters, job=job
+        )
         try:
-            answer = await runner.call(
-                module,
-                given,
-                blobs=blobs or {},
-                sink=sink,
-                environment=self._environment,
-                interpreters=interpreters,
-                job=job,
-                turn=turn,
-            )
-        except session.CallHeld:
-            raise NotAhead from None
-        except (HostUnreachable, RunnerError) as error:
-            if turn is not None:
-                await turn.due()
-            if isinstance(error, RunnerEnded):
-                raise await self._diagnosed(error, destination) from error
-            raise
-        if turn is not None:
-            await turn.due()
+            answer = await gate.call(runner, call)
+        except RunnerEnded as error:
+            raise await self._diagnosed(error, destination) from error
         if len(answer.stdout) > _QUICK:
             result = await self._context.evaluator.in_thread(parse_result, answer)
         else:
@@ -235,9 +217,7 @@ class TaskRemote:
 
     def _read(self) -> tuple[Destination, dict[str, str]]:
         request, context = self._request, self._context
-        there = context.variables.templar(request.target, request.play, request.task)
-        if request.turn is not None:
-            there = request.turn.watched(there)
+        there = request.gate.view(context.variables.templar(request.target, request.play, request.task))
         reader = connection_options.OptionReader(
             request.target,
             there.with_vars(request.overlay) if request.overlay else there,

@@ -24,9 +24,11 @@ from pyplay.connection.kinds import LOCAL_KINDS
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import traits_of
-from pyplay.workers.ahead import ItemTurn, NotAhead, at_once, count_ahead, counted_ahead, is_ahead, stamp, watching
+from pyplay.workers.ahead import NotAhead, at_once, count_ahead, counted_ahead, is_ahead, stamp, watching
 from pyplay.workers.ahead_rules import WINDOW, computes, may_be_foreseen
-from pyplay.workers.task_run import TaskRun
+from pyplay.workers.items_ahead import LoopGate, items_ahead
+from pyplay.workers.lanes import CallTurn, ItemTurn
+from pyplay.workers.task_run import Outcomes, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
@@ -38,6 +40,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
     from pyplay.workers.connection_options import Destination
     from pyplay.workers.context import TaskContext
+    from pyplay.workers.loops import Loop
     from pyplay.workers.messages import TaskResult
 
 UNSURE = frozenset({"hostvars"})
@@ -63,6 +66,10 @@ class TaskLane:
         self.began = time.time_ns()
         self.names = set(UNSURE)  # what must not be read by the next task
 
+    def close(self) -> None:
+        """Let nothing more be sent."""
+        self.open = False
+
     def takes(self, way: RunnerSession) -> bool:
         """Tell whether what is ahead may be sent by `way`."""
         return self.open and self.way is way
@@ -81,13 +88,15 @@ class TaskLane:
         return not any(name.startswith("ansible_") for name in names)
 
 
-class TaskTurn:
-    """One task's turn in a lane, `ahead` or as its head. Implements `ahead.TaskCallTurn`."""
+class TaskTurn(CallTurn, TaskGate):
+    """One task's turn in a lane, `ahead` or as its head. Implements `ItemTurns`."""
 
-    def __init__(self, of: TaskLane, task: Task, *, ahead: bool) -> None:
+    def __init__(
+        self, of: TaskLane, task: Task, *, ahead: bool, on_sent: Callable[[TaskTurn], None] | None = None
+    ) -> None:
         self.of, self._task, self._ahead = of, task, ahead
         self.was_sent = self.item_was_sent = False
-        self.on_sent: Callable[[], None] = _nothing
+        self._on_sent = on_sent
         self._scope: Scope | None = None
         self._stamps: list[list[object]] = []
         self._names = frozenset(of.names)
@@ -123,6 +132,10 @@ class TaskTurn:
         """The first call of the head is what the others go by."""
         return not self._ahead
 
+    def items(self, run: TaskRun, loop: Loop) -> Outcomes:
+        """Run the items of its loop in its lane."""
+        return items_ahead(run, loop, self)
+
     def item_turn(self) -> ItemTurn:
         """Give the next item of its loop its turn."""
         return StretchItem(self)
@@ -135,7 +148,7 @@ class TaskTurn:
         if whole:
             self.sent()
             return
-        self.of.open = False
+        self.of.close()
         if self.waits and not self.item_was_sent:
             raise NotAhead
 
@@ -167,7 +180,7 @@ class TaskTurn:
         if self._ahead:
             self._stamps.append(stamp(path, self.of.began))
 
-    def watched(self, templar: Templar) -> Templar:
+    def view(self, templar: Templar) -> Templar:
         """Give `templar`, reading from which is refused where it may depend on those before."""
         self._scope = templar.scope
         return watching(templar, self._names) if self._ahead else templar
@@ -190,12 +203,12 @@ class TaskTurn:
         again, self.was_sent = self.was_sent, True
         count_ahead(ahead=False)
         self.ended()
-        if not again:
-            self.on_sent()
+        if not again and self._on_sent is not None:
+            self._on_sent(self)
 
     def withdrawn(self) -> None:
         """Let nothing more go: the Runner is a new one."""
-        self.of.open = False
+        self.of.close()
 
     def ended(self) -> None:
         """Hear that nothing more will be sent for the task."""
@@ -242,9 +255,9 @@ class StretchItem(ItemTurn):
         """Tell whether the call may be sent by `way`."""
         return self._turn.goes(way) if self.follows is None else self._turn.of.takes(way)
 
-    def watched(self, templar: Templar) -> Templar:
+    def view(self, templar: Templar) -> Templar:
         """Give `templar`, reading from which is refused where it may depend on the tasks before."""
-        return self._turn.watched(templar)
+        return self._turn.view(templar)
 
     def begin(self) -> None:
         """Count what this asyncio task does as ahead of its turn, until its call is sent."""
@@ -262,7 +275,7 @@ class StretchItem(ItemTurn):
 
 
 @dataclass(slots=True)
-class _Flying:
+class _SentTask:
     """A task that was begun ahead of its turn, and perhaps is over: `foretold` is what came of it."""
 
     task: Task
@@ -274,10 +287,10 @@ class _Flying:
 class Stretch:
     """The tasks of one host that are under way: the one whose turn it is, and those ahead of theirs."""
 
-    def __init__(self, context: TaskContext, host: str) -> None:
-        self._context, self._host = context, host
+    def __init__(self, context: TaskContext, host: str, loops: LoopGate) -> None:
+        self._context, self._host, self._loops = context, host, loops
         self._lane = TaskLane(0)
-        self._flying: deque[_Flying] = deque()
+        self._flying: deque[_SentTask] = deque()
         self._coming: deque[Task] = deque()
         self._held: Collection[int] = ()
         self._launcher: asyncio.Task[None] | None = None
@@ -311,7 +324,7 @@ class Stretch:
     def end(self) -> None:
         """Forget what is ahead of its turn."""
         self._spent = 0.0
-        self._lane.open = False
+        self._lane.close()
         self._coming.clear()
         for one in self._flying:
             if one.running is not None:
@@ -339,10 +352,9 @@ class Stretch:
     async def _as_head(self, task: Task, ahead: Sequence[Task]) -> TaskResult:
         self.end()
         if not ahead or self._lane.near or task.id in self._held:
-            return await TaskRun(self._context, task, self._host).run()
-        self._lane = TaskLane(next(self._context.lanes))
-        turn = TaskTurn(self._lane, task, ahead=False)
-        turn.on_sent = lambda: self._launch(turn, ahead)
+            return await TaskRun(self._context, task, self._host, self._loops).run()
+        self._lane = TaskLane(next(self._loops.lanes))
+        turn = TaskTurn(self._lane, task, ahead=False, on_sent=lambda head: self._launch(head, ahead))
         return await TaskRun(self._context, task, self._host, turn).run()
 
     def _launch(self, last: TaskTurn, ahead: Sequence[Task]) -> None:
@@ -365,21 +377,21 @@ class Stretch:
             try:
                 self._flying.append(self._begun(task, last))
             except NotAhead:
-                lane.open = False
+                lane.close()
             self._spent += time.monotonic() - began
 
-    def _begun(self, task: Task, turn: TaskTurn) -> _Flying:
+    def _begun(self, task: Task, turn: TaskTurn) -> _SentTask:
         """Begin a task ahead of its turn. Raises NotAhead if that cannot be: then none after it goes ahead either."""
         run = self._run_of(task, turn)
         foretold = self._foreseen(run, task, turn)
         if foretold is not None:
             turn.ended()
-            return _Flying(task, turn, foretold=foretold)
+            return _SentTask(task, turn, foretold=foretold)
         if task.id in self._held or computes(task):
             raise NotAhead
         running = asyncio.get_running_loop().create_task(self._fly(run, turn))
         running.add_done_callback(_heard)
-        return _Flying(task, turn, running)
+        return _SentTask(task, turn, running)
 
     def _run_of(self, task: Task, turn: TaskTurn) -> TaskRun:
         try:
@@ -392,12 +404,12 @@ class Stretch:
         try:
             result = await run.run()
         except NotAhead:
-            turn.of.open = False
+            turn.of.close()
             raise
         finally:
             turn.ended()
         if is_ahead() and (result.failed or result.unreachable):
-            turn.of.open = False
+            turn.of.close()
             raise NotAhead
         return result
 
@@ -443,10 +455,6 @@ class Stretch:
         except Exception:  # noqa: BLE001  # values come from plugins: what cannot travel is a failure
             raise NotAhead from None
         return found
-
-
-def _nothing() -> None:
-    """Do nothing."""
 
 
 def _heard(running: asyncio.Task[Any]) -> None:

@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-import asyncio
-from collections import deque
 from collections.abc import Mapping
 from contextlib import aclosing
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.actions.base import ASKS
-from pyplay.diagnostics.dataclass import dataclass, replace
+from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.templating.syntax import is_template
 from pyplay.workers import outcome
-from pyplay.workers.ahead import Lane, NotAhead, is_ahead, watching
-from pyplay.workers.ahead_rules import WINDOW, may_go_ahead
 from pyplay.workers.evaluate import BlockingLookup
+from pyplay.workers.gate import Gate
 from pyplay.workers.item_run import ItemOutcome, ItemRun, Session, joined
 from pyplay.workers.keywords import first_false, flag, lenient_flag
 from pyplay.workers.loops import Loop, evaluate_loop, has_loop
@@ -28,43 +25,36 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
-    from pyplay.workers.ahead import CallTurn, ItemTurn, ItemTurns, TaskCallTurn
     from pyplay.workers.context import TaskContext
 
 _LOOP_SAYS = frozenset({"msg", "rc"})
 """Words of a result that a loop's variable of that name takes the place of. Source: seen with ansible-core 2.21."""
 
-MANY = 2
-"""Loops of more items than this are worth the trouble of sending ahead."""
+
+Outcomes: TypeAlias = "AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]"
+"""The variables and the outcome of each item of a loop, in the order of the items."""
 
 
-@dataclass(slots=True)
-class _Flying:
-    """An item that was begun before its turn."""
+class TaskGate(Gate):
+    """The gate of a whole task: it also decides how the items of its loop are run."""
 
-    item_vars: dict[str, Any]
-    running: asyncio.Task[ItemOutcome]
-    turn: ItemTurn
-    session: Session
-    noticed: int = 0  # how much of what was noticed before it goes with it: what there is to say of the loop
+    def items(self, run: TaskRun, loop: Loop) -> Outcomes:
+        """Run the items of `loop`."""
+        return run.one_by_one(loop.variables())
 
-    @property
-    def refused(self) -> bool:
-        """Whether the item has to wait until those before it are through."""
-        return self.running.done() and not self.running.cancelled() and isinstance(self.running.exception(), NotAhead)
+
+OPEN = TaskGate()
+"""The gate that does nothing."""
 
 
 class TaskRun:
-    """One task on one host. `run` sends ItemResults as items end and gives the TaskResult.
+    """One task on one host. `run` sends ItemResults as items end and gives the TaskResult."""
 
-    `turn` is its place in a stretch of tasks (`stretch.py`).
-    """
-
-    def __init__(self, context: TaskContext, task: Task, host: str, turn: TaskCallTurn | None = None) -> None:
+    def __init__(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> None:
         self._context, self._task, self._host = context, task, host
         self._play = context.plays[task.play_id]
-        base = context.variables.templar(host, self._play, task)
-        self._base, self._turn = base if turn is None else turn.watched(base), turn
+        self._gate = gate
+        self._base = gate.view(context.variables.templar(host, self._play, task))
         self._session = Session()
         self._templates = projections(task)
         if self._templates or reads_own_result(task):
@@ -72,6 +62,21 @@ class TaskRun:
         self._outcomes: list[ItemOutcome] = []
         self._register: str | None = None
         self._private: bool | None = None  # no_log, where it and `when` have been looked at beforehand
+
+    @property
+    def task(self) -> Task:
+        """The task that runs."""
+        return self._task
+
+    @property
+    def base(self) -> Templar:
+        """What the task sees, without any item."""
+        return self._base
+
+    @property
+    def session(self) -> Session:
+        """What the items so far have left to later ones."""
+        return self._session
 
     def skipped(self) -> TaskResult | None:
         """Give the result of a task without loop that its `when` skips; None where it runs, or `run` must see.
@@ -125,7 +130,7 @@ class TaskRun:
 
     async def _run(self) -> tuple[dict[str, Any], Any]:
         if not has_loop(self._task):
-            found = await self._item({}, self._turn)
+            found = await self.item({}, self._gate).run()
             self._outcomes.append(found)
             return found.result, None
         loop = await self._loop()
@@ -157,9 +162,8 @@ class TaskRun:
         if not loop.items:
             return outcome.empty_loop()
         results: list[dict[str, Any]] = []
-        async with aclosing(self._each(loop)) as outcomes:
+        async with aclosing(self._gate.items(self, loop)) as outcomes:
             async for item_vars, found in outcomes:
-                await self._due()
                 self._outcomes.append(found)
                 found.result = _with_item(found.result, item_vars, loop)
                 if loop.warnings and not results:  # the first item shows what there is to say of the loop
@@ -173,99 +177,23 @@ class TaskRun:
                     break
         return outcome.combined(results)
 
-    async def _each(self, loop: Loop) -> AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]:
-        """Run the items and give their outcomes, in their order."""
-        waiting, turns = loop.variables(), self._turn
-        if turns is None and len(loop.items) > MANY and may_go_ahead(self._task, self._context.settings):
-            turns = Lane(next(self._context.lanes), self._task)
-        if turns is not None:
-            for item_vars in waiting if turns.opens else ():
-                turn = turns.item_turn()
-                yield item_vars, await self._item(item_vars, turn)
-                if turn.was_sent:
-                    break
-            async with aclosing(self._ahead(waiting, turns)) as outcomes:
-                async for pair in outcomes:
-                    yield pair
-        for index, item_vars in enumerate(waiting):
+    async def one_by_one(self, items: Iterator[dict[str, Any]]) -> Outcomes:
+        """Run an item for each of these sets of loop variables, with the loop's pause between them."""
+        for index, item_vars in enumerate(items):
             if index:
                 await self._pause()
-            yield item_vars, await self._item(item_vars)
+            yield item_vars, await self.item(item_vars).run()
 
-    async def _due(self) -> None:
-        """Wait until the task's turn has come, where it is ahead of it."""
-        if self._turn is not None:
-            await self._turn.due()
-
-    async def _ahead(
-        self, waiting: Iterator[dict[str, Any]], turns: ItemTurns
-    ) -> AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]:
-        """Run items that are sent before their turn, until one cannot be; leaves the rest in `waiting`."""
-        flying: deque[_Flying] = deque()
-        going = True
-        try:
-            while True:
-                while going and len(flying) < WINDOW:
-                    item_vars = next(waiting, None)
-                    if item_vars is None:
-                        going = False
-                        turns.items_sent(whole=True)
-                        break
-                    flying.append(self._launch(turns.item_turn(), item_vars, first=not flying))
-                    for one in flying:
-                        await one.turn.moved()
-                    if flying[-1].refused:
-                        going = False
-                        turns.items_sent(whole=False)
-                if not flying:
-                    return
-                first = flying.popleft()
-                try:
-                    found = await first.running
-                except NotAhead:
-                    going = False
-                    turns.items_sent(whole=False)
-                    await self._due()
-                    yield first.item_vars, await self._item(first.item_vars)
-                    continue
-                del self._base.notices[: first.noticed]
-                self._session.overlay.update(first.session.overlay)
-                self._session.store.merge(first.session.store.layers)
-                if found.result.get("unreachable") and going:
-                    going = False
-                    turns.items_sent(whole=False)
-                yield first.item_vars, found
-        finally:
-            for one in flying:
-                one.running.cancel()
-            await asyncio.gather(*(one.running for one in flying), return_exceptions=True)
-
-    def _launch(self, turn: ItemTurn, item_vars: dict[str, Any], *, first: bool) -> _Flying:
-        overlay = {name: value for name, value in self._session.overlay.items() if name != self._register}
-        session = Session(overlay, lost=self._session.lost)
-        base = watching(self._base, () if self._register is None else (self._register,))
-        noticed = self._base.notices if first else []
-        base.notices.extend(noticed)
-        run = self._item_run(item_vars, base=base, session=session, turn=turn)
-
-        async def fly() -> ItemOutcome:
-            turn.begin()
-            found = await run.run()
-            ended_well = not found.result.get("failed") and not found.result.get("unreachable")
-            if is_ahead() and not ended_well:
-                raise NotAhead  # nothing was sent: what comes before may change that
-            return found
-
-        running = asyncio.get_running_loop().create_task(fly())
-        running.add_done_callback(turn.ended)
-        return _Flying(item_vars, running, turn, session, len(noticed))
-
-    async def _item(self, item_vars: Mapping[str, Any], turn: CallTurn | None = None) -> ItemOutcome:
-        return await self._item_run(item_vars, base=self._base, session=self._session, turn=turn).run()
-
-    def _item_run(
-        self, item_vars: Mapping[str, Any], *, base: Templar, session: Session, turn: CallTurn | None = None
+    def item(
+        self,
+        item_vars: Mapping[str, Any],
+        gate: Gate = OPEN,
+        *,
+        base: Templar | None = None,
+        session: Session | None = None,
     ) -> ItemRun:
+        """Return the run of one item. By default it has the task's `base` and shares `session` with the others."""
+
         def on_retry(attempt: ItemOutcome) -> None:
             self._emit(attempt, item_vars.get(str(item_vars.get("ansible_loop_var"))), retry=True)
 
@@ -274,12 +202,12 @@ class TaskRun:
             self._task,
             self._play,
             self._host,
-            base=base,
+            base=base or self._base,
             item_vars=item_vars,
-            session=session,
+            session=session or self._session,
             register=self._register,
             on_retry=on_retry,
-            turn=turn,
+            gate=gate,
             private=self._private,
         )
 

@@ -11,14 +11,12 @@ from pyplay.actions.base import ActionFailed
 from pyplay.diagnostics.bugs import last_words
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.workers import outcome
-from pyplay.workers.ahead import NotAhead, at_once, counted_ahead
-from pyplay.workers.ahead_rules import may_be_done_at_once
 from pyplay.workers.assembly import assemble
 from pyplay.workers.executor import Progress
 from pyplay.workers.frames import FrameReader
+from pyplay.workers.look_ahead import LookAhead
 from pyplay.workers.messages import TaskResult
 from pyplay.workers.outbox import Outbox
-from pyplay.workers.stretch import Stretch
 from pyplay.workers.task_run import TaskRun
 from pyplay.workers.values import author_failure
 from pyplay.workers.wire import (
@@ -26,7 +24,6 @@ from pyplay.workers.wire import (
     CancelAll,
     CloseDown,
     Define,
-    Foretold,
     PromptAnswer,
     PromptRequest,
     Release,
@@ -36,7 +33,7 @@ from pyplay.workers.wire import (
 
 if TYPE_CHECKING:
     import socket
-    from collections.abc import Callable, Coroutine, Sequence
+    from collections.abc import Callable, Coroutine
 
     from pyplay.playbook.model import Task
     from pyplay.workers.context import TaskContext
@@ -146,8 +143,7 @@ class Worker:
         self._setup, self._context, self._reach = setup, context, reach
         self._outbox, self._prompter = outbox, prompter
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
-        self._stretches: dict[str, Stretch] = {}
-        self._computing: dict[Task, bool] = {}
+        self._look_ahead = LookAhead(context, setup.known.tasks)
 
     def take(self, message: Any) -> bool:
         """Do what a message asks; False: it asks to end."""
@@ -157,8 +153,7 @@ class Worker:
             case Define():
                 self._setup.known.learn(message)
             case Release(hosts):
-                for host in hosts:
-                    self._stretches.pop(host, None)
+                self._look_ahead.release(hosts)
                 self._spawn(self._reach.release(hosts))
             case Reset(host):
                 self._spawn(self._reach.reset(host))
@@ -183,51 +178,21 @@ class Worker:
         self._setup.follow(work.position)
         task = self._setup.known.tasks[work.task_id]
         for host in work.hosts:
-            if work.ahead or host in self._stretches or not self._done_at_once(task, host):
+            if self._setup.progress:
+                self._outbox.put(Progress(host, task.id))
+            if (result := self._look_ahead.at_once(work, host)) is not None:
+                self._outbox.put(result)
+            else:
                 self._spawn(self._run(task, host, work), (host, task.id))
 
-    def _done_at_once(self, task: Task, host: str) -> bool:
-        """Answer for a task that is skipped or only computes, without a coroutine of its own; False: it needs one."""
-        try:
-            run = TaskRun(self._context, task, host)
-            result = run.skipped()
-            if result is None and self._computes(task):
-                with counted_ahead():  # a lookup may block
-                    result = at_once(run.run())
-        except (AuthorError, NotAhead):
-            return False
-        if result is None:
-            return False
-        if self._setup.progress:
-            self._outbox.put(Progress(host, task.id))
-        self._outbox.put(result)
-        return True
-
-    def _computes(self, task: Task) -> bool:
-        found = self._computing.get(task)
-        if found is None:
-            found = self._computing[task] = may_be_done_at_once(task, self._context.settings)
-        return found
-
     async def _run(self, task: Task, host: str, work: Round) -> None:
-        if self._setup.progress:
-            self._outbox.put(Progress(host, task.id))
-        foretold: Sequence[TaskResult] = ()
         try:
-            result, *foretold = await self._results(task, host, work)
+            if self._look_ahead.takes(work, host):
+                self._outbox.put(*await self._look_ahead.run(work, host))
+            else:
+                self._outbox.put(await TaskRun(self._context, task, host, self._look_ahead.gate).run())
         except AuthorError as error:  # a file of the host's variables that cannot be read
-            result = TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True)
-        self._outbox.put(result, *([Foretold(tuple(foretold))] if foretold else ()))
-
-    async def _results(self, task: Task, host: str, work: Round) -> Sequence[TaskResult]:
-        """Give the result of `task`, and those of tasks after it that are known already."""
-        stretch = self._stretches.get(host)
-        if stretch is None:
-            if not work.ahead:
-                return (await TaskRun(self._context, task, host).run(),)
-            stretch = self._stretches[host] = Stretch(self._context, host)
-        tasks = self._setup.known.tasks
-        return await stretch.run(task, [tasks[number] for number in work.ahead], work.held)
+            self._outbox.put(TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True))
 
     def _spawn(self, work: Coroutine[Any, Any, None], answer_for: tuple[str, int] | None = None) -> None:
         running = asyncio.get_running_loop().create_task(work)
@@ -251,8 +216,7 @@ class Worker:
             self._outbox.put(TaskResult(host=host, task_id=task_id, result=stopped, failed=True))
 
     def _cancel(self) -> None:
-        for stretch in self._stretches.values():
-            stretch.end()
+        self._look_ahead.cancel()
         for running, answer_for in self._running.items():
             if answer_for is not None:
                 running.cancel()

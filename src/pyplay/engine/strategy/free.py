@@ -13,12 +13,10 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.engine.debugger import Verdict
 from pyplay.engine.strategy.walk import Walk
-from pyplay.engine.stretches import Stretches
 from pyplay.playbook.model import TaskKind
 
 if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
-    from pyplay.engine.stretches import Ahead
     from pyplay.playbook.model import Task
     from pyplay.workers.executor import WorkerLost
     from pyplay.workers.messages import TaskResult
@@ -37,8 +35,10 @@ class Free(Walk):
         self._shown: Task | None = None
         self._warned = False
         self._out = 0
-        own_slots = self.pinned or len(batch.hosts) <= self.forks  # else a slot is another's once a task has ended
-        self._stretches = Stretches(batch, allowed=own_slots)
+
+    def hosts_are_independent(self) -> bool:
+        """Whether each host keeps its slot from task to task."""
+        return self.pinned or len(self.batch.hosts) <= self.forks
 
     def run(self) -> None:
         """Walk until no host has a task left and none is in flight."""
@@ -58,17 +58,17 @@ class Free(Walk):
 
     def _fill(self) -> None:
         """Give tasks to hosts that are ready while there is room."""
-        rounds: dict[tuple[Task, Ahead], list[str]] = {}
+        rounds: dict[Task, list[str]] = {}
         room = self.forks - len(self.flight.flying)
         while room > 0 and self._ready:
             host = self._ready.popleft()
             task = self._next(host) if host in self.batch.live else None
             if task is not None:
-                rounds.setdefault((task, self._stretches.after(task, host)), []).append(host)
+                rounds.setdefault(task, []).append(host)
                 room -= 1
         self._share()  # some may have ended on the way
-        for (task, ahead), hosts in rounds.items():
-            self.flight.send(task, hosts, ahead=ahead)
+        for task, hosts in rounds.items():
+            self.flight.send(task, hosts)
 
     def _next(self, host: str) -> Task | None:
         """Give the task that `host` is to run now; what the controller does itself is done on the way."""

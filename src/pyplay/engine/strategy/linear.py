@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.debugger import Verdict
 from pyplay.engine.strategy.walk import Walk
-from pyplay.engine.stretches import Stretches
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 
@@ -27,7 +26,10 @@ class Linear(Walk):
         super().__init__(batch)
         self._sharers: Sequence[str] = ()  # who gets the values of the one host that runs, under run_once
         self._out = 0
-        self._stretches = Stretches(batch, allowed=len(batch.hosts) == 1 and self.debugger == "never")
+
+    def hosts_are_independent(self) -> bool:
+        """Whether the batch has one host, and nobody is going to stop it in the debugger."""
+        return len(self.batch.hosts) == 1 and self.debugger == "never"
 
     def run(self) -> None:
         """Walk until no host has a task left."""
@@ -57,9 +59,8 @@ class Linear(Walk):
             self.fail_task(task, hosts, error)
             return
         self._sharers = self._sharing(task, hosts[0]) if once else ()
-        ahead = self._stretches.after(task, hosts[0])
         in_turn = traits_of(task.resolved_action).ordered or task.delegate_facts not in (None, False)
-        self.flight.run(task, hosts[:1] if once else hosts, limit, ahead, in_turn=in_turn)
+        self.flight.run(task, hosts[:1] if once else hosts, limit, in_turn=in_turn)
 
     def _once(self, task: Task, host: str) -> bool:
         if traits_of(task.resolved_action).once_per_batch:

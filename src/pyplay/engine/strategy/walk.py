@@ -11,6 +11,7 @@ from pyplay.engine.includes import Includes
 from pyplay.engine.outcome import author_failure
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
+from pyplay.engine.stretches import Stretches
 from pyplay.playbook.model import TaskKind
 from pyplay.report.events import TaskStart
 
@@ -34,8 +35,13 @@ class Walk:
         self.batch, self.context = batch, batch.context
         self.results = Results(batch)
         self.includes = Includes(batch, self.results)
-        self.flight = Flight(batch.context, self.on_result, self.on_lost, self.before_answer)
         self.forks = max(1, batch.context.options.forks)
+        rounds = Stretches(batch, allowed=self.hosts_are_independent()).rounds
+        self.flight = Flight(batch.context, rounds, self.on_result, self.on_lost, self.before_answer)
+
+    def hosts_are_independent(self) -> bool:
+        """Whether no host ever has to wait for another one between two tasks."""
+        return False
 
     def before_answer(self, task: Task, host: str) -> None:
         """Prepare for showing what `host` sent about `task`. In lock-step the task has been announced already."""
