@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from pyplay.actions.file_check import missing_source, mode_faults, reads_file
 from pyplay.actions.notify_check import NotifyCheck
 from pyplay.actions.option_check import is_unknown, option_faults
+from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Severity
@@ -235,7 +236,7 @@ def _may_make_files(task: Task) -> bool:
     """Tell whether a task may make files on the controller, or brings in tasks that may."""
     if task.delegate_to is not None:
         return True
-    elsewhere = task.connection is not None and str(task.connection) not in ("ssh", "openssh", "smart", "paramiko")
+    elsewhere = task.connection is not None and str(task.connection) not in LOGIN_KINDS
     return elsewhere or traits_of(task.resolved_action).writes_here
 
 

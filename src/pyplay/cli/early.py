@@ -9,6 +9,7 @@ from pyplay.actions.early_check import EarlyCheck
 from pyplay.actions.tables import OptionTables
 from pyplay.cli.unused_plugins import unused_plugins
 from pyplay.cli.variables import LateVariables
+from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Severity
 from pyplay.engine.render import Renderer, flattened
@@ -31,7 +32,6 @@ if TYPE_CHECKING:
 
 _ASKED = 200  # hosts whose variables are looked at
 _HERE = ("localhost", "127.", "::1")
-_ELSEWHERE = ("ssh", "openssh", "smart", "paramiko", "paramiko_ssh")
 
 
 def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *, run: bool) -> None:
@@ -164,4 +164,4 @@ class _Plays:
         except AuthorError:
             return True
         connection = connection or self._session.options.connection or "ssh"
-        return str(connection) not in _ELSEWHERE or address.startswith(_HERE)
+        return str(connection) not in LOGIN_KINDS or address.startswith(_HERE)

@@ -14,38 +14,33 @@ if TYPE_CHECKING:
 
     from pyplay.workers.zygote import Zygote
 
-ANSIBLE_NAMES = {
-    "ansible": "adhoc",
-    "ansible-config": "config",
-    "ansible-doc": "doc",
-    "ansible-galaxy": "galaxy",
-    "ansible-inventory": "inventory",
-    "ansible-playbook": "playbook",
-    "ansible-vault": "vault",
-}
-"""Ansible's programs and the command of pyplay that each is."""
 
 INTERRUPTED = 99
 """The exit code of who was interrupted from the keyboard."""
 
-COMMANDS = {
-    "adhoc": "pyplay.cli.adhoc",
-    "completion": "pyplay.cli.completion",
-    "config": "pyplay.cli.config",
-    "doc": "pyplay.cli.doc",
-    "galaxy": "pyplay.cli.galaxy",
-    "help": "pyplay.cli.help",
-    "install": "pyplay.cli.install",
-    "inventory": "pyplay.cli.inventory",
-    "links": "pyplay.cli.links",
-    "mirror": "pyplay.cli.mirror",
-    "module": "pyplay.cli.module",
-    "playbook": "pyplay.cli.playbook",
-    "vault": "pyplay.cli.vault",
-}
+_TABLE = (  # the command, the program of Ansible's that it stands for, whether it runs tasks on hosts
+    ("adhoc", "ansible", True),
+    ("completion", None, False),
+    ("config", "ansible-config", False),
+    ("doc", "ansible-doc", False),
+    ("galaxy", "ansible-galaxy", False),
+    ("help", None, False),
+    ("install", None, False),
+    ("inventory", "ansible-inventory", False),
+    ("links", None, False),
+    ("mirror", None, False),
+    ("module", None, False),
+    ("playbook", "ansible-playbook", True),
+    ("vault", "ansible-vault", False),
+)
+
+ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
+"""Ansible's programs and the command of pyplay that each is."""
+
+COMMANDS = {name: f"pyplay.cli.{name}" for name, _, _ in _TABLE}
 """Subcommands and the module whose `command` runs them; without one, the arguments are those of `playbook`."""
 
-TELLING = frozenset(COMMANDS) - {"adhoc", "playbook"}
+TELLING = frozenset(name for name, _, runs_tasks in _TABLE if not runs_tasks)
 """Those that only tell something, or change files here."""
 
 _TELLS = ("--he", "-h", "--list", "--syn", "--vers")

@@ -2,9 +2,27 @@
 
 from __future__ import annotations
 
-SSH_KINDS = frozenset({"ssh", "smart", "paramiko", "paramiko_ssh", "ansible.builtin.ssh"})
-OPENSSH_KINDS = frozenset({"openssh"})
+from pyplay.source.prefixes import CORE_PREFIXES
+
+
+def _spellings(name: str) -> tuple[str, ...]:
+    return (name, *(prefix + name for prefix in CORE_PREFIXES))
+
+
+PARAMIKO_NAMES = ("paramiko", *_spellings("paramiko_ssh"))
+"""Names of ssh under which a host has variables of its own (`ansible_paramiko_host` …)."""
+
+KINDS = {
+    **dict.fromkeys((*_spellings("ssh"), "smart", *PARAMIKO_NAMES, "ansible.netcommon.libssh"), "ssh"),
+    "openssh": "openssh",
+    **dict.fromkeys(_spellings("local"), "local"),
+}
+"""The kind of connection that each name means. All other names are those of engines (docker, chroot …), or unknown."""
+
+SSH_KINDS, OPENSSH_KINDS, LOCAL_KINDS = (
+    frozenset(name for name in KINDS if KINDS[name] == kind) for kind in ("ssh", "openssh", "local")
+)
 LOGIN_KINDS = SSH_KINDS | OPENSSH_KINDS
 """Connections over SSH: a login shell starts programs there."""
-LOCAL_KINDS = frozenset({"local", "ansible.builtin.local"})
+
 BECOME_METHODS = ("sudo", "su", "doas")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, cast
 
-from pyplay.connection.kinds import LOCAL_KINDS, OPENSSH_KINDS, SSH_KINDS
+from pyplay.connection.kinds import KINDS, LOCAL_KINDS, OPENSSH_KINDS, SSH_KINDS
 from pyplay.connection.local import LocalConnection
 from pyplay.connection.ssh_table import NeedsSsh
 from pyplay.diagnostics.errors import HostUnreachable
@@ -136,7 +136,7 @@ def _through_engine(options: ConnectionOptions) -> Connection:
     from pyplay.connection.engines import ALL, ENGINES  # noqa: PLC0415  # as above
 
     if options.kind not in ENGINES:
-        known = ", ".join(sorted((*LOCAL_KINDS, *SSH_KINDS, *OPENSSH_KINDS, *(engine.name for engine in ALL))))
+        known = ", ".join(sorted((*set(KINDS.values()), *(engine.name for engine in ALL))))
         raise HostUnreachable(options.host, options.address, f"unknown connection `{options.kind}`; known are {known}")
     return EngineConnection(options)
 

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.base import PLAIN_SHELL, ConnectionOptions
 from pyplay.connection.become import method_of
-from pyplay.connection.kinds import BECOME_METHODS
+from pyplay.connection.kinds import BECOME_METHODS, KINDS, PARAMIKO_NAMES
 from pyplay.connection.login_words import check_login
 from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import OptionsError
@@ -34,9 +34,6 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
 
-_SSH = frozenset({"ssh", "smart", "paramiko", "paramiko_ssh", "ansible.builtin.ssh", "ansible.builtin.paramiko_ssh",
-                  "ansible.netcommon.libssh", "ansible.legacy.ssh"})  # fmt: skip
-_PARAMIKO = frozenset({"paramiko", "paramiko_ssh", "ansible.builtin.paramiko_ssh"})
 _OF_PARAMIKO = {
     "ansible_host": ("ansible_paramiko_host",),
     "ansible_port": ("ansible_paramiko_port",),
@@ -48,8 +45,6 @@ _OF_PARAMIKO = {
 }
 """Variables that win over those of ssh for hosts of paramiko, whose job ssh does."""
 
-_OPENSSH = frozenset({"openssh"})
-_LOCAL = frozenset({"local", "ansible.builtin.local", "ansible.legacy.local"})
 _INTERPRETER = "ansible_python_interpreter"
 _AUTO = frozenset({"auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
 
@@ -211,14 +206,10 @@ class OptionReader:
         named = first(self.words.variable("ansible_connection"), self.words.keyword(self._task.connection),
                        self._options.connection, self._settings.transport)  # fmt: skip
         kind = str(named or "ssh")
-        self._paramiko = kind in _PARAMIKO
-        self.reads_more = self._paramiko or kind not in _SSH | _OPENSSH | _LOCAL
-        if kind in _LOCAL:
-            return "local"
-        if kind in _SSH:
-            return "ssh"
-        if kind in _OPENSSH:
-            return "openssh"
+        self._paramiko = kind in PARAMIKO_NAMES
+        self.reads_more = self._paramiko or kind not in KINDS
+        if kind in KINDS:
+            return KINDS[kind]
         from pyplay.workers.engine_options import engine_name  # noqa: PLC0415  # few hosts are reached that way
 
         return engine_name(kind, self._host, origin_of(named) or origin_of(self._task.connection))

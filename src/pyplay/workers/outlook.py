@@ -74,4 +74,4 @@ def _is_near(variables: Mapping[str, Any]) -> bool:
 
 def _is_no_ssh(kind: object) -> bool:
     """Tell whether a connection is named that is surely not ssh: local, or an engine such as docker."""
-    return isinstance(kind, str) and kind.rpartition(".")[2] not in SSH_KINDS and not is_template(kind)
+    return isinstance(kind, str) and kind not in SSH_KINDS and not is_template(kind)
