@@ -26,8 +26,8 @@ HOST_TEXT = ("actions", "connection", "report", "shipping", "templating", "varia
 USERS_TEXT = {
     "actions/assemble.py": "the pattern is the user's",
     "actions/include_vars.py": "names of files here, patterns of the user",
-    "connection/ssh_config.py": "ssh's configuration here",
-    "connection/ssh_target.py": "ssh's configuration here",
+    "connection/login/config.py": "ssh's configuration here",
+    "connection/login/target.py": "ssh's configuration here",
     "shipping/imports.py": "modules' source",
     "shipping/module_text.py": "modules' source",
     "shipping/prepared.py": "modules' source",

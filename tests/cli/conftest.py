@@ -9,7 +9,7 @@ from textwrap import dedent
 
 import pytest
 
-from pyplay.cli.links import make_links
+from pyplay.cli.commands.links import make_links
 
 
 @dataclass(frozen=True)

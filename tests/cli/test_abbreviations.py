@@ -6,7 +6,7 @@ import click
 import pytest
 
 from pyplay.cli.abbreviations import written_out
-from pyplay.cli.playbook import command
+from pyplay.cli.commands.playbook import command
 
 
 def words(*args: str) -> list[str]:

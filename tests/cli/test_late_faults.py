@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.cli.extra_vars import parse_extra_vars
+from pyplay.cli.running.extra_vars import parse_extra_vars
 
 if TYPE_CHECKING:
     from pathlib import Path

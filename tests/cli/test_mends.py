@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from tests.support.typos import mended, typos
 
-from pyplay.cli.listing import listing_text
-from pyplay.cli.playbook import load_together
-from pyplay.cli.session import Session
+from pyplay.cli.commands.playbook import load_together
+from pyplay.cli.running.listing import listing_text
+from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.render import render_text
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.cli.links import make_links
+from pyplay.cli.commands.links import make_links
 from pyplay.cli.names import ANSIBLE_NAMES, REFUSED_NAMES, program_of, refusal
 from pyplay.diagnostics.errors import OptionsError
 

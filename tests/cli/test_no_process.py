@@ -25,7 +25,7 @@ BEGIN = """
     os.fork = fork
 """
 KILLED = """
-    from pyplay.workers.zygote import Zygote
+    from pyplay.workers.processes.zygote import Zygote
     expect_worker = Zygote.expect
     def killed(self):
         os.kill(self._pid, 9)  # before it is asked for its first worker
@@ -33,7 +33,7 @@ KILLED = """
     Zygote.expect = killed
 """
 BROKEN = """
-    from pyplay.workers import founding
+    from pyplay.workers.processes import worker_setup as founding
     def found(*_):
         raise ZeroDivisionError("a bug")
     founding.found = found

@@ -72,7 +72,7 @@ def test_a_listing_loads_no_template_engine_and_nothing_that_a_run_needs(tmp_pat
     assert not packages(names) & (heavy | {"traceback", "shutil", "tempfile", "pickle"})
     ours = {name.split(".")[1] for name in names if name.startswith("pyplay.")}
     assert not ours & {"actions", "report", "shipping", "variables", "connection"}
-    assert "pyplay.workers.messages" not in names
+    assert "pyplay.workers.contract.messages" not in names
     assert len(names) < 225
 
 
@@ -95,9 +95,9 @@ def test_a_syntax_check_reads_tables_without_what_ships_modules(tmp_path: Path) 
 CONTROLLERS = """
 import sys
 import pyplay.cli.edge
-from pyplay.cli.session import Session
-from pyplay.cli.playbook import command
-from pyplay.workers import zygote
+from pyplay.cli.running.session import Session
+from pyplay.cli.commands.playbook import command
+from pyplay.workers.processes import zygote
 zygote.Zygote.__init__ = lambda *_, **__: print(*sorted(sys.modules)) or sys.exit(0)
 command.main(sys.argv[1:], standalone_mode=False)
 """
@@ -109,25 +109,30 @@ def test_what_workers_are_made_of_is_loaded_in_the_zygote_alone(tmp_path: Path) 
     command = [sys.executable, "-c", CONTROLLERS, "-i", "away.example.com,", str(path)]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     names = set(done.stdout.split())
-    assert "pyplay.workers.pool" in names, done.stderr
+    assert "pyplay.workers.processes.pool" in names, done.stderr
     heavy = {"asyncio", "ssl", "asyncssh", "ctypes", "zipfile", "subprocess", "configparser", "csv", "jinja2", "json"}
     assert not packages(names) & (heavy | UNUSED | {"ipaddress", "urllib", "shlex", "random", "tempfile", "base64"})
     assert len(names) < 245
-    assert not names & {"pyplay.workers.worker", "pyplay.shipping.build", "pyplay.connection.open", "pyplay.cli.early"}
+    assert not names & {
+        "pyplay.workers.processes.worker",
+        "pyplay.shipping.build",
+        "pyplay.connection.open",
+        "pyplay.cli.running.checks",
+    }
 
 
 def test_the_zygote_loads_neither_what_reads_playbooks_nor_ssh() -> None:
-    script = "import sys; from pyplay.workers import early; early.load_shared(); early.load(); print(*sys.modules)"
+    script = "import sys; from pyplay.workers.processes import preload as early; early.load_shared(); early.load(); print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     names = set(done.stdout.split())
-    assert "pyplay.workers.worker" in names
+    assert "pyplay.workers.processes.worker" in names
     assert not packages(names) & {"yaml", "click", "asyncssh", "cryptography", "rich"}
 
 
 FORKED = """
 import os, sys
 from pyplay.cli.main import main
-from pyplay.workers import worker
+from pyplay.workers.processes import worker
 
 def telling(run):
     def told(channel, setup):
@@ -136,12 +141,12 @@ def telling(run):
         os.write(2, " ".join({"loaded", *sys.modules} - before).encode() + b"\\n")
     return told
 
-from pyplay.workers import early
+from pyplay.workers.processes import preload as early
 loads = early.load
 def load():
     loads()
     worker.run_worker = telling(worker.run_worker)
-    sys.modules["pyplay.workers.founding"].run_worker = worker.run_worker
+    sys.modules["pyplay.workers.processes.worker_setup"].run_worker = worker.run_worker
 early.load = load
 main()
 """

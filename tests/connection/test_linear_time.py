@@ -11,11 +11,11 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from linear import is_linear
 
-from pyplay.connection.askpass import Answers
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.connection.become import METHODS, _answer, _shown, _Talk
-from pyplay.connection.engine_connection import _last, _until
-from pyplay.connection.openssh_faults import explain_end
+from pyplay.connection.become.start import METHODS, _answer, _shown, _Talk
+from pyplay.connection.engines.connection import _last, _until
+from pyplay.connection.openssh.askpass import Answers
+from pyplay.connection.openssh.faults import explain_end
 from pyplay.diagnostics.errors import BecomeError, RunnerError
 from pyplay.shipping.interpreter import has_no_process, never_ran, parse_hello
 

@@ -25,8 +25,8 @@ from pyplay.report.events import Reporter
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
-from pyplay.workers.ahead_messages import RoundAhead
-from pyplay.workers.messages import IncludeCall, ItemResult, Round, TaskResult
+from pyplay.workers.contract.messages import IncludeCall, ItemResult, Round, TaskResult
+from pyplay.workers.lookahead.messages import RoundAhead
 
 if TYPE_CHECKING:
     from pyplay.report.events import PlayStart, TaskStart

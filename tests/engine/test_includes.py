@@ -7,7 +7,7 @@ from typing import Any
 
 from pyplay.playbook.model import Block, LoopControl, TaskKind
 from pyplay.source.options import RunOptions
-from pyplay.workers.messages import IncludeCall
+from pyplay.workers.contract.messages import IncludeCall
 
 
 def includes(stage: Any, include_call: Any, plan: dict[str, dict[str, list[Any]]]) -> Any:

@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from pyplay.source.text import Trusted
-from pyplay.workers.executor import WorkerLost
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.executor import WorkerLost
+from pyplay.workers.contract.messages import TaskResult
 
 
 def failing(*pairs: str):

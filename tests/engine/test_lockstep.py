@@ -10,7 +10,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from pyplay.playbook.model import Block
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -10,7 +10,7 @@ import pytest
 from pyplay.report.events import HostStats, PlayStart, TaskStart
 from pyplay.report.json_document import JsonReporter
 from pyplay.report.output import Output
-from pyplay.workers.messages import ItemResult, TaskResult
+from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 def document(*, custom: bool = False, indent: int = 4, **output: Any) -> Any:

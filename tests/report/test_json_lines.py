@@ -7,7 +7,7 @@ import json
 from pyplay.report.events import HostStats, PlayStart, TaskStart
 from pyplay.report.json_lines import JsonLinesReporter
 from pyplay.report.output import Output
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 
 def test_each_event_is_a_line() -> None:

@@ -10,7 +10,7 @@ import pytest
 from pyplay.report.events import PlayStart, TaskStart
 from pyplay.report.junit import JunitOptions, JunitReporter
 from pyplay.report.output import Output
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from pathlib import Path

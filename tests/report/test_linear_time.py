@@ -25,7 +25,7 @@ from pyplay.report.tree import TreeReporter
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.facts import may_be_injected, namespaced
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -8,7 +8,7 @@ import pytest
 
 from pyplay.report.minimal import MinimalReporter
 from pyplay.report.output import Output
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 
 def result(value: dict[str, Any], **more: Any) -> TaskResult:

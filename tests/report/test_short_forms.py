@@ -12,7 +12,7 @@ from pyplay.report.look import Look
 from pyplay.report.output import Output
 from pyplay.report.text import TextReporter
 from pyplay.report.unixy import UnixyReporter
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 
 def written(kind: Any, *more: Any, **output: Any) -> list[str]:

@@ -11,7 +11,7 @@ from pyplay.report.events import HostStats, PlayStart, TaskStart
 from pyplay.report.look import Look, ResultFormat
 from pyplay.report.output import Output
 from pyplay.report.text import TextReporter
-from pyplay.workers.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
+from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
 
 
 def reporter(look: Look = Look(), **options: Any) -> tuple[TextReporter, list[str], list[str]]:  # noqa: B008  # frozen

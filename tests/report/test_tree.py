@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.report.output import Output
 from pyplay.report.tree import TreeReporter
-from pyplay.workers.messages import TaskResult
+from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -12,7 +12,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.connection.engines import ALL
+from pyplay.connection.engines.registry import ALL
 from pyplay.connection.kinds import BECOME_METHODS
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.source import reads
@@ -23,8 +23,8 @@ from pyplay.source.settings import SETTINGS
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.magic import FALLBACKS, HOST_MAGIC, MAGIC
-from pyplay.workers.connection_options import _OF_PARAMIKO  # pyright: ignore[reportPrivateUsage]
-from pyplay.workers.option_words import NAMES
+from pyplay.workers.hosts.connection_options import _OF_PARAMIKO  # pyright: ignore[reportPrivateUsage]
+from pyplay.workers.hosts.option_words import NAMES
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -32,13 +32,13 @@ if TYPE_CHECKING:
 SOURCE = Path(reads.__file__).parents[1]
 WORKERS = Path(__file__).parents[1] / "workers"
 
-WITH_READ = ("workers/become_options.py", "workers/connection_options.py")
+WITH_READ = ("workers/hosts/become_options.py", "workers/hosts/connection_options.py")
 """Where `read` and `_read` read variables."""
 
 GENERAL = {
     "actions/include_vars.py": "merges with what users' variables hold",
     "actions/validate_argument_spec.py": "the names of a role's own specification",
-    "cli/early.py": "whether a role's argument is defined",
+    "cli/running/checks.py": "whether a role's argument is defined",
     "templating/context.py": "what templates name",
     "templating/shims/plugin_options.py": "options of users' plugins: facts do not count, see `option_variable`",
     "templating/templar.py": "what templates name",
@@ -46,13 +46,13 @@ GENERAL = {
     "templating/environment.py": "what templates name",
     "variables/magic.py": "the other name of the same thing",
     "templating/own_variables.py": "the accessor itself",
-    "workers/connection_options.py": "hands on what its callers name, and the table of paramiko",
-    "workers/destinations.py": "the names of option_words.NAMES",
-    "workers/engine_options.py": "the tables of engines",
-    "workers/loops.py": "whether a loop's variable hides another",
-    "workers/option_words.py": "the accessor itself",
-    "workers/values.py": "the accessor itself",
-    "workers/remote.py": "the program that the first line of a module names",
+    "workers/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
+    "workers/hosts/destinations.py": "the names of option_words.NAMES",
+    "workers/hosts/engine_options.py": "the tables of engines",
+    "workers/task/loops.py": "whether a loop's variable hides another",
+    "workers/hosts/option_words.py": "the accessor itself",
+    "workers/contract/values.py": "the accessor itself",
+    "workers/task/remote.py": "the program that the first line of a module names",
 }
 """Files that read by a name which is not spelled there, and what the name is."""
 

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pyplay.source import scalars
-from pyplay.source.yaml_library import yaml
+from pyplay.startup.yaml_library import yaml
 
 
 @pytest.mark.parametrize("word", list(scalars.COMMON))

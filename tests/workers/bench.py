@@ -27,24 +27,24 @@ from pyplay.templating.lookups.registry import LOOKUPS
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 from pyplay.templating.tests.registry import TESTS
-from pyplay.workers.ahead import refuse_ahead, refuse_outside
-from pyplay.workers.connections import Connections
-from pyplay.workers.context import TaskContext
-from pyplay.workers.evaluate import Evaluator, GuardedLookups
-from pyplay.workers.foretelling_pool import ForetellingPool
-from pyplay.workers.items_ahead import LoopGate
-from pyplay.workers.known import Known
-from pyplay.workers.messages import ItemResult, TaskResult
-from pyplay.workers.reach import start_runner
-from pyplay.workers.remote import TaskRemote
-from pyplay.workers.setup import WorkerSetup
-from pyplay.workers.task_run import TaskRun
-from pyplay.workers.terminal import ControllerTerminal
-from pyplay.workers.worker import run_worker
-from pyplay.workers.zygote import Zygote
+from pyplay.workers.contract.messages import ItemResult, TaskResult
+from pyplay.workers.contract.terminal import ControllerTerminal
+from pyplay.workers.hosts.access import start_runner
+from pyplay.workers.hosts.connections import Connections
+from pyplay.workers.lookahead.guard import refuse_ahead, refuse_outside
+from pyplay.workers.lookahead.items import LoopGate
+from pyplay.workers.processes.foretelling_pool import ForetellingPool
+from pyplay.workers.processes.inherited import WorkerSetup
+from pyplay.workers.processes.shared_tasks import Known
+from pyplay.workers.processes.worker import run_worker
+from pyplay.workers.processes.zygote import Zygote
+from pyplay.workers.task.context import TaskContext
+from pyplay.workers.task.evaluate import Evaluator, GuardedLookups
+from pyplay.workers.task.remote import TaskRemote
+from pyplay.workers.task.task_run import TaskRun
 
 if TYPE_CHECKING:
-    from pyplay.workers.pool import WorkerPool
+    from pyplay.workers.processes.pool import WorkerPool
 
 _LISTS = ("when", "until", "changed_when", "failed_when", "notify")
 _RENAMED = {"async": "async_seconds"}

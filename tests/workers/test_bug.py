@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 BROKEN = """
     import sys
     from pyplay.cli.main import main
-    from pyplay.workers.task_run import TaskRun
+    from pyplay.workers.task.task_run import TaskRun
 
     async def run(self):
         raise ZeroDivisionError("a bug")

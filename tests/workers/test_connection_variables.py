@@ -14,14 +14,14 @@ from pyplay.source.options import RunOptions
 from pyplay.source.plugin_settings import PLUGIN_OPTIONS
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
-from pyplay.workers.connection_options import OptionReader
-from pyplay.workers.destinations import Destinations
-from pyplay.workers.option_words import defined_names
+from pyplay.workers.hosts.connection_options import OptionReader
+from pyplay.workers.hosts.destinations import Destinations
+from pyplay.workers.hosts.option_words import defined_names
 
 if TYPE_CHECKING:
     from bench import Bench
 
-    from pyplay.workers.connection_options import Destination
+    from pyplay.workers.hosts.connection_options import Destination
 
 KNOWN: list[dict[str, Any]] = json.loads((Path(__file__).parent / "ansible_connection_options.json").read_text())
 """What `ansible-doc` of ansible-core 2.21 tells of the plugins: the names of options, and those that set each."""

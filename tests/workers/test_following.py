@@ -14,10 +14,10 @@ from pyplay.variables.codec import Codec
 from pyplay.variables.log import Delta, LogReader, LogWriter
 from pyplay.variables.manager import VariableManager
 from pyplay.variables.store import Store
-from pyplay.workers.executor import WorkerLost
-from pyplay.workers.known import Known
-from pyplay.workers.messages import Round, TaskResult
-from pyplay.workers.setup import WorkerSetup
+from pyplay.workers.contract.executor import WorkerLost
+from pyplay.workers.contract.messages import Round, TaskResult
+from pyplay.workers.processes.inherited import WorkerSetup
+from pyplay.workers.processes.shared_tasks import Known
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

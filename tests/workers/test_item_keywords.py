@@ -15,7 +15,7 @@ from pyplay.source.text import Trusted
 if TYPE_CHECKING:
     from bench import Bench
 
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 
 @pytest.mark.parametrize(

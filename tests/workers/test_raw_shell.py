@@ -3,8 +3,8 @@ from __future__ import annotations
 import pytest
 
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.workers.connection_options import Destination
-from pyplay.workers.remote import named_shell
+from pyplay.workers.hosts.connection_options import Destination
+from pyplay.workers.task.remote import named_shell
 
 
 @pytest.mark.parametrize(

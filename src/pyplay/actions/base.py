@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 ASKS = "_ansible_asks"
 """What a result asks of the controller: `add_host`, `add_group` or `stats`, told by the key of that name.
 
-Only an action of ours can ask: what a host sends has no keys that begin with `_ansible_` (`shipping.claims`).
+Only an action of ours can ask: what a host sends has no keys that begin with `_ansible_` (`shipping.sanitizer`).
 """
 
 HIDES = "_ansible_no_log"

@@ -12,12 +12,12 @@ from pyplay.actions.base import HIDES, ActionFailed
 from pyplay.actions.files import search
 from pyplay.actions.options import Options, boolean, integer, strings, text
 from pyplay.actions.spec import names_in, options_in
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source.text import origin_of
 from pyplay.source.yaml import load_text, read_text
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import type_name
 from pyplay.templating.scope import MISSING
 

@@ -13,7 +13,7 @@ from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import search
 from pyplay.actions.normal import module_name
 from pyplay.actions.template import rendered
-from pyplay.diagnostics.dataclass import replace
+from pyplay.startup.dataclass import replace
 from pyplay.templating.lookups.search import find_file
 
 if TYPE_CHECKING:

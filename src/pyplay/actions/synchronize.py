@@ -14,7 +14,7 @@ from pyplay.actions.files import search
 from pyplay.actions.normal import module_name
 from pyplay.actions.options import boolean, text
 from pyplay.connection.kinds import LOGIN_KINDS
-from pyplay.connection.login_words import check_login
+from pyplay.connection.login.names import check_login
 from pyplay.shipping.search import builtin_directory
 from pyplay.templating.own_variables import read_option
 
@@ -54,7 +54,7 @@ def _through_engine(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Have rsync start its other half in a container, pod or root."""
-    from pyplay.connection.engine_connection import entry_of  # noqa: PLC0415  # few hosts are reached that way
+    from pyplay.connection.engines.connection import entry_of  # noqa: PLC0415  # few hosts are reached that way
 
     entry = entry_of(connection)
     if entry.private is not None:

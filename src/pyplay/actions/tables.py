@@ -17,13 +17,13 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.normal import module_name
 from pyplay.actions.registry import ACTIONS
 from pyplay.actions.spec import names_in, options_in
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.shipping.module_text import LITERAL, find_options, find_style
 from pyplay.shipping.search import builtin_directory
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

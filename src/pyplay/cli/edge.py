@@ -13,15 +13,15 @@ import sys
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.cli.click_library import click
 from pyplay.cli.names import COMMANDS, INTERRUPTED, Program, interruption, program_of, refusal, told
 from pyplay.cli.streams import silence
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError, PyplayError, TemplateError, WorkerError
+from pyplay.startup.click_library import click
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.workers.zygote import Zygote
+    from pyplay.workers.processes.zygote import Zygote
 
 BUG = 250
 

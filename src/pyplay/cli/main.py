@@ -17,7 +17,7 @@ from pyplay.cli.streams import open_missing
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.workers.zygote import Zygote
+    from pyplay.workers.processes.zygote import Zygote
 
 
 def main(argv: Sequence[str] | None = None) -> None:
@@ -46,7 +46,7 @@ def _zygote() -> Zygote | None:
     if len(os.sched_getaffinity(0)) < 2:
         return None
     try:
-        from pyplay.workers.early import early_zygote  # noqa: PLC0415  # most commands run nothing
+        from pyplay.workers.processes.preload import early_zygote  # noqa: PLC0415  # most commands run nothing
 
         return early_zygote()
     except Exception:  # noqa: BLE001  # whatever it is (no process, no file to be opened): it is met again at the edge, and told

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.workers.zygote import Zygote
+    from pyplay.workers.processes.zygote import Zygote
 
 
 INTERRUPTED = 99
@@ -37,7 +37,7 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
 ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
 """Ansible's programs and the command of pyplay that each is."""
 
-COMMANDS = {name: f"pyplay.cli.{name}" for name, _, _ in _TABLE}
+COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 """Subcommands and the module whose `command` runs them; without one, the arguments are those of `playbook`."""
 
 TELLING = frozenset(name for name, _, runs_tasks in _TABLE if not runs_tasks)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, cast
 
 from pyplay.connection.kinds import KINDS, LOCAL_KINDS, OPENSSH_KINDS, SSH_KINDS
 from pyplay.connection.local import LocalConnection
-from pyplay.connection.ssh_table import NeedsSsh
+from pyplay.connection.login.table import NeedsSsh
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.diagnostics.model import Diagnostic, Severity
 
@@ -15,11 +15,11 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from pyplay.connection.base import Connection, ConnectionOptions
-    from pyplay.connection.host_key_texts import HostKeyQuestion
-    from pyplay.connection.login_texts import AskPassphrase
-    from pyplay.connection.openssh import OpensshTransport
-    from pyplay.connection.ssh import SshTransport
-    from pyplay.connection.ssh_config import SshConfig, SshConfigs
+    from pyplay.connection.login.config import SshConfig, SshConfigs
+    from pyplay.connection.login.host_key_texts import HostKeyQuestion
+    from pyplay.connection.login.texts import AskPassphrase
+    from pyplay.connection.openssh.transport import OpensshTransport
+    from pyplay.connection.ssh.transport import SshTransport
 
 PLAIN_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
 
@@ -103,7 +103,7 @@ class Connector:
 
     def _own_ssh(self) -> SshTransport:
         if self._ssh is None:
-            from pyplay.connection.ssh_library import load_ssh  # noqa: PLC0415  # loaded where it is needed
+            from pyplay.startup.ssh_library import load_ssh  # noqa: PLC0415  # loaded where it is needed
 
             own = load_ssh().SshTransport(
                 ask=self._ask, ask_passphrase=self._ask_passphrase, config=self._config, warn=self._warn
@@ -113,7 +113,7 @@ class Connector:
 
     def _system_ssh(self) -> OpensshTransport:
         if self._openssh is None:
-            from pyplay.connection.openssh import OpensshTransport  # noqa: PLC0415  # as above
+            from pyplay.connection.openssh.transport import OpensshTransport  # noqa: PLC0415  # as above
 
             self._openssh = OpensshTransport(
                 self._config, ask=self._ask, ask_passphrase=self._ask_passphrase, warn=self._warn
@@ -122,7 +122,7 @@ class Connector:
 
     def _config(self, file: str | None) -> SshConfig:
         if self._configs is None:
-            from pyplay.connection.ssh_config import SshConfigs  # noqa: PLC0415  # as above
+            from pyplay.connection.login.config import SshConfigs  # noqa: PLC0415  # as above
 
             self._configs = SshConfigs()
         return self._configs.get(file)
@@ -132,8 +132,8 @@ class Connector:
 
 
 def _through_engine(options: ConnectionOptions) -> Connection:
-    from pyplay.connection.engine_connection import EngineConnection  # noqa: PLC0415  # loaded where it is needed
-    from pyplay.connection.engines import ALL, ENGINES  # noqa: PLC0415  # as above
+    from pyplay.connection.engines.connection import EngineConnection  # noqa: PLC0415  # loaded where it is needed
+    from pyplay.connection.engines.registry import ALL, ENGINES  # noqa: PLC0415  # as above
 
     if options.kind not in ENGINES:
         known = ", ".join(sorted((*set(KINDS.values()), *(engine.name for engine in ALL))))

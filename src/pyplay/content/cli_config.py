@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.faults import ContentError
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Origin
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -26,7 +26,7 @@ from pyplay.content.signatures import check
 from pyplay.content.unpack import unpack
 from pyplay.content.versions import ANY, Range
 from pyplay.content.work import COMMIT, FROM_GIT, Ready, check_announced
-from pyplay.diagnostics.dataclass import replace
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

@@ -16,8 +16,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.content.cli_config import cli_config_path, read_cli_config
 from pyplay.content.faults import ContentError
 from pyplay.content.urls import host_key
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Origin
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

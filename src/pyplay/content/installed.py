@@ -10,10 +10,10 @@ from pyplay.content.faults import ContentError
 from pyplay.content.metadata import FILES, MANIFEST, check_files, read_collection, sha256_of, tree
 from pyplay.content.names import Kind, is_collection_name
 from pyplay.content.place import publish, stage
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.shapes import is_map
 from pyplay.source.yaml import load_file
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence

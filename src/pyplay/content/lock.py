@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError
 from pyplay.content.names import Kind
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.startup.dataclass import dataclass
 
 NAME = "pyplay.lock"
 if TYPE_CHECKING:

@@ -17,9 +17,9 @@ from pyplay.content.faults import ContentError
 from pyplay.content.names import Wanted, is_collection_name
 from pyplay.content.requirements import role_of_text
 from pyplay.content.versions import Version
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.yaml import load_file
+from pyplay.startup.dataclass import dataclass
 
 MANIFEST, FILES, GALAXY = "MANIFEST.json", "FILES.json", "galaxy.yml"
 _META = ("main.yml", "main.yaml")

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from enum import StrEnum
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Origin  # noqa: TC001  # fields are looked at
+from pyplay.startup.dataclass import dataclass
 
 DEFAULT_HOST = "galaxy.ansible.com"
 """Whose roles and collections are meant where nothing else is said."""

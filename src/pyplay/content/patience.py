@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.urls import host_key, shown
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.content.faults import ContentError
 from pyplay.content.names import Kind, Origins, Wanted, is_collection_name, is_role_name
 from pyplay.content.versions import Range
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_file
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable

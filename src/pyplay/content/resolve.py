@@ -9,7 +9,7 @@ import resolvelib
 from pyplay.content.faults import ContentError
 from pyplay.content.names import is_collection_name
 from pyplay.content.versions import Range, Version
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -14,7 +14,7 @@ from pyplay.content.metadata import role_dependencies, role_root, sha256_of, tre
 from pyplay.content.names import Kind, Origins, Wanted, is_role_name
 from pyplay.content.unpack import unpack
 from pyplay.content.work import COMMIT, FROM_GIT, Ready, check_announced
-from pyplay.diagnostics.dataclass import replace
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

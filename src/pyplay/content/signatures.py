@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError
 from pyplay.content.metadata import MANIFEST
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

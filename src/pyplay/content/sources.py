@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.names import DEFAULT_HOST, address_of
-from pyplay.diagnostics.dataclass import dataclass, replace
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.content.faults import ContentError
 from pyplay.content.names import Origins
 from pyplay.content.signatures import Keys
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping

@@ -20,8 +20,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Self
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.model import Diagnostic
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.engine.failed_hosts import without
 from pyplay.engine.iterator import PlayIterator
 from pyplay.engine.render import Renderer
-from pyplay.engine.roll import without
 from pyplay.engine.selection import walk
 from pyplay.playbook.tags import matches
 

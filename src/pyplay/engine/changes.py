@@ -10,8 +10,8 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ASKS
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import InventoryError
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.engine.record import Recorder
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Task
-    from pyplay.workers.messages import ItemResult, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 _KEYS = ("add_host", "add_group")  # what results that ask for a change hold it under
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.dataclass import dataclass
-from pyplay.engine.roll import Roll
+from pyplay.engine.failed_hosts import Roll
 from pyplay.engine.stats import Stats
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
-    from pyplay.workers.executor import Executor
-    from pyplay.workers.terminal import Terminal
+    from pyplay.workers.contract.executor import Executor
+    from pyplay.workers.contract.terminal import Terminal
 
 
 class Variables(Protocol):

@@ -9,11 +9,11 @@ from __future__ import annotations
 from enum import Enum
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.engine.stepper import QuitRun
 from pyplay.source.text import Trusted
+from pyplay.startup.dataclass import replace
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     import re
@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from pyplay.engine.batch import Batch
     from pyplay.playbook.model import Task
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 _ASSIGN = late_pattern(r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s*=\s*(?P<value>.+)")
 _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pdate_task), r(edo), c(ontinue), q(uit)"

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import OrderedDict, deque
 from typing import TYPE_CHECKING
 
-from pyplay.workers.executor import Notice, Progress, WorkerLost
-from pyplay.workers.messages import ItemResult, JobReport, Round, TaskResult
+from pyplay.workers.contract.executor import Notice, Progress, WorkerLost
+from pyplay.workers.contract.messages import ItemResult, JobReport, Round, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

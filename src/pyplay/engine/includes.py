@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.engine.freeze import frozen
 from pyplay.engine.outcome import author_failure
@@ -14,6 +13,7 @@ from pyplay.playbook.compile import role_handlers
 from pyplay.playbook.model import Block, TaskKind
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Hashable, Mapping, Sequence
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
     from pyplay.engine.results import Results
     from pyplay.playbook.model import Role, Task
-    from pyplay.workers.messages import IncludeCall
+    from pyplay.workers.contract.messages import IncludeCall
 
 _ROLE_OPTIONS = (
     "tasks_from",

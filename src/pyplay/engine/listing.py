@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.engine.render import Renderer, flattened
 from pyplay.engine.selection import select
 from pyplay.inventory.patterns import select as select_hosts
 from pyplay.playbook.compile import compile_play
 from pyplay.playbook.model import Block
 from pyplay.playbook.tags import matches
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

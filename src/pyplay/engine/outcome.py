@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.workers.messages import TaskResult
-from pyplay.workers.values import author_failure as fault_result
+from pyplay.workers.contract.messages import TaskResult
+from pyplay.workers.contract.values import author_failure as fault_result
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.errors import AuthorError

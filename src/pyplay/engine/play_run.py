@@ -5,15 +5,13 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import AuthorError, TemplateError
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.engine import gather
 from pyplay.engine.batch import Batch
 from pyplay.engine.batches import batches, ordered
+from pyplay.engine.failed_hosts import without
 from pyplay.engine.handlers import Handlers
 from pyplay.engine.render import Renderer, flattened
-from pyplay.engine.roll import without
 from pyplay.engine.selection import force_handlers, select
 from pyplay.engine.strategy.registry import find_strategy
 from pyplay.engine.vars_files import VarsFiles
@@ -22,6 +20,8 @@ from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block
 from pyplay.report.events import PlayStart
 from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import dataclass, replace
+from pyplay.startup.late_modules import late_modules
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 

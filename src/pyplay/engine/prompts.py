@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.engine.render import Renderer
-    from pyplay.workers.terminal import Terminal
+    from pyplay.workers.contract.terminal import Terminal
 
 
 def ask(

@@ -10,7 +10,7 @@ from pyplay.playbook.model import TaskKind
 from pyplay.source.text import Trusted, origin_of
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
-from pyplay.workers.values import KEYWORD, number, truth
+from pyplay.workers.contract.values import KEYWORD, number, truth
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

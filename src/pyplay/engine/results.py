@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.engine.outcome import failure
 from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.text import origin_of
-from pyplay.workers.outcome import public
+from pyplay.workers.contract.outcome import public
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -15,8 +15,8 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
     from pyplay.engine.batch import Batch
     from pyplay.playbook.model import Task
-    from pyplay.workers.executor import WorkerLost
-    from pyplay.workers.messages import IncludeCall, TaskResult
+    from pyplay.workers.contract.executor import WorkerLost
+    from pyplay.workers.contract.messages import IncludeCall, TaskResult
 
 
 class Results:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import field
 from typing import Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.report.events import HostStats
+from pyplay.startup.dataclass import dataclass
 
 
 @dataclass(slots=True)

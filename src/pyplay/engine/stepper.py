@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import PyplayError
 
 if TYPE_CHECKING:
-    from pyplay.workers.terminal import Terminal
+    from pyplay.workers.contract.terminal import Terminal
 
 
 class QuitRun(PyplayError):  # noqa: N818  # the person's wish, not a fault

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.model import INVALID_IN_GROUP_NAMES
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import SourceList, SourceMap, Trusted, origin_of
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

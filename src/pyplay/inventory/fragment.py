@@ -9,13 +9,13 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.inventory.members import NO_VARS
 from pyplay.inventory.model import merge_vars
 from pyplay.source.reads import is_for_users
 from pyplay.source.reserved import RESERVED
 from pyplay.source.text import SourceMap, as_written, origin_of
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

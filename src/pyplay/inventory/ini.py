@@ -8,16 +8,16 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.ranges import RangeFault, expand_host
 from pyplay.inventory.values import WordFault, parse_value, split_words
 from pyplay.source.combining import add_vars
 from pyplay.source.text import SourceList, SourceMap, Trusted
+from pyplay.startup.dataclass import replace
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Collection

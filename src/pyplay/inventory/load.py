@@ -9,7 +9,6 @@ import os
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
@@ -19,6 +18,7 @@ from pyplay.inventory.parsers import NO_PLUGIN_KEY, PLACED, find_parser, is_prog
 from pyplay.inventory.varfiles import VarsFiles
 from pyplay.source.paths import exists, is_dir, suffix
 from pyplay.source.reserved import RESERVED, reserved_variable
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -13,12 +13,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.cycles import arrows, places
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.inventory.hosts import Hosts, Kind
 from pyplay.inventory.members import NO_VARS, Group, Host
 from pyplay.inventory.packing import pack, unpack
 from pyplay.source.combining import add_vars
 from pyplay.source.text import SourceMap, Trusted
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping

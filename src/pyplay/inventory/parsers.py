@@ -5,9 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import InventoryError
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.ranges import RangeFault, expand_host, is_ipv6, split_port
@@ -15,6 +13,8 @@ from pyplay.source.paths import exists, is_dir, is_file, suffix
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_text, read_text
+from pyplay.startup.dataclass import dataclass
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.inventory.ini", "pyplay.inventory.tree", "pyplay.inventory.trust"):
     from pyplay.inventory import ini, tree, trust  # a source is of one kind

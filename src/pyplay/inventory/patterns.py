@@ -9,13 +9,13 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.ranges import is_ipv6, split_port
 from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import replace
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence

@@ -10,9 +10,9 @@ import re
 import warnings
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.inventory.shapes import as_mapping
 from pyplay.source.text import SourceList, SourceMap, Trusted
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

@@ -9,7 +9,7 @@ import re
 
 from pyplay.content.faults import ContentError
 from pyplay.content.versions import Version
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 DEFAULT_HOST, DEFAULT_NAMESPACE = "registry.terraform.io", "hashicorp"
 _LABEL = re.compile(r"[a-z0-9](?:[a-z0-9-]*[a-z0-9])?", re.ASCII)

@@ -12,7 +12,7 @@ import zlib
 from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -13,9 +13,9 @@ from threading import Event
 from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.mirror.address import ArchiveName
 from pyplay.mirror.layout import Source, check_archive
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence

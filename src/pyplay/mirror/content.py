@@ -21,13 +21,13 @@ from pyplay.content.pack import pack_role
 from pyplay.content.roles import Roles
 from pyplay.content.site import Archive, documents, role_documents
 from pyplay.content.versions import Version
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.mirror.address import is_tag, is_version
 from pyplay.mirror.content_source import PLATFORM, directory_of
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
 from pyplay.mirror.layout import CONTENT
 from pyplay.mirror.staging import alone, copy_file, read_document, write_document
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

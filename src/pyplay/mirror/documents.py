@@ -8,9 +8,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.faults import ContentError
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.mirror.address import is_platform, is_tag, is_version
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

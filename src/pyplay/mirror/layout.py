@@ -11,12 +11,12 @@ from urllib.parse import quote, unquote
 from pyplay.content.faults import ContentError
 from pyplay.content.metadata import sha256_of
 from pyplay.content.versions import Version
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.mirror.address import Address, ArchiveName, is_version, read_address, read_archive_name
 from pyplay.mirror.archives import check_names, has_directories, read_entries
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
 from pyplay.mirror.hashes import archive_hashes, check_hashes
 from pyplay.mirror.staging import alone, copy_file, move_file, read_document, write_document
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -12,11 +12,11 @@ from urllib.parse import quote
 
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.urls import checked_url, resolved, shown
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.mirror.address import is_platform, is_version
 from pyplay.mirror.provider_source import no_platform
 from pyplay.mirror.signing import check_signature
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -7,7 +7,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.faults import ContentError
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.mirror.address import Address, is_platform, read_address
@@ -16,6 +15,7 @@ from pyplay.mirror.network import base_url
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_file
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -10,8 +10,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Literal
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, POSIX_COLLECTION
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

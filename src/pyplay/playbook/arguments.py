@@ -5,8 +5,6 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook import builtin
 from pyplay.playbook.fields import describe, key_mend
@@ -15,6 +13,8 @@ from pyplay.source.reserved import RESERVED, reserved_variable
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.splitter import UnbalancedError, is_one_template, parse_kv, split_spans
 from pyplay.source.text import SourceMap, Trusted, origin_of
+from pyplay.startup.dataclass import dataclass
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.source.text_place"):
     from pyplay.source import text_place

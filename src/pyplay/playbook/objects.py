@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook import keywords
 from pyplay.playbook.defaults import check_defaults
@@ -13,6 +12,7 @@ from pyplay.playbook.fields import describe, read_field
 from pyplay.playbook.workspace import is_template
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.diagnostics.render"):
     from pyplay.diagnostics import render

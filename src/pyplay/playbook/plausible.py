@@ -6,7 +6,7 @@ from typing import Any
 
 from pyplay.playbook import builtin, keywords
 from pyplay.playbook.action_table import traits_of
-from pyplay.source.yaml_library import yaml
+from pyplay.startup.yaml_library import yaml
 
 _LISTS = frozenset({"tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always"})
 _BLOCKS = frozenset({"block", "rescue", "always"})

@@ -6,7 +6,6 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import arrows, places
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import keywords
@@ -23,6 +22,7 @@ from pyplay.source.collections import owner_of
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -6,7 +6,6 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import arrows, places
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook import keywords
 from pyplay.playbook.fields import describe
@@ -21,6 +20,7 @@ from pyplay.source.paths import is_dir, is_file
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

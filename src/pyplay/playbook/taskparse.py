@@ -6,7 +6,6 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.deprecated import MODULES
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import builtin, keywords
@@ -16,6 +15,7 @@ from pyplay.playbook.model import Block, Task, TaskKind
 from pyplay.playbook.objects import as_items, check_keys, read_keywords, unknown_keyword
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.playbook.old_include"):
     from pyplay.playbook import old_include

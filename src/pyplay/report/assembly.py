@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.report.look import Look, ResultFormat
 from pyplay.report.names import FOR_PROGRAMS
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable

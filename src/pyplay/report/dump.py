@@ -7,7 +7,7 @@ from datetime import date, datetime, time
 from json.encoder import encode_basestring
 from typing import Any, cast
 
-from pyplay.diagnostics.patterns import late_pattern
+from pyplay.startup.patterns import late_pattern
 
 _WORDS: dict[Any, str] = {True: "true", False: "false", None: "null"}
 _HALVES = late_pattern("[\ud800-\udfff]")

@@ -5,13 +5,13 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.workers.messages import ItemResult, JobReport, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
     Prepare = Callable[[Any], Any]
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.report.clock import utc_now
 from pyplay.report.dump import document
 from pyplay.report.quiet import QuietReporter
@@ -18,13 +17,14 @@ from pyplay.report.records import (
     stats_record,
     task_record,
 )
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
     from pyplay.report.events import HostStats, PlayStart, TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.messages import ItemResult, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 @dataclass(slots=True)

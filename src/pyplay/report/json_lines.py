@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.report.events import HostStats, PlayStart, TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.messages import ItemResult, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 class JsonLinesReporter(QuietReporter):

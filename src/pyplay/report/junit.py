@@ -7,7 +7,6 @@ import time
 from typing import TYPE_CHECKING, Any
 from xml.sax.saxutils import escape, quoteattr
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.arguments import arguments_text
@@ -17,13 +16,14 @@ from pyplay.report.events import Reporter, TaskStart
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censored, clean, printable
 from pyplay.report.whole_files import write_whole
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.report.events import HostStats, PlayStart
     from pyplay.report.output import Output
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -9,7 +9,7 @@ from pyplay.report.shown import CENSORED_ITEM
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.workers.messages import ItemResult, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str]) -> str:

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.report.events import PlayStart, TaskStart
-from pyplay.workers.messages import ItemResult, TaskResult
+from pyplay.startup.dataclass import replace
+from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.report.events import TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 
 class MinimalReporter(Reporter):

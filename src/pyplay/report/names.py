@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.deprecated import CALLBACKS, deprecated
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.prefixes import CORE_COLLECTIONS, POSIX_COLLECTION
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence

@@ -9,7 +9,7 @@ from pyplay.report.minimal import MinimalReporter, is_command
 from pyplay.report.shown import censored, clean
 
 if TYPE_CHECKING:
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 
 class OneLineReporter(MinimalReporter):

@@ -5,11 +5,11 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.report.colour import PALETTE, paint
 from pyplay.report.diffs import diff_text
 from pyplay.report.events import Reporter
 from pyplay.report.shown import exact, printable
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

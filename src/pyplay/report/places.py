@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.diagnostics.render"):
     from pyplay.diagnostics import render

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
     from pyplay.report.events import HostStats, PlayStart, TaskStart
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 BEAT = 1.0
 """Seconds between two drawings while nothing happens: the time goes on."""

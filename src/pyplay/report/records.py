@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from pyplay.report.events import HostStats, PlayStart, TaskStart
-    from pyplay.workers.messages import ItemResult, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 _OF_STATE = ("failed", "skipped")
 """Keys that only the record of a whole task has, where they hold."""

@@ -16,7 +16,7 @@ from pyplay.report.recap import custom_lines, recap_line
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censored, is_debug, is_gathered, is_verbose
 from pyplay.report.warner import Warner
-from pyplay.workers.messages import JobState
+from pyplay.workers.contract.messages import JobState
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.report.events import HostStats, PlayStart
     from pyplay.report.output import Output
-    from pyplay.workers.messages import ItemResult, JobReport, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
 
 class TextReporter(Reporter):

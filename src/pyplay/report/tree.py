@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.report.events import HostStats
     from pyplay.report.output import Output
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 
 class TreeReporter(Reporter):

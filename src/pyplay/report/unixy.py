@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from pyplay.report.events import HostStats, PlayStart, TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.messages import TaskResult
 
 _NAMED = 4  # so many hosts of a play are named
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.deprecated import ONCE, PER_PLACE
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.report.places import origin_at
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.diagnostics.render"):
     from pyplay.diagnostics import render

@@ -10,7 +10,6 @@ from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.shipping.archive import make_zip
 from pyplay.shipping.imports import Import, find_imports
@@ -18,6 +17,7 @@ from pyplay.shipping.module_text import OURS, THEIRS, find_options, find_style, 
 from pyplay.shipping.parts import Part, PartLibrary
 from pyplay.shipping.search import ModuleFile, needs_action
 from pyplay.source.paths import is_file
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

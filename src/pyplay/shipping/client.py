@@ -7,8 +7,7 @@ import json
 import shlex
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.become import NotStarted, start_program
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.connection.become.start import NotStarted, start_program
 from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.shipping.bytecode import BYTECODE
 from pyplay.shipping.interpreter import (
@@ -24,6 +23,7 @@ from pyplay.shipping.interpreter import (
 )
 from pyplay.shipping.payload import runner_payload
 from pyplay.shipping.session import ModuleCall, RunnerSession, RunnerStale
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

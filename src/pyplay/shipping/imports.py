@@ -6,8 +6,8 @@ import ast
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import dataclass
-from pyplay.diagnostics.patterns import late_pattern
+from pyplay.startup.dataclass import dataclass
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -11,9 +11,9 @@ import secrets
 import shlex
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, TOO_OLD
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

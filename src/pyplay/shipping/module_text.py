@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Literal, cast
 
-from pyplay.diagnostics.patterns import late_pattern
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     import ast

@@ -8,12 +8,12 @@ import zlib
 from hashlib import sha256
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.shipping.imports import find_imports
 from pyplay.shipping.module_text import OURS
 from pyplay.shipping.prepared import prepared
 from pyplay.source.collections import HOME
 from pyplay.source.paths import is_dir, is_file
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

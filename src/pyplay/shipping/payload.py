@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from pyplay.shipping.bytecode import code_of
-from pyplay.shipping.kept import kept
+from pyplay.shipping.bytecode_cache import kept
 from pyplay.shipping.prepared import FORMAT, LEVEL, lean
 
 INIT = "/__init__.py"

@@ -8,11 +8,11 @@ import re
 import zlib
 from typing import Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.shipping.bytecode import code_of
+from pyplay.shipping.bytecode_cache import kept
 from pyplay.shipping.imports import Import, scan_imports
-from pyplay.shipping.kept import kept
 from pyplay.shipping.module_text import LITERAL, find_options
+from pyplay.startup.dataclass import dataclass
 
 FORMAT = 1
 """To be raised when something below comes out otherwise for the same source."""

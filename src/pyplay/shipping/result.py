@@ -5,8 +5,8 @@ from __future__ import annotations
 import json
 from typing import Any, cast
 
-from pyplay.diagnostics.dataclass import dataclass
-from pyplay.shipping.claims import checked
+from pyplay.shipping.sanitizer import checked
+from pyplay.startup.dataclass import dataclass
 
 IN_VAIN = 8  # how often the length of the output may be read without finding an object
 AT_LEAST = 1 << 20  # characters that may be read in vain in any case

@@ -5,7 +5,6 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Protocol
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
@@ -21,6 +20,7 @@ from pyplay.source.prefixes import (
     POSIX_PREFIX,
     short_name,
 )
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -8,7 +8,6 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.foreign_settings import FOREIGN, read_foreign
 from pyplay.source.plugin_settings import PLUGIN_ONLY, PLUGIN_OPTIONS, PluginOption, read_plugin_rows
 from pyplay.source.prefixes import short_name
@@ -16,6 +15,7 @@ from pyplay.source.setting import Kind, Setting
 from pyplay.source.setting_names import ansible_name
 from pyplay.source.settings import SETTINGS
 from pyplay.source.settings_load import read_settings
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

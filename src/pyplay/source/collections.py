@@ -12,13 +12,13 @@ import sys
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 from pyplay.source.paths import is_dir, is_file
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass, replace
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.source.requires"):
     from pyplay.source import requires
@@ -104,7 +104,7 @@ class Collection:
         path = os.path.join(self.path, "meta", "runtime.yml")
         if not is_file(path):
             return {}
-        from pyplay.source.yaml_library import yaml  # noqa: PLC0415  # workers seldom look at a collection
+        from pyplay.startup.yaml_library import yaml  # noqa: PLC0415  # workers seldom look at a collection
 
         with open(path, "rb") as stream:  # noqa: PTH123
             try:

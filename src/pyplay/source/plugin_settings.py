@@ -5,10 +5,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.setting import Kind, Setting
 from pyplay.source.settings import SETTINGS
 from pyplay.source.settings_load import read_settings
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

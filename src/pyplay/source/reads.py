@@ -14,10 +14,10 @@ import enum
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.source.text import SourceList, SourceMap
+from pyplay.startup.dataclass import dataclass
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin

@@ -10,8 +10,8 @@ import operator
 import re
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.remote.module_utils.core_version import COMPATIBLE
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Callable

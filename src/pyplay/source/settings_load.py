@@ -6,16 +6,16 @@ import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.diagnostics.deprecated import SETTINGS, deprecated
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.booleans import read_boolean
 from pyplay.source.ownership import anybody_may_write, other_owner
 from pyplay.source.paths import exists, is_dir, is_file
 from pyplay.source.setting import Kind
+from pyplay.startup.dataclass import dataclass, replace
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.source.text import SourceMap, Trusted, origin_of
+from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator

@@ -9,9 +9,9 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any, Self
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.source.text import Trusted
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

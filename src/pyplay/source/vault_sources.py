@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.model import Origin, Severity
 from pyplay.source.paths import can_be_read
 from pyplay.source.vault import DEFAULT_LABEL, VaultSecret, VaultSecrets, is_vault_text, unlock
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence

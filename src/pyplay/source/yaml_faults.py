@@ -9,11 +9,11 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.diagnostics.patterns import late_pattern
-from pyplay.source.yaml_library import yaml
 from pyplay.source.yaml_mends import Edit, Slip, find_edit, requoted
+from pyplay.startup.dataclass import replace
+from pyplay.startup.patterns import late_pattern
+from pyplay.startup.yaml_library import yaml
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

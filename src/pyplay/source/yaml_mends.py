@@ -12,7 +12,7 @@ import re
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.source.yaml_library import yaml
+from pyplay.startup.yaml_library import yaml
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence

@@ -9,10 +9,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import HOME, split_name
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

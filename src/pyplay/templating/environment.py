@@ -14,9 +14,9 @@ from jinja2.runtime import Macro
 from jinja2.sandbox import SandboxedEnvironment
 from jinja2.utils import Namespace, missing
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
 from pyplay.templating.calls import CallTable, watched
 from pyplay.templating.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression

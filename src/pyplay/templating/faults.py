@@ -9,14 +9,14 @@ from typing import TYPE_CHECKING, Any, cast
 import jinja2
 from jinja2.utils import missing
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import AuthorError, TemplateError, UndefinedError
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.diagnostics.render import source_line
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.collection_homes import home_hint
+from pyplay.startup.dataclass import replace
+from pyplay.startup.late_modules import late_modules
+from pyplay.startup.patterns import late_pattern
 from pyplay.templating.codegen import parse_expression
 from pyplay.templating.named_calls import named_calls
 from pyplay.templating.scope import MISSING

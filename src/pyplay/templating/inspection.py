@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Any, cast
 
 import jinja2
 
-from pyplay.diagnostics.dataclass import replace
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.splitter import is_one_template
 from pyplay.source.text import Trusted, origin_of
+from pyplay.startup.dataclass import replace
 from pyplay.templating import faults
 from pyplay.templating.codegen import parse_expression
 from pyplay.templating.named_calls import named_calls

@@ -5,13 +5,13 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.parsers import document
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import HOME, split_name
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.shims.display import display_class
 from pyplay.templating.shims.documentation import CACHE_OPTIONS
 from pyplay.templating.shims.inventory_base import Cacheable, InventoryData

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.diagnostics.model import Origin
-from pyplay.diagnostics.patterns import late_pattern
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.text import Trusted
+from pyplay.startup.patterns import late_pattern
 from pyplay.templating import faults
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import concat, finish, text_of

@@ -15,7 +15,7 @@ import os
 import struct
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 from pyplay.variables import codec
 
 if TYPE_CHECKING:

@@ -5,11 +5,11 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.inventory.layers import host_layers
 from pyplay.inventory.members import Host
 from pyplay.inventory.varfiles import VarsFiles
 from pyplay.playbook.places import search_path, subdirectory
+from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.watchful import templar_class
 from pyplay.variables.hostvars import HostVars

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.layers import WrittenVars

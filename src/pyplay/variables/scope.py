@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.source.combining import merge
 from pyplay.source.text import SourceMap, origin_of
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.magic import FALLBACKS, MAGIC

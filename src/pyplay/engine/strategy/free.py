@@ -18,8 +18,8 @@ from pyplay.playbook.model import TaskKind
 if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
     from pyplay.playbook.model import Task
-    from pyplay.workers.executor import WorkerLost
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.executor import WorkerLost
+    from pyplay.workers.contract.messages import TaskResult
 
 
 class Free(Walk):

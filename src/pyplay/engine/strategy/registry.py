@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.diagnostics.errors import PlaybookError
-from pyplay.diagnostics.late_modules import late_modules
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.strategy.linear import Linear
 from pyplay.source.prefixes import short_name
+from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.engine.strategy.debug", "pyplay.engine.strategy.free"):
     from pyplay.engine.strategy import debug, free

@@ -8,10 +8,10 @@ from pyplay.engine import meta
 from pyplay.engine.debugger import Debugger, Verdict, invoked
 from pyplay.engine.flight import Flight
 from pyplay.engine.includes import Includes
+from pyplay.engine.lookahead import Stretches
 from pyplay.engine.outcome import author_failure
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
-from pyplay.engine.stretches import Stretches
 from pyplay.playbook.model import TaskKind
 from pyplay.report.events import TaskStart
 
@@ -22,8 +22,8 @@ if TYPE_CHECKING:
     from pyplay.engine.batch import Batch
     from pyplay.engine.state import HostState
     from pyplay.playbook.model import Task
-    from pyplay.workers.executor import WorkerLost
-    from pyplay.workers.messages import TaskResult
+    from pyplay.workers.contract.executor import WorkerLost
+    from pyplay.workers.contract.messages import TaskResult
 
 
 class Walk:

@@ -21,7 +21,7 @@ from pyplay.remote.module_utils import json_text, no_log, options, rules
 LACKS = "_lacks"
 """Key of a failed result in check mode: what is missing, [kind, name], which an earlier task may be about to make.
 
-Kinds are user, group, path, unit, program, library and package. `workers.predictions` reads it.
+Kinds are user, group, path, unit, program, library and package. `workers.task.predictions` reads it.
 """
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
+from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import shown, type_name
 

@@ -6,7 +6,7 @@ import re
 import secrets
 from typing import Any
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters import crypt
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, is_mapping, shown, type_name

@@ -12,8 +12,8 @@ import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.dataclass import dataclass
 from pyplay.diagnostics.deprecated import deprecated
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.errors import PluginError
 from pyplay.templating.lookups.search import find_beside_tasks, find_file
 

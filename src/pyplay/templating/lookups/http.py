@@ -13,7 +13,7 @@ from dataclasses import field
 from typing import IO, TYPE_CHECKING, Any
 from urllib.parse import unquote, urlsplit, urlunsplit
 
-from pyplay.diagnostics.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.lookups.base import LookupFailed
 
 if TYPE_CHECKING:

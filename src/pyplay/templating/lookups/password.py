@@ -11,8 +11,8 @@ import random
 import string
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.dataclass import dataclass, replace
 from pyplay.source.splitter import split_args, unquote
+from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.filters import passwords
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, shown

@@ -7,7 +7,7 @@ import re
 from functools import total_ordering
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.patterns import late_pattern
+from pyplay.startup.patterns import late_pattern
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import shown
 

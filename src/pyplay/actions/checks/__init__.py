@@ -1,0 +1,1 @@
+"""What is checked in plays before any host is touched."""

@@ -1,0 +1,1 @@
+"""The commands, one file each with its own options. `cli.names` lists them."""

@@ -1,0 +1,416 @@
+"""`ansible-galaxy`, by its own words, over what `pyplay install` does.
+
+Source: `ansible-galaxy --help`; the lines that community.general's `ansible_galaxy_install`, ansible-lint and Molecule
+read were observed with ansible-core 2.21.
+"""
+
+from __future__ import annotations
+
+import json
+import shutil
+import tempfile
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.about import version_option
+from pyplay.cli.tools.download_progress import watcher
+from pyplay.cli.tools.install_places import Home, home_of_process
+from pyplay.content import installed as there
+from pyplay.content.collections import Collections
+from pyplay.content.faults import ContentError
+from pyplay.content.install import Installer
+from pyplay.content.metadata import read_collection
+from pyplay.content.names import Kind, Wanted
+from pyplay.content.pack import pack_collection
+from pyplay.content.requirements import checked, collection_of_text, read_requirements, role_of_text
+from pyplay.content.skeleton import new_collection, new_role
+from pyplay.content.work import Options, Work
+from pyplay.startup.dataclass import replace
+from pyplay.startup.yaml_library import yaml
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from pyplay.content.lock import Locked
+
+HELP = {"help_option_names": ["-h", "--help"]}
+_SERVER = (
+    o.option("-s", "--server", metavar="URL", help="Ask this Galaxy server alone."),
+    o.option("--token", "--api-key", metavar="TOKEN", default="", help="The token for this server."),
+    o.option("-c", "--ignore-certs", is_flag=True, help="Take certificates that nobody vouches for."),
+    o.option("--timeout", type=click.IntRange(min=1), metavar="SECONDS", help="How long to wait for a server."),
+)
+_CACHE = (
+    o.option("--clear-response-cache", is_flag=True, help="Nothing is kept of servers' answers: no effect."),
+    o.option("--no-cache", is_flag=True, help="Nothing is kept of servers' answers: no effect."),
+)
+_DEPENDENCIES = (
+    o.option("-f", "--force", is_flag=True, help="Install anew what is there."),
+    o.option("--force-with-deps", is_flag=True, help="Install anew what is there, and what it depends on."),
+    o.option("-n", "--no-deps", is_flag=True, help="Leave out what they depend on."),
+    o.option("-i", "--ignore-errors", is_flag=True, help="Go on with the next one after a failure."),
+)
+_SIGNATURES = (
+    o.option("--keyring", metavar="FILE", help="Keys that signatures are checked with."),
+    o.option("--disable-gpg-verify", is_flag=True, help="Do without signatures."),
+    o.option("--signature", "signatures", multiple=True, metavar="URL", help="A signature of the collection."),
+    o.option("--required-valid-signature-count", "required", metavar="COUNT", help="How many must be good."),
+    o.option(
+        "--ignore-signature-status-code", "--ignore-signature-status-codes", "ignored", multiple=True, metavar="CODE",
+        help="A fault of gpg's that is passed over; several times for several.",
+    ),
+)  # fmt: skip
+_PATH = o.option("-p", "--collections-path", "path", metavar="DIR", help="The directory of collections.")
+_ROLES_PATH = o.option("-p", "--roles-path", "path", metavar="DIR", help="The directory of roles.")
+_REQUIREMENTS = o.option("-r", "--requirements-file", "requirements", metavar="FILE", help="What is wanted.")
+_ROLE_FILE = o.option("-r", "--role-file", "requirements", metavar="FILE", help="What is wanted.")
+_FORMAT = o.option("--format", "form", type=click.Choice(["human", "yaml", "json"]), default="human", help="How.")
+_NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
+_REFUSED: dict[str, dict[str, str]] = {
+    "collection": {"publish": "upload the archive with ansible-core's own ansible-galaxy"},
+    "role": dict.fromkeys(
+        ("delete", "import", "search", "setup"), "roles on a server are kept with ansible-core's own ansible-galaxy"
+    ),
+}
+
+
+class _Words(click.Group):
+    """The group of a kind; says what does those of its words that pyplay does not do."""
+
+    def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
+        """Return the command called `cmd_name`. Raise UsageError for those that pyplay does not have."""
+        mend = _REFUSED[str(self.name)].get(cmd_name)
+        if mend:
+            raise click.UsageError(f"pyplay has no `ansible-galaxy {self.name} {cmd_name}`: {mend}")
+        return super().get_command(ctx, cmd_name)
+
+
+class _Group(click.Group):
+    """The whole program: the word `role` may be left out, and `install` alone takes both kinds from a file."""
+
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Put `role` before a word of roles that stands alone."""
+        if args and args[0] in {*role.commands, *_REFUSED["role"]} - {"install"}:
+            args = ["role", *args]
+        return super().parse_args(ctx, args)
+
+
+def _say(line: str) -> None:
+    click.echo(line)
+
+
+@click.group(cls=_Group, context_settings=HELP)
+@version_option
+@o.shared(o.COMMON)
+def command(**_given: Any) -> None:
+    """Install, list, check and build roles and collections by the words of ansible-galaxy.
+
+    `pyplay install` does the same, and keeps a lock.
+    """
+
+
+@command.group(cls=_Words, context_settings=HELP)
+@o.shared(o.COMMON)
+def collection(**_given: Any) -> None:
+    """Do something with collections."""
+
+
+@command.group(cls=_Words, context_settings=HELP)
+@o.shared(o.COMMON)
+def role(**_given: Any) -> None:
+    """Do something with roles; the word `role` may be left out."""
+
+
+@command.command("install", cls=o.Command, context_settings=HELP, hidden=True)
+@_ROLES_PATH
+@_ROLE_FILE
+@o.option("-g", "--keep-scm-meta", is_flag=True, help="Refused: git's own files are never installed.")
+@o.shared(_SERVER, _DEPENDENCIES, o.COMMON)
+@_NAMES
+def install_both(names: tuple[str, ...], **given: Any) -> int:
+    """Install roles, and the collections that a file names beside them (those not with -p)."""
+    wanted = _wanted(names, given["requirements"], Kind.ROLE)
+    parts = [each for each in wanted if each.kind is Kind.ROLE]
+    if not given["path"]:
+        parts = wanted
+    elif len(parts) < len(wanted):
+        _say("collections of the file are left out, since -p names a directory of roles")
+    return _install(parts, given)
+
+
+@role.command("install", cls=o.Command, context_settings=HELP)
+@_ROLES_PATH
+@_ROLE_FILE
+@o.option("-g", "--keep-scm-meta", is_flag=True, help="Refused: git's own files are never installed.")
+@o.shared(_SERVER, _DEPENDENCIES, o.COMMON)
+@_NAMES
+def install_roles(names: tuple[str, ...], **given: Any) -> int:
+    """Install roles."""
+    wanted = _wanted(names, given["requirements"], Kind.ROLE)
+    return _install([each for each in wanted if each.kind is Kind.ROLE], given)
+
+
+@collection.command("install", cls=o.Command, context_settings=HELP)
+@_PATH
+@_REQUIREMENTS
+@o.option("--pre", is_flag=True, help="Pre-releases count.")
+@o.option("-U", "--upgrade", is_flag=True, help="Take the newest versions that fit.")
+@o.option("--offline", is_flag=True, help="Ask no server.")
+@o.shared(_SERVER, _CACHE, _DEPENDENCIES, _SIGNATURES, o.COMMON)
+@_NAMES
+def install_collections(names: tuple[str, ...], **given: Any) -> int:
+    """Install collections."""
+    wanted = _wanted(names, given["requirements"], Kind.COLLECTION)
+    parts = [
+        replace(each, signatures=(*each.signatures, *given["signatures"]))
+        for each in wanted if each.kind is Kind.COLLECTION
+    ]  # fmt: skip
+    return _install(parts, given)
+
+
+def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted]:
+    if bool(names) == bool(file):
+        raise click.UsageError("name what is wanted, or a file with -r FILE; not both")
+    if file:
+        return read_requirements(Path(file))
+    read = role_of_text if kind is Kind.ROLE else collection_of_text
+    return [checked(read(name, Path())) for name in names]
+
+
+def _install(wanted: Sequence[Wanted], given: Mapping[str, Any]) -> int:
+    if given.get("keep_scm_meta"):
+        raise click.UsageError("git's own files are never installed: clone the role's repository where you need them")
+    home = _home(given)
+    force = given["force"] or given["force_with_deps"]
+    installer = Installer(
+        _work(home, given, force=force),
+        home.collections(given["path"])[0],
+        home.roles(given["path"])[0],
+        search=home.collections() if not given["path"] else [],
+        placed=_tell_placed,
+    )
+    if not given["ignore_errors"]:
+        installer.install(wanted, {}, frozen=False)
+        return 0
+    for each in wanted:
+        try:
+            installer.install([each], {}, frozen=False)
+        except ContentError as error:
+            _say(f"[WARNING]: {each.shown} was not installed: {error}")
+    return 0
+
+
+def _tell_placed(locked: Locked, target: Path) -> None:
+    """Say that one was installed, in the lines that wrappers look for."""
+    if locked.kind is Kind.COLLECTION:
+        _say(f"Installing '{locked.name}:{locked.version}' to '{target}'")
+        _say(f"{locked.name}:{locked.version} was installed successfully")
+    else:
+        _say(f"- {locked.name} ({locked.version}) was installed successfully")
+
+
+def _home(given: Mapping[str, Any]) -> Home:
+    return home_of_process(
+        timeout=given.get("timeout"), insecure=bool(given.get("ignore_certs")), token=given.get("token") or ""
+    )
+
+
+def _work(home: Home, given: Mapping[str, Any], *, force: bool = False) -> Work:
+    keys = home.keys(given.get("keyring"), disabled=given.get("disable_gpg_verify", False))
+    keys = replace(
+        keys, required=given.get("required") or keys.required,
+        ignored=frozenset(given.get("ignored") or keys.ignored),
+    )  # fmt: skip
+    offline = given.get("offline", False)
+    options = Options(
+        force=force, upgrade=given.get("upgrade", False), dependencies=not given.get("no_deps", False),
+        pre=given.get("pre", False), offline=offline, keys=keys,
+    )  # fmt: skip
+    return Work(home.sources(given.get("server"), offline=offline, say=_say), home.web(), options, watcher(_say))
+
+
+@collection.command("download", cls=o.Command, context_settings=HELP)
+@o.option("-p", "--download-path", "path", metavar="DIR", default="./collections", help="Where the archives go.")
+@_REQUIREMENTS
+@o.option("--pre", is_flag=True, help="Pre-releases count.")
+@o.option("-n", "--no-deps", is_flag=True, help="Leave out what they depend on.")
+@o.shared(_SERVER, _CACHE, o.COMMON)
+@_NAMES
+def download(names: tuple[str, ...], **given: Any) -> int:
+    """Download collections and what they depend on, with a requirements.yml that installs them from there."""
+    wanted = _wanted(names, given["requirements"], Kind.COLLECTION)
+    target = Path(given["path"]).expanduser().absolute()
+    target.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory() as scratch:
+        chooser = Collections(_work(_home(given), given), Path(scratch, "none"), ())
+        parts = [each for each in wanted if each.kind is Kind.COLLECTION]
+        lines: list[dict[str, str]] = []
+        for each in chooser.choose(parts, {}, Path(scratch), frozen=False)[0]:
+            locked = each.locked
+            archive = f"{locked.name.replace('.', '-')}-{locked.version}.tar.gz"
+            if each.archive is not None:
+                shutil.copyfile(each.archive, target / archive)
+            lines.append({"name": archive, "version": locked.version})
+            _say(f"Collection '{locked.name}:{locked.version}' was downloaded successfully")
+    (target / "requirements.yml").write_text(_yaml({"collections": lines}), encoding="utf-8")
+    return 0
+
+
+def _yaml(data: Any) -> str:
+    dump: Any = vars(yaml)["safe_dump"]  # its stubs are partial
+    return str(dump(data, sort_keys=False))
+
+
+@collection.command("list", cls=o.Command, context_settings=HELP)
+@_PATH
+@_FORMAT
+@o.shared(_SERVER, o.COMMON)
+@click.argument("name", required=False)
+def list_collections(name: str | None, path: str | None, form: str, **_given: Any) -> int:
+    """List the collections that are installed."""
+    home = home_of_process()
+    roots = [*(home.collections(path) if path else ()), *home.collections()]
+    by_root: dict[str, dict[str, str]] = {}
+    for each in there.collections(list(dict.fromkeys(roots))):
+        if name in {None, each.name}:
+            by_root.setdefault(str(each.root / there.HOME), {})[each.name] = each.version or "*"
+    table = {root: {key: {"version": value} for key, value in rows.items()} for root, rows in by_root.items()}
+    if form == "json":
+        _say(json.dumps(table))
+    elif form == "yaml":
+        _say(_yaml(table).rstrip("\n"))
+    else:
+        for root, rows in by_root.items():
+            _say(_table(root, rows))
+    if name and not by_root:
+        raise ContentError.of("not-installed", f"the collection {name} is not installed", help="see where with -p")
+    return 0
+
+
+def _table(root: str, rows: Mapping[str, str]) -> str:
+    wide = max(len("Collection"), *map(len, rows))
+    version = max(len("Version"), *map(len, rows.values()))
+    lines = [f"{name:{wide}} {each:{version}}" for name, each in sorted(rows.items())]
+    head = f"{'Collection':{wide}} {'Version':{version}}\n{'-' * wide} {'-' * version}"
+    return "\n".join((f"\n# {root}", head, *lines))
+
+
+@role.command("list", cls=o.Command, context_settings=HELP)
+@_ROLES_PATH
+@o.shared(_SERVER, o.COMMON)
+@click.argument("name", required=False)
+def list_roles(name: str | None, path: str | None, **_given: Any) -> int:
+    """List the roles that are installed."""
+    last = None
+    for each in there.roles(home_of_process().roles(path)):
+        if name in {None, each.name}:
+            if each.root != last:
+                _say(f"# {each.root}")
+                last = each.root
+            _say(f"- {each.name}, {each.version or '(unknown version)'}")
+    if name and last is None:
+        _say(f"- the role {name} was not found")
+    return 0
+
+
+@role.command("info", cls=o.Command, context_settings=HELP)
+@_ROLES_PATH
+@o.option("--offline", is_flag=True, help="No effect: no server is asked.")
+@o.shared(_SERVER, o.COMMON)
+@_NAMES
+def info_of_roles(names: tuple[str, ...], path: str | None, **_given: Any) -> int:
+    """Tell version and place of roles that are installed."""
+    for name in names:
+        each = there.find(name, Kind.ROLE, home_of_process().roles(path))
+        _say(f"Role: {each.name}\n  version: {each.version or 'unknown'}\n  path: {each.path}")
+    return 0
+
+
+@role.command("remove", cls=o.Command, context_settings=HELP)
+@_ROLES_PATH
+@o.shared(_SERVER, o.COMMON)
+@_NAMES
+def remove_roles(names: tuple[str, ...], path: str | None, **_given: Any) -> int:
+    """Remove roles that are installed."""
+    roots = home_of_process().roles(path)
+    for name in names:
+        if any(each.name == name for each in there.roles(roots)):
+            there.remove(there.find(name, Kind.ROLE, roots))
+            _say(f"- successfully removed {name}")
+        else:
+            _say(f"- {name} is not installed, skipping.")
+    return 0
+
+
+@collection.command("verify", cls=o.Command, context_settings=HELP)
+@_PATH
+@_REQUIREMENTS
+@o.option("-i", "--ignore-errors", is_flag=True, help="Go on with the next one after a failure.")
+@o.option("--offline", is_flag=True, help="Compare with the collection's own list alone, with no server.")
+@o.shared(_SERVER, _SIGNATURES, o.COMMON)
+@_NAMES
+def verify(names: tuple[str, ...], **given: Any) -> int:
+    """Compare collections with their own lists of checksums, and with what their server has."""
+    wanted = [each for each in _wanted(names, given["requirements"], Kind.COLLECTION) if each.kind is Kind.COLLECTION]
+    home, code = _home(given), 0
+    for each in wanted:
+        try:
+            faults = _faults(each, home, given)
+        except ContentError as error:
+            if not given["ignore_errors"]:
+                raise
+            faults = [str(error)]
+        for fault in faults:
+            _say(f"{each.shown}: {fault}")
+        if not faults:
+            _say(f"Successfully verified that checksums for '{each.shown}' are those of its manifest.")
+        code = 1 if faults and not given["ignore_errors"] else code
+    return code
+
+
+def _faults(wanted: Wanted, home: Home, given: Mapping[str, Any]) -> list[str]:
+    installed = there.find(wanted.name, Kind.COLLECTION, home.collections(given["path"]))
+    faults = there.verify(installed)
+    if faults or given["offline"]:
+        return faults
+    with tempfile.TemporaryDirectory() as scratch:
+        chooser = Collections(_work(home, {**given, "no_deps": True}), Path(scratch, "none"), ())
+        exact = replace(wanted, version=f"=={installed.version}")
+        served = chooser.choose([exact], {}, Path(scratch), frozen=False)[0][0]
+        return there.differences(installed, served.directory)
+
+
+@collection.command("build", cls=o.Command, context_settings=HELP)
+@o.option("--output-path", metavar="DIR", default=".", help="Where the archive goes.")
+@o.option("-f", "--force", is_flag=True, help="Replace an archive that is there.")
+@o.shared(_SERVER, o.COMMON)
+@click.argument("directories", nargs=-1, metavar="[DIRECTORY]...")
+def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_given: Any) -> int:
+    """Pack collections."""
+    for directory in directories or (".",):
+        root = Path(directory).absolute()
+        archive = pack_collection(root, Path(output_path).absolute(), force=force)
+        _say(f"Created collection for {read_collection(root).name} at {archive}")
+    return 0
+
+
+def _init(make: Callable[..., Path], kind: str) -> Callable[..., int]:
+    @o.option("--init-path", metavar="DIR", default=".", help="Where it is made.")
+    @o.option("-f", "--force", is_flag=True, help="Write over what is there.")
+    @o.option("--offline", is_flag=True, help="No effect: no server is asked.")
+    @o.shared(_SERVER, o.COMMON)
+    @click.argument("name")
+    def init(name: str, *, init_path: str, force: bool, **_given: Any) -> int:
+        made = make(name, Path(init_path).expanduser().absolute(), force=force)
+        _say(f"- {kind} {name} was created in {made}")
+        return 0
+
+    init.__doc__ = f"Make the files of a new {kind.lower()}."
+    return init
+
+
+collection.command("init", cls=o.Command, context_settings=HELP)(_init(new_collection, "Collection"))
+role.command("init", cls=o.Command, context_settings=HELP)(_init(new_role, "Role"))

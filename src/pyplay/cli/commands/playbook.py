@@ -1,0 +1,77 @@
+"""`pyplay [-i INVENTORY] PLAYBOOK…`: run playbooks, or tell what a run would do."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.about import version_option
+from pyplay.cli.names import Program
+from pyplay.diagnostics.errors import PlaybookError
+
+if TYPE_CHECKING:
+    from pyplay.cli.running.session import Session
+    from pyplay.playbook.model import Play
+
+TAGS = (
+    o.option("-t", "--tags", multiple=True, metavar="TAGS", help="Only plays and tasks with these tags."),
+    o.option("--skip-tags", multiple=True, metavar="TAGS", help="No plays and tasks with these tags."),
+)
+PLAYBOOK = (
+    o.option("--force-handlers", is_flag=True, help="Run handlers of hosts that failed, too."),
+    o.option("--start-at-task", metavar="NAME", help="Begin with the task of this name."),
+    o.option("--step", is_flag=True, help="Ask before each task."),
+)
+TELL = (
+    o.option("--list-hosts", is_flag=True, help="Tell which hosts each play would run on, and end."),
+    o.option("--list-tasks", is_flag=True, help="Tell which tasks would be run, and end."),
+    o.option("--list-tags", is_flag=True, help="Tell which tags there are, and end."),
+    o.option("--syntax-check", is_flag=True, help="Read everything, tell what is wrong, and end."),
+)
+
+
+@click.command(
+    cls=o.Command,
+    context_settings={"help_option_names": ["-h", "--help"]},
+    epilog="pyplay help shows the other commands, and some topics.",
+)
+@o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, TELL, o.COMMON)
+@version_option
+@click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
+def command(**given: Any) -> int:
+    """Run playbooks written for Ansible: walk the hosts through them in lock-step and report."""
+    from pyplay.cli.running.session import Session  # noqa: PLC0415  # --help and --version need none of it
+
+    session = Session(given)
+    with session.screen.keeping_faults():
+        plays = load_together(session, run=not any(given[name] for name in _TELL))
+        session.check_hosts()
+        session.check_limit()
+        if any(given[name] for name in _TELL):
+            return _tell(session, given, plays)
+        from pyplay.cli.running.run import run_playbooks  # noqa: PLC0415  # asyncio and all that a run needs
+
+        program = click.get_current_context().find_object(Program) or Program()
+        return run_playbooks(session, plays, program.zygote)
+
+
+_TELL = ("list_hosts", "list_tasks", "list_tags", "syntax_check")
+
+
+def load_together(session: Session, *, run: bool) -> list[tuple[str, list[Play]]]:
+    """Return the plays of each playbook. Raises AuthorError with all that reading can find."""
+    try:
+        return session.load_plays()
+    except PlaybookError as error:
+        from pyplay.cli.running.checks import with_later_faults  # noqa: PLC0415  # only where there is a fault
+
+        raise with_later_faults(session, error, run=run) from error
+
+
+def _tell(session: Any, given: dict[str, Any], plays: Any) -> int:
+    from pyplay.cli.running.listing import listing_text  # noqa: PLC0415  # only for the options that list
+
+    session.screen.say(listing_text(session, given, plays))
+    return 0

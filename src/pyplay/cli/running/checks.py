@@ -1,0 +1,167 @@
+"""What is found wrong with plays before any host is touched: the early check with what a session knows."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.actions.checks.plays import EarlyCheck
+from pyplay.actions.tables import OptionTables
+from pyplay.cli.running.unused_plugins import unused_plugins
+from pyplay.cli.running.variables import LateVariables
+from pyplay.connection.kinds import LOGIN_KINDS
+from pyplay.diagnostics.errors import AuthorError, PlaybookError
+from pyplay.diagnostics.model import Severity
+from pyplay.engine.render import Renderer, flattened
+from pyplay.inventory.patterns import select
+from pyplay.playbook.places import search_path
+from pyplay.source.shapes import is_list, is_map
+from pyplay.templating.scope import MISSING
+from pyplay.templating.syntax import has_template
+from pyplay.workers.contract.values import variable
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.cli.running.session import Session
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.engine.context import Variables
+    from pyplay.inventory.members import Host
+    from pyplay.playbook.model import Play, Task
+    from pyplay.templating.inspection import Inspector
+
+_ASKED = 200  # hosts whose variables are looked at
+_HERE = ("localhost", "127.", "::1")
+
+
+def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *, run: bool) -> None:
+    """Warn of what may go wrong with `plays`, and raise PlaybookError with all that is sure to.
+
+    `run`: they are about to run on the hosts of the inventory; a play without hosts is then not judged as strictly, and
+    templates are judged when they are rendered.
+    """
+    if run:
+        places = [*session.directories, *(role.path for role in session.loader.roles.values())]
+        for warning in unused_plugins(dict.fromkeys(places), plays, session.loader.tasks.values()):
+            session.warn(warning)
+    faults = _faults(session, plays, variables, run=run)
+    errors = [fault for fault in faults if fault.severity is Severity.ERROR]
+    for fault in faults:
+        if fault.severity is not Severity.ERROR:
+            session.warn(fault)
+    if errors:
+        raise PlaybookError(errors)
+
+
+def with_later_faults(session: Session, error: PlaybookError, *, run: bool) -> PlaybookError:
+    """Return `error` of reading playbooks with what is wrong with the tasks that could be read.
+
+    So all is told together; what may only follow from the first faults is left out.
+    """
+    plays = [play for play in session.loader.plays.values() if play.flush_points]  # which are read to their end
+    session.services.add_role_plugins()
+    try:
+        faults = _faults(session, plays, LateVariables(session, plays), run=run)
+    except AuthorError:
+        return error  # the inventory is at fault, too: it is told when the playbooks can be read
+    more = [fault for fault in faults if fault.severity is Severity.ERROR and fault.code in _OF_ONE_TASK]
+    return PlaybookError(dict.fromkeys([*error.diagnostics, *more]))
+
+
+_OF_ONE_TASK = frozenset({
+    "unknown-option", "bad-choice", "wrong-type", "missing-option", "unknown-filter", "unknown-test", "template-syntax",
+})  # fmt: skip
+"""Faults that do not depend on other tasks, or on variables."""
+
+
+def _faults(session: Session, plays: Sequence[Play], variables: Variables, *, run: bool) -> list[Diagnostic]:
+    templates = None
+    if not run:
+        templates = _Templates(session)
+    around = _Plays(session, variables, run=run)
+    checker = EarlyCheck(
+        OptionTables(session.search),
+        session.options,
+        around,
+        missing_handlers_fail=session.settings.error_on_missing_handler,
+        templates=templates,
+    )
+    return checker.check(plays)
+
+
+class _Templates:
+    """Judges templates and conditions; the template engine is loaded for the first one."""
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+
+    @cached_property
+    def _inspector(self) -> Inspector:
+        from pyplay.templating.inspection import Inspector  # noqa: PLC0415  # the template engine
+
+        return Inspector(self._session.environment)
+
+    def of_value(self, value: Any) -> Iterable[Diagnostic]:
+        """Return the faults of all templates in a raw value."""
+        return self._inspector.of_value(value) if _holds_template(value) else ()
+
+    def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
+        """Return the faults of one condition."""
+        return self._inspector.of_condition(condition) if isinstance(condition, str) else ()
+
+
+def _holds_template(value: Any) -> bool:
+    if isinstance(value, str):
+        return has_template(value)
+    if is_map(value):
+        return any(map(_holds_template, value.values()))
+    return (is_list(value) or isinstance(value, tuple)) and any(map(_holds_template, cast("list[Any]", value)))
+
+
+class _Plays:
+    """Answers of the inventory and the variables about plays."""
+
+    def __init__(self, session: Session, variables: Variables, *, run: bool) -> None:
+        self._session, self._variables, self._run = session, variables, run
+        self._hosts: dict[int, list[Host]] = {}
+
+    def has_hosts(self, play: Play) -> bool:
+        """Tell whether the play has hosts; before --syntax-check that does not matter."""
+        return not self._run or bool(self._hosts_of(play))
+
+    def runs_here(self, play: Play) -> bool:
+        """Tell whether a host of the play is, or may be, this machine."""
+        hosts = self._hosts_of(play)
+        return not hosts or any(self._is_here(host, play) for host in hosts)
+
+    def search_path(self, play: Play, task: Task) -> Sequence[str]:
+        """Give where files that the task names are searched."""
+        return search_path(play, task)
+
+    def has_variable(self, play: Play, task: Task, name: str) -> bool:
+        """Tell whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
+        hosts = self._hosts_of(play)
+        if not hosts or len(hosts) > _ASKED:
+            return True  # not known, or not looked at: a fault is told when the role is reached
+        return any(self._variables.templar(host.name, play, task).scope.get(name) is not MISSING for host in hosts)
+
+    def _hosts_of(self, play: Play) -> list[Host]:
+        if play.id not in self._hosts:
+            session = self._session
+            try:
+                pattern = flattened(Renderer(self._variables, play).value(play.hosts))
+                chosen = select(session.inventory, ",".join(map(str, pattern)), limit=session.options.limit)
+            except AuthorError:
+                chosen = []  # told, or known, when the play begins
+            self._hosts[play.id] = chosen
+        return self._hosts[play.id]
+
+    def _is_here(self, host: Host, play: Play) -> bool:
+        try:
+            templar = self._variables.templar(host.name, play)
+            connection: Any = variable(templar, "ansible_connection") or play.keywords.get("connection")
+            address = str(variable(templar, "ansible_host") or host.name)
+        except AuthorError:
+            return True
+        connection = connection or self._session.options.connection or "ssh"
+        return str(connection) not in LOGIN_KINDS or address.startswith(_HERE)

@@ -1,0 +1,101 @@
+"""Answers to the playbook loader's questions, from the modules and plugins that are installed."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.builtin import is_builtin
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.playbook.model import Task
+    from pyplay.source.collections import Collections
+    from pyplay.workers.processes.plugin_services import Ground
+
+T = TypeVar("T")
+
+
+class InstalledServices:
+    """Implements `LoaderServices`. What roles bring is searched only for names that are found nowhere else."""
+
+    def __init__(self, ground: Ground, warn: Callable[[Diagnostic], None]) -> None:
+        self._ground, self._warn = ground, warn
+        self._roles: dict[str, None] = {}
+
+    @property
+    def collections(self) -> Collections:
+        """The collections of the run."""
+        return self._ground.collections
+
+    def warn(self, warning: Diagnostic) -> None:
+        """Show a warning."""
+        self._warn(warning)
+
+    def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
+        """Return `value` with its templates rendered against plain variables."""
+        from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
+        from pyplay.templating.templar import Templar  # noqa: PLC0415  # as above
+
+        return Templar(self._ground.environment, MapScope(variables)).resolve(value)
+
+    def add_playbook(self, directory: str) -> None:
+        """Search the plugins and modules in `directory`, too."""
+        self._ground.add_playbook(directory)
+
+    def add_role(self, directory: str) -> None:
+        """Remember the role for names that are not found otherwise."""
+        self._roles[directory] = None
+
+    def add_role_plugins(self) -> None:
+        """Take the plugins of all roles that were read so far."""
+        for directory in self._roles:
+            self._ground.plugins.add_beside(directory)
+
+    def find_module(self, name: str, task: Task) -> bool | str:
+        """Return True if `task` can run the module `name`, otherwise a hint on how to get it."""
+        if is_builtin(name):
+            return True
+        roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
+        try:
+            self._search(lambda: self._ground.search.find(name, roles=roles, collections=task.collections))
+        except AuthorError as error:
+            return bool(traits_of(name).file) or error.diagnostics[0].help
+        return True
+
+    def route_module(
+        self, name: str, collections: Sequence[str], roles: Sequence[str]
+    ) -> tuple[str, Sequence[Diagnostic]]:
+        """Return the full name of a module, and the deprecations on the way to it. Raises PlaybookError."""
+        module = self._search(lambda: self._ground.search.canonical(name, collections=collections, roles=roles))
+        return module.name, module.notices
+
+    def check_group(self, name: str) -> None:
+        """Raise PlaybookError if there is no such group of modules."""
+        self._ground.search.in_group("", name)
+
+    def find_lookup(self, name: str) -> bool:
+        """Whether there is a lookup of this name."""
+        if name not in self._ground.lookups:
+            self.add_role_plugins()
+        return name in self._ground.lookups
+
+    def known_modules(self) -> Iterable[str]:
+        """Return the names of all modules."""
+        return self._ground.search.names()
+
+    def known_lookups(self) -> Iterable[str]:
+        """Return the names of all lookups."""
+        return list(self._ground.lookups)
+
+    def _search(self, search: Callable[[], T]) -> T:
+        """Return what `search` finds, at the second attempt in all roles read so far. Raises AuthorError."""
+        try:
+            return search()
+        except AuthorError:
+            for directory in self._roles:
+                self._ground.search.add_role(directory)
+            return search()

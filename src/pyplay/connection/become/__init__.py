@@ -1,0 +1,1 @@
+"""Becoming another user: sudo, su, doas."""

@@ -1,0 +1,1 @@
+"""Containers, chroots and jails, entered by a program on the controller."""

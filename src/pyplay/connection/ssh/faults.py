@@ -1,0 +1,83 @@
+"""Why a host cannot be reached over SSH, in words, with what would mend it."""
+
+from __future__ import annotations
+
+import ipaddress
+import os
+import re
+import socket
+from typing import TYPE_CHECKING
+
+import asyncssh
+
+from pyplay.connection.login.queues import TurnedAway
+from pyplay.connection.login.texts import FEWER_KEYS, TOO_MANY
+from pyplay.connection.ssh.time_limits import SlowLogin
+
+if TYPE_CHECKING:
+    from pyplay.connection.base import ConnectionOptions
+    from pyplay.connection.login.target import SshTarget
+    from pyplay.connection.ssh.host_keys import KnownKeys
+    from pyplay.connection.ssh.keys import Offered
+
+
+def shown_key(key: asyncssh.SSHKey) -> str:
+    """Give a key's kind and fingerprint."""
+    return f"{key.get_algorithm()} {key.get_fingerprint()}"
+
+
+def known_place(known: KnownKeys, key: asyncssh.SSHKey) -> str:
+    """Give where the key stands that is known instead of `key`: file:line."""
+    return known.places.get(key.get_algorithm()) or next(iter(known.places.values()), "")
+
+
+def explain_login(error: Exception, target: SshTarget, offered: Offered, options: ConnectionOptions) -> str:
+    """Tell why nobody could be logged in."""
+    if isinstance(error, asyncssh.PermissionDenied):
+        tried = [*offered.tried, *(["the password"] if options.password else [])]
+        return f"login as {target.user} was refused (tried: {', '.join(tried) or 'no key, no password'})"
+    if isinstance(error, TurnedAway):
+        return f"port {target.port}: {error}"
+    if isinstance(error, asyncssh.DisconnectError) and TOO_MANY in error.reason:
+        return f"port {target.port}: {error.reason} (offered: {', '.join(offered.tried)}); {FEWER_KEYS}"
+    if isinstance(error, SlowLogin):
+        return str(error)
+    silent = isinstance(error, asyncssh.ConnectionLost) and not str(error).strip()
+    if silent or isinstance(error, TimeoutError):
+        return no_answer(target)
+    if isinstance(error, socket.gaierror):
+        return f"the name {target.address} cannot be resolved: {error.strerror}"
+    if _is_unscoped(target.address):
+        return f"port {target.port}: {target.address} is a link-local address and needs its scope: %INTERFACE behind it"
+    if isinstance(error, OSError):
+        return f"port {target.port}: {system_words(error)}"
+    return f"port {target.port}: {text_of(error)}"
+
+
+def system_words(error: OSError) -> str:
+    """Return what the system says of a connection that failed: asyncio leaves its words out."""
+    text = str(error.strerror or error)
+    numbers = dict.fromkeys(map(int, re.findall(r"\[Errno (\d+)\] Connect call failed", str(error))))
+    if "Connect call failed" in text and (known := [*numbers, *([error.errno] if error.errno else [])]):
+        return " and ".join(dict.fromkeys(os.strerror(number) for number in known))
+    return text
+
+
+def no_answer(target: SshTarget) -> str:
+    """Say that the time for connecting is over; a jump host before it may be as silent."""
+    through = f" through the jump host {target.jumps[-1].address}" if target.jumps else ""
+    return f"no answer from port {target.port} within {target.connect_timeout:g} s{through}"
+
+
+def _is_unscoped(address: str) -> bool:
+    """Tell whether `address` is a link-local one without the interface behind which it is."""
+    try:
+        return ipaddress.IPv6Address(address).is_link_local and "%" not in address
+    except ValueError:
+        return False
+
+
+def text_of(error: Exception | None) -> str:
+    """Give what an exception says, its kind if it says nothing."""
+    reason = getattr(error, "reason", None) or str(error)
+    return reason or type(error).__name__

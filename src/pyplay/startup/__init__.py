@@ -1,0 +1,1 @@
+"""Tricks that shorten start-up. Everything works without them: see `switch`."""

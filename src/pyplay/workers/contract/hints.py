@@ -1,0 +1,49 @@
+"""What would mend a failed result, where it does not say so: shown below it, no part of what is registered."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.startup.patterns import late_pattern
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.diagnostics.model import Diagnostic
+
+HINT = "_ansible_hint"
+"""The key of a result that holds its hint."""
+
+TOLD_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
+"""Codes of faults whose mend is the same for every host and value: it is a hint, and not repeated in each message."""
+
+_DENIED = late_pattern(
+    r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
+    r"|[Aa]re you root|must be (?:root|privileged)|[Rr]oot privileges"
+)
+_TEXTS = ("msg", "stderr", "module_stderr")
+
+
+def mend_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
+    """Return the entry of a result for the mend of `diagnostics` that is told once, none if there is no such mend."""
+    mends = [d.help for d in diagnostics if d.code in TOLD_ONCE and d.help]
+    return {HINT: mends[0]} if mends else {}
+
+
+def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]) -> None:
+    """Add to the `result` of a module that become is off, if the host refused what root might do. Works in place.
+
+    The module ran without become, as who `login_user` returns.
+    """
+    failed = result.get("failed") or result.get("rc") not in (None, 0)
+    if not failed or not _is_denied(result):
+        return
+    user = login_user()
+    if user == "root":
+        return
+    who = f"as '{user}', " if user else ""
+    result[HINT] = f"the task ran {who}without become: if it needs root, put `become: true` on it (-b for all tasks)"
+
+
+def _is_denied(result: Mapping[str, Any]) -> bool:
+    return any(isinstance(said := result.get(key), str) and _DENIED.search(said) for key in _TEXTS)

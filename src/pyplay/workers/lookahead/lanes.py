@@ -1,0 +1,243 @@
+"""Lanes: calls that are sent together and that the host runs one after another. Each call has a turn in its lane."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from abc import ABC, abstractmethod
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.connection.kinds import LOCAL_KINDS
+from pyplay.diagnostics.errors import HostUnreachable, RunnerError
+from pyplay.playbook.action_table import traits_of
+from pyplay.startup.late_modules import late_modules
+from pyplay.workers.lookahead.guard import NotAhead, count_ahead, is_ahead, stamp
+from pyplay.workers.task.gate import Gate
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.playbook.model import Task
+    from pyplay.shipping.build import BuiltModule
+    from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.result import CallResult
+    from pyplay.shipping.session import ModuleCall, RunnerSession
+    from pyplay.workers.hosts.connection_options import Destination
+
+with late_modules("pyplay.shipping.session"):
+    from pyplay.shipping import session as runner_session
+
+
+class CallTurn(Gate, ABC):
+    """The gate of a task or an item whose call has a place in a lane; see `shipping.session.LanePlace`."""
+
+    @property
+    @abstractmethod
+    def lane(self) -> int:
+        """The number of the lane, 0 for none."""
+
+    @property
+    @abstractmethod
+    def group(self) -> int:
+        """The number of its task."""
+
+    @property
+    @abstractmethod
+    def follows(self) -> list[list[object]] | None:
+        """The stamps of the local files that the call was made of, None if it is not ahead."""
+
+    @abstractmethod
+    def admit(self, module: BuiltModule, destination: Destination) -> None:
+        """Raise NotAhead unless the call may go with those before it."""
+
+    @abstractmethod
+    def made_of(self, path: str) -> None:
+        """Note how a local file looks. Raises NotAhead if it changed recently."""
+
+    @abstractmethod
+    def goes(self, way: RunnerSession) -> bool:
+        """Whether the call may be sent to this Runner: only where those before it went."""
+
+    @abstractmethod
+    def sent(self) -> None:
+        """Let the next call of the lane go."""
+
+    @abstractmethod
+    def withdrawn(self) -> None:
+        """Make the next call wait: this one must be sent again, to another Runner."""
+
+    @abstractmethod
+    async def due(self) -> None:
+        """Wait until the engine has dispatched the task."""
+
+    def before_call(self, module: BuiltModule, destination: Destination, args: Mapping[str, Any]) -> None:
+        """Raise NotAhead unless the call may go with those before it."""
+        self.admit(module, destination)
+        if "_source" in args:
+            self.made_of(str(args["_source"]))
+
+    async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
+        """Send the call in its lane, and keep its answer until it is due. Raises NotAhead if it was not started."""
+        try:
+            answer = await self._send(runner, call)
+        except runner_session.CallHeld:
+            raise NotAhead from None
+        except (HostUnreachable, RunnerError):
+            await self.due()
+            raise
+        await self.due()
+        return answer
+
+    async def _send(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
+        place = runner_session.LanePlace(self.lane, self.group, self.follows)
+        refusals = 0
+        while self.goes(way := await runner.session()):
+            try:
+                answer = way.send(call, place)
+                self.sent()
+                return await answer
+            except runner_session.RunnerStale:
+                self.withdrawn()
+                if place.follows is not None:
+                    break
+                refusals += 1
+                await runner.replace_stale(way, refusals)
+        raise NotAhead
+
+
+class ItemTurns(Protocol):
+    """What gives the items of one loop their turns: a `Lane` of its own, or the turn of a task in a stretch."""
+
+    @property
+    def opens(self) -> bool:
+        """Whether the first call has to be through before others are sent."""
+        ...
+
+    def item_turn(self) -> ItemTurn:
+        """Give the next item its turn."""
+        ...
+
+    def items_sent(self, *, whole: bool) -> None:
+        """Hear that the last item is on its way, or (not `whole`) that one has to wait until it is due.
+
+        Raises NotAhead where the whole task should rather be run anew then.
+        """
+        ...
+
+    async def due(self) -> None:
+        """Wait until the engine has dispatched the task."""
+        ...
+
+
+class Lane:
+    """The items of one loop on one host that were sent ahead. `number` tells the Runner which calls belong together."""
+
+    def __init__(self, number: int, task: Task) -> None:
+        self.number = number
+        self._module = traits_of(task.resolved_action).ahead
+        self._destination: Destination | None = None
+        self._way: RunnerSession | None = None
+        self.began = time.time_ns()
+
+    @property
+    def opens(self) -> bool:
+        """The first call makes the connection, and finds the Python."""
+        return True
+
+    def item_turn(self) -> ItemTurn:
+        """Give the next item its turn."""
+        return _LaneItem(self)
+
+    def items_sent(self, *, whole: bool) -> None:
+        """Hear that the last item is on its way: nothing comes after it."""
+
+    async def due(self) -> None:
+        """Return at once: the task has been dispatched."""
+
+    def admit(self, module: BuiltModule, destination: Destination) -> None:
+        """Raise NotAhead unless the call goes where those before it went, to a module of ours, over a network."""
+        if self._destination is None:
+            self._destination = destination
+        if not is_ahead():
+            return
+        near = destination.connection.kind in LOCAL_KINDS  # a controller's files may be what the next item reads
+        if near or not module.ours or module.name != self._module or destination != self._destination:
+            raise NotAhead
+
+    def goes(self, way: RunnerSession, *, ahead: bool) -> bool:
+        """Tell whether a call may be sent by `way`: if `ahead`, only by the Runner that those before it went to."""
+        if not ahead:
+            self._way = way
+        return self._way is way
+
+
+class ItemTurn(CallTurn):
+    """One item's turn in a lane that `began` at that time (ns)."""
+
+    def __init__(self, began: int) -> None:
+        self._began = began
+        self._stamps: list[list[object]] | None = None  # of local files, if it is sent ahead
+        self.was_sent = False
+        self._moved = asyncio.Event()
+
+    @property
+    def follows(self) -> list[list[object]] | None:
+        """The stamps of the local files that it was made of, None for one that is not ahead."""
+        return self._stamps
+
+    def made_of(self, path: str) -> None:
+        """Note how a local file looks. Raises NotAhead if it changed of late."""
+        if self._stamps is not None:
+            self._stamps.append(stamp(path, self._began))
+
+    def begin(self) -> None:
+        """Count what this asyncio task does as ahead of its turn, until its call is sent."""
+        self._stamps = []
+        count_ahead(ahead=True, item=True)
+
+    def sent(self) -> None:
+        """Let the next item go."""
+        self.was_sent = True
+        count_ahead(ahead=False)
+        self._moved.set()
+
+    def withdrawn(self) -> None:
+        """Have the next item wait until this one is sent again."""
+        self._moved.clear()
+
+    async def moved(self) -> None:
+        """Wait until the call is sent, or will not be."""
+        await self._moved.wait()
+
+    def ended(self, _task: asyncio.Task[Any]) -> None:
+        """Hear that the item is through, with or without a call."""
+        self._moved.set()
+
+
+class _LaneItem(ItemTurn):
+    """The turn of one item in a lane of its loop's own."""
+
+    def __init__(self, of: Lane) -> None:
+        super().__init__(of.began)
+        self._of = of
+
+    @property
+    def lane(self) -> int:
+        """The number of the lane; none for the first item: the others wait for its end, its calls go side by side."""
+        return 0 if self.follows is None else self._of.number
+
+    @property
+    def group(self) -> int:
+        """All items of a lane are of one task."""
+        return 0
+
+    def admit(self, module: BuiltModule, destination: Destination) -> None:
+        """Raise NotAhead unless the call may go with those of the items before it."""
+        self._of.admit(module, destination)
+
+    def goes(self, way: RunnerSession) -> bool:
+        """Tell whether the call may be sent by `way`."""
+        return self._of.goes(way, ahead=self.follows is not None)
+
+    async def due(self) -> None:
+        """Its task's turn has come."""

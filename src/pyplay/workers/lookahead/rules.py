@@ -1,0 +1,65 @@
+"""Which items and tasks may be sent ahead of their turn, as far as the task itself says so."""
+
+from __future__ import annotations
+
+from operator import attrgetter
+from typing import TYPE_CHECKING
+
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.keywords import AHEAD, TASK_FIELDS, Shortcut
+from pyplay.playbook.model import TaskKind
+from pyplay.workers.task.loops import has_loop
+from pyplay.workers.task.projections import reads_own_result
+
+if TYPE_CHECKING:
+    from pyplay.playbook.model import Task
+    from pyplay.source.settings import Settings
+
+WINDOW = 16
+"""Items, or tasks, under way at once: enough for 20 ms of round trip, and few whose contents wait in memory."""
+
+FORESIGHT = 64
+"""Tasks that a worker looks at beforehand: what it can tell of them at once travels together."""
+
+_LIMITING = tuple(row for row in TASK_FIELDS if not row.allows >= AHEAD)
+_values = attrgetter(*(row.field for row in _LIMITING))
+
+
+def may_go_ahead(task: Task, settings: Settings) -> bool:
+    """Whether the task calls one module once, and none of its keywords forbids sending its items ahead."""
+    return bool(traits_of(task.resolved_action).ahead) and not settings.task_timeout and _allows(task, "items_ahead")
+
+
+def computes(task: Task) -> bool:
+    """Whether the result of `task` is known as soon as it is evaluated."""
+    return traits_of(task.resolved_action).computes
+
+
+def may_be_foreseen(task: Task) -> bool:
+    """Whether the result of `task` may be known ahead of its turn: its conditions skip it, or it only computes."""
+    return bool(task.when) or computes(task)
+
+
+def may_be_done_at_once(task: Task, settings: Settings) -> bool:
+    """Whether `task` only computes, once, and waits for nothing but lookups."""
+    return computes(task) and not has_loop(task) and not settings.task_timeout and _allows(task, "items_ahead")
+
+
+def may_be_in_stretch(task: Task, settings: Settings) -> bool:
+    """Whether `task` may be sent ahead of its turn, and other tasks ahead of its end."""
+    traits = traits_of(task.resolved_action)
+    fits = bool(traits.ahead) or (traits.computes and not has_loop(task))
+    return fits and not settings.task_timeout and _allows(task, "task_ahead")
+
+
+def may_be_skipped_ahead(task: Task) -> bool:
+    """Whether the conditions of `task` may be evaluated ahead of its turn, to see that they skip it."""
+    return task.kind != TaskKind.META and not has_loop(task) and _allows(task, "skip_ahead")
+
+
+def _allows(task: Task, shortcut: Shortcut) -> bool:
+    """Whether every keyword that `task` sets allows `shortcut`."""
+    for row, value in zip(_LIMITING, _values(task), strict=True):
+        if value is not None and value != () and shortcut not in row.allows and not row.harmless(value):
+            return False
+    return (task.register is None or isinstance(task.register, str)) and not reads_own_result(task)

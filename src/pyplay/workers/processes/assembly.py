@@ -1,0 +1,62 @@
+"""What a worker makes for itself, once, of what it inherits: its reach and the context of its tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.model import Severity
+from pyplay.workers.contract.executor import Notice
+from pyplay.workers.hosts.access import Reach
+from pyplay.workers.task.context import TaskContext
+from pyplay.workers.task.evaluate import Evaluator
+from pyplay.workers.task.remote import TaskRemote
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from pyplay.actions.base import Prompter, Remote
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
+    from pyplay.workers.processes.inherited import WorkerSetup
+    from pyplay.workers.task.context import RemoteRequest
+
+
+def assemble(
+    setup: WorkerSetup, emit: Callable[[ItemResult | JobReport | Notice | TaskResult], None], prompter: Prompter
+) -> tuple[TaskContext, Reach]:
+    """Make what this worker's tasks share. Call on the worker's loop."""
+
+    def tell(diagnostic: Diagnostic) -> None:
+        if diagnostic.severity is not Severity.NOTE or setup.options.verbosity > 0:
+            emit(Notice(diagnostic))
+
+    loop, here = asyncio.get_running_loop(), threading.get_ident()
+
+    def tell_from_anywhere(diagnostic: Diagnostic) -> None:
+        if threading.get_ident() == here:
+            tell(diagnostic)
+        else:
+            loop.call_soon_threadsafe(tell, diagnostic)
+
+    setup.notices.listen(tell_from_anywhere)
+    reach = Reach(setup.search, setup.settings, prompter, tell)
+
+    def remote(request: RemoteRequest) -> Remote:
+        return TaskRemote(request, context, reach)
+
+    context = TaskContext(
+        options=setup.options,
+        settings=setup.settings,
+        variables=setup.variables,
+        vault=setup.vault,
+        plays=setup.known.plays,
+        evaluator=Evaluator(),
+        remote=remote,
+        emit=emit,
+        prompter=prompter,
+        sleep=asyncio.sleep,
+        names=setup.search,
+    )
+    return context, reach

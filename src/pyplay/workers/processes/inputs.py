@@ -1,0 +1,38 @@
+"""What workers get from the controller when they start. `handover` decides how it reaches them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.inventory.model import Inventory
+    from pyplay.playbook.model import Play, Role, Task
+    from pyplay.source.options import RunOptions
+    from pyplay.source.settings import Settings
+    from pyplay.source.vault import VaultSecrets
+
+
+@dataclass(slots=True, kw_only=True)
+class Handover:
+    """What workers get from the controller, as plain data.
+
+    `directories` are those of the playbooks, `secrets` the texts that were decrypted so far. `interactive` and
+    `progress` are as in `WorkerSetup`.
+    """
+
+    options: RunOptions
+    settings: Settings
+    directories: Sequence[str]
+    extra_vars: Mapping[str, Any]
+    vault: VaultSecrets | None
+    secrets: tuple[str, ...]
+    inventory: Inventory
+    plays: dict[int, Play]
+    roles: Mapping[Any, Role]
+    tasks: dict[int, Task]
+    interactive: bool = False
+    progress: bool = False

@@ -1,0 +1,127 @@
+"""What the zygote makes of a handover: the setup that all workers share. Loading this loads all they are made of."""
+
+from __future__ import annotations
+
+import importlib
+import pickle
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.actions.registry import find_action
+from pyplay.startup.ssh_library import load_ssh
+from pyplay.templating.secrets import SecretTexts
+from pyplay.variables.codec import Codec
+from pyplay.variables.fact_cache import fact_cache
+from pyplay.variables.log import LogReader
+from pyplay.variables.manager import VariableManager
+from pyplay.variables.store import Store
+from pyplay.workers.lookahead.guard import refuse_ahead, refuse_outside
+from pyplay.workers.processes.forecast import actions_of, will_connect, will_talk
+from pyplay.workers.processes.inherited import WorkerSetup
+from pyplay.workers.processes.notices import Notices
+from pyplay.workers.processes.plugin_services import Ground
+from pyplay.workers.processes.shared_tasks import Known
+from pyplay.workers.processes.worker import run_worker
+from pyplay.workers.task.evaluate import GuardedLookups
+
+if TYPE_CHECKING:
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.workers.processes.inputs import Handover
+    from pyplay.workers.processes.zygote import RunWorker
+
+
+TALKING = (
+    "pyplay.connection.open",
+    "pyplay.shipping.build",
+    "pyplay.shipping.client",
+    "pyplay.workers.hosts.connection_options",
+    "pyplay.workers.hosts.connections",
+    "pyplay.workers.hosts.host_keys",
+    "pyplay.workers.hosts.passphrases",
+)
+"""What `Reach` and `TaskRemote` load when the first task talks to a host."""
+
+
+def unpack(log: int, parcel: int) -> RunWorker:
+    """Give what `found` gives of the handover in the file `parcel`; both are file descriptors."""
+    with open(parcel, "rb") as stream:  # a descriptor
+        stream.seek(0)
+        return found(pickle.load(stream), log)  # noqa: S301  # our own controller's
+
+
+def found(handover: Handover, log: int) -> RunWorker:
+    """Give what a worker does that has `handover` and follows the variables' log at the file descriptor `log`.
+
+    What only some runs need is loaded here if this one will probably need it: the actions of its tasks, what ships
+    modules, and asyncssh.
+    """
+    setup = setup_of(handover, log)
+    setup.environment.make_ready()
+    for name in actions_of(handover):
+        find_action(name)
+    if will_talk(handover):
+        for name in TALKING:
+            importlib.import_module(name)
+    if will_connect(handover):
+        load_ssh()
+        importlib.import_module("ssl")  # asyncio looks whether a socket is one of its own
+    return partial(run_worker, setup=setup)
+
+
+def setup_of(handover: Handover, log: int) -> WorkerSetup:
+    """Give the setup of workers that have `handover` and follow the log at the file descriptor `log`."""
+    options, settings, inventory = handover.options, handover.settings, handover.inventory
+    plays, roles, tasks = handover.plays, handover.roles, handover.tasks
+    notices, secrets = Notices(), SecretTexts()
+    for text in handover.secrets:
+        secrets.add(text)
+    for files in inventory.vars_files:
+        files.send_warnings_to(notices)
+    ground = Ground(
+        options,
+        settings,
+        handover.directories,
+        inventory=lambda: inventory,
+        vault=handover.vault,
+        secrets=secrets,
+        warn=notices,
+    )
+    for role in roles.values():
+        ground.add_role(role.path)
+    environment = ground.new_environment(
+        guard_lookups=partial(GuardedLookups, before_call=refuse_ahead), outside=refuse_outside
+    )
+    cache = fact_cache(settings, _told_already)
+    variables = VariableManager(
+        inventory,
+        list(plays.values()),
+        settings,
+        handover.extra_vars,
+        options,
+        Store(inventory, log=LogReader(log), cache=cache, merging=settings.hash_behaviour == "merge"),
+        environment=environment,
+        vault=handover.vault,
+        on_warning=notices,
+    )
+    return WorkerSetup(
+        options=options,
+        settings=settings,
+        variables=variables,
+        environment=environment,
+        known=Known(
+            tasks,
+            plays,
+            Codec(plays.values(), roles.values(), tasks.values()),
+            on_role=ground.add_role,
+        ),
+        search=ground.search,
+        log=log,
+        vault=handover.vault,
+        interactive=handover.interactive,
+        progress=handover.progress,
+        notices=notices,
+    )
+
+
+def _told_already(_: Diagnostic) -> None:
+    """Take what the controller says."""

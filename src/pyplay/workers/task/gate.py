@@ -1,0 +1,30 @@
+"""The gate that a task passes on its way to the host. By default it does nothing."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.shipping.build import BuiltModule
+    from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.result import CallResult
+    from pyplay.shipping.session import ModuleCall
+    from pyplay.templating.templar import Templar
+    from pyplay.workers.hosts.connection_options import Destination
+
+
+class Gate:
+    """Lets whoever runs a task see, delay or stop what it reads and sends, without the task knowing why."""
+
+    def view(self, templar: Templar) -> Templar:
+        """Return the templar through which the task reads variables."""
+        return templar
+
+    def before_call(self, module: BuiltModule, destination: Destination, args: Mapping[str, Any]) -> None:
+        """Look at a call before any connection is made for it."""
+
+    async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
+        """Send a call, and return its answer when the task may go on. Raises as `RunnerClient.run`."""
+        return await runner.run(call)

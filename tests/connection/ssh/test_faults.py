@@ -1,0 +1,22 @@
+"""Connections that fail keep the system's words."""
+
+from __future__ import annotations
+
+import errno
+
+import pytest
+
+from pyplay.connection.ssh.faults import system_words
+
+
+@pytest.mark.parametrize(
+    ("error", "said"),
+    [
+        (OSError(errno.ECONNREFUSED, "Connect call failed ('198.18.0.22', 2)"), "Connection refused"),
+        (OSError(errno.EHOSTUNREACH, "Connect call failed ('198.18.0.22', 2)"), "No route to host"),
+        (OSError("Multiple exceptions: [Errno 111] Connect call failed ('::1', 2), [Errno 111] Connect call failed ('127.0.0.1', 2)"), "Connection refused"),
+        (OSError(errno.ENETUNREACH, "Network is unreachable"), "Network is unreachable"),
+    ],
+)  # fmt: skip
+def test_the_words_of_the_system_are_kept(error: OSError, said: str) -> None:
+    assert system_words(error) == said
