@@ -72,3 +72,31 @@ def test_there_are_no_import_cycles() -> None:
 def test_every_package_has_its_place() -> None:
     packages = {p.name for p in SOURCE.iterdir() if p.is_dir() and (p / "__init__.py").exists()}
     assert packages - {HOST_SIDE} == set(ORDER)
+
+
+ROOMS = {
+    "workers": ("processes", "lookahead", "task", "hosts", "contract"),
+    "connection": ("ssh", "openssh", "login", "engines", "become"),
+    "cli": ("commands", "running", "tools"),
+}
+
+
+@pytest.mark.parametrize("package", ROOMS)
+def test_imports_between_sub_packages_point_down(package: str) -> None:
+    order = ROOMS[package]
+    assert {path.parent.name for path in (SOURCE / package).glob("*/__init__.py")} == set(order)
+    for position, room in enumerate(order):
+        above = tuple(f"{package}.{other}." for other in order[:position])
+        for path in (SOURCE / package / room).glob("*.py"):
+            assert not [target for target in imports_of(path) if target.startswith(above)], module_name(path)
+
+
+def test_the_engine_and_reporters_know_only_the_contract_of_workers() -> None:
+    beyond = {
+        module_name(path)
+        for package in ("engine", "report")
+        for path in (SOURCE / package).rglob("*.py")
+        for target in imports_of(path)
+        if target.startswith("workers.") and not target.startswith("workers.contract")
+    }
+    assert beyond == {"engine.lookahead"}

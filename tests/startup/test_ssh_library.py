@@ -14,8 +14,8 @@ from pyplay.startup.ssh_library import find_library
 
 LOADED = """
 import sys
-from pyplay.startup.ssh_library import load_ssh
-load_ssh()
+from pyplay.startup.ssh_library import load_asyncssh
+load_asyncssh()
 import asyncssh
 import ctypes.util
 """
@@ -42,7 +42,7 @@ def test_asyncssh_is_loaded_quickly_and_leaves_no_trace(holds: str) -> None:
 
 def test_one_that_wants_more_is_loaded_as_usual(tmp_path: Path) -> None:
     (tmp_path / "asyncssh.py").write_text("from typing_extensions import deprecated\n")
-    code = "import sys; from pyplay.startup import ssh_library as s\ntry: s.load_ssh()\nexcept ImportError: pass\n"
+    code = "import sys; from pyplay.startup import ssh_library as s\ntry: s.load_asyncssh()\nexcept ImportError: pass\n"
     code += "import asyncssh; sys.exit(asyncssh.deprecated is None)"
     command = [sys.executable, "-c", f"import sys; sys.path.insert(0, {str(tmp_path)!r}); {code}"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -52,7 +52,7 @@ def test_one_that_wants_more_is_loaded_as_usual(tmp_path: Path) -> None:
 def test_one_that_reads_its_annotations_is_loaded_as_usual(tmp_path: Path) -> None:
     text = "from typing import Optional, Union\nassert Optional[int].__args__, 'no types'\n"
     (tmp_path / "asyncssh.py").write_text(text)
-    code = "import sys; from pyplay.startup import ssh_library as s\ntry: s.load_ssh()\nexcept ImportError: pass\n"
+    code = "import sys; from pyplay.startup import ssh_library as s\ntry: s.load_asyncssh()\nexcept ImportError: pass\n"
     code += "import asyncssh; sys.exit(asyncssh.Optional[int] is asyncssh.Optional)"
     command = [sys.executable, "-c", f"import sys; sys.path.insert(0, {str(tmp_path)!r}); {code}"]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -89,5 +89,5 @@ def test_what_is_listed_here_is_found() -> None:
 
 
 def test_loading_the_library_prints_nothing() -> None:
-    code = "from pyplay.startup.ssh_library import load_ssh; load_ssh()"
+    code = "from pyplay.startup.ssh_library import load_asyncssh; load_asyncssh()"
     assert subprocess.run([sys.executable, "-c", code], capture_output=True, text=True, check=True).stderr == ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from importlib import import_module
 from typing import TYPE_CHECKING, cast
 
 from pyplay.connection.kinds import KINDS, LOCAL_KINDS, OPENSSH_KINDS, SSH_KINDS
@@ -10,9 +11,11 @@ from pyplay.connection.local import LocalConnection
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.startup.ssh_library import load_asyncssh
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
+    from types import ModuleType
 
     from pyplay.connection.base import Connection, ConnectionOptions
     from pyplay.connection.login.config import SshConfig, SshConfigs
@@ -22,6 +25,12 @@ if TYPE_CHECKING:
     from pyplay.connection.ssh.transport import SshTransport
 
 PLAIN_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
+
+
+def load_ssh() -> ModuleType:
+    """Return the module `ssh.transport`. It brings asyncssh, which takes long to load and which not every run needs."""
+    load_asyncssh()
+    return import_module("pyplay.connection.ssh.transport")
 
 
 class Connector:
@@ -103,8 +112,6 @@ class Connector:
 
     def _own_ssh(self) -> SshTransport:
         if self._ssh is None:
-            from pyplay.startup.ssh_library import load_ssh  # noqa: PLC0415  # loaded where it is needed
-
             own = load_ssh().SshTransport(
                 ask=self._ask, ask_passphrase=self._ask_passphrase, config=self._config, warn=self._warn
             )

@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.patterns import late_patterns
+from pyplay.startup.switch import OFF
 
 with late_modules("copy", "inspect"), late_patterns():
     import dataclasses
@@ -29,6 +30,8 @@ _DISPLAYS: dict[Any, str] = {dict: "{}", list: "[]"}
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+
+if TYPE_CHECKING or "dataclass" in OFF:
     from dataclasses import dataclass, replace
 else:
 
@@ -96,13 +99,13 @@ def _slotted(plain: Any, *, kw_only: bool) -> Any:
     own: dict[str, Any] = plain.__dict__
     body = {key: value for key, value in own.items() if key not in names and key not in _OF_INSTANCES}
     body |= {"__slots__": tuple(name for name in names if name not in taken)}
-    body |= {name: _Late(plain, kw_only=kw_only) for name in _FOUND}
+    body |= {name: _LateFields(plain, kw_only=kw_only) for name in _FOUND}
     made = type(plain)(plain.__name__, plain.__bases__, body)
     made.__qualname__ = plain.__qualname__
     return made
 
 
-class _Late:
+class _LateFields:
     """Stands in a class for what the standard library finds of `plain`, the class without slots, until it is asked."""
 
     _made: type
@@ -151,7 +154,7 @@ def _is_simple(hint: Any) -> bool:
 def _fields(cls: type) -> tuple[Field[Any], ...]:
     """Give the fields of a class and those that it inherits, if it is itself a dataclass."""
     found = cls.__dict__.get("__dataclass_fields__", ())
-    if isinstance(found, _Late):
+    if isinstance(found, _LateFields):
         return found.fields()
     return dataclasses.fields(cls) if found else ()
 

@@ -12,6 +12,8 @@ from contextlib import contextmanager
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from pyplay.startup.switch import OFF
+
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator
 
@@ -23,10 +25,13 @@ def late_modules(*names: str, functions: tuple[str, ...] = ()) -> Generator[None
     Only for modules that are imported whole (`import inspect`), and read at run time alone. Of other modules (`from
     hashlib import sha1`) name the `functions`, with their module's name before them: the first call loads the module.
     """
-    late = {name: _Late(name) for name in names}
+    if "late_modules" in OFF:
+        yield
+        return
+    late = {name: _LateModule(name) for name in names}
     for function in functions:
         module, _, name = function.rpartition(".")
-        late.setdefault(module, _Late(module)).stand_for(name)
+        late.setdefault(module, _LateModule(module)).stand_for(name)
     absent = {name: module for name, module in late.items() if name not in sys.modules}
     sys.modules.update(absent)
     try:
@@ -39,7 +44,7 @@ def late_modules(*names: str, functions: tuple[str, ...] = ()) -> Generator[None
                 absent[name].join_package()
 
 
-class _Late(ModuleType):
+class _LateModule(ModuleType):
     """Stands for a module; keeps what was asked for."""
 
     def stand_for(self, function: str) -> None:
@@ -68,7 +73,7 @@ class _Late(ModuleType):
 
 def _late_function(module: str, name: str) -> Callable[..., Any]:
     def late(*args: Any, **options: Any) -> Any:
-        if isinstance(known := sys.modules.get(module), _Late):
+        if isinstance(known := sys.modules.get(module), _LateModule):
             known.give_way()
         return getattr(importlib.import_module(module), name)(*args, **options)
 

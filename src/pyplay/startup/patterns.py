@@ -9,6 +9,8 @@ import re
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.startup.switch import OFF
+
 if TYPE_CHECKING:
     from collections.abc import Generator
     from re import Pattern
@@ -18,20 +20,20 @@ _compile = re.compile
 
 def late_pattern(text: str, flags: int = 0) -> Pattern[str]:
     """Give what `re.compile` gives, compiled when the first of its attributes is asked for."""
-    return cast("Pattern[str]", _Late(text, flags))
+    return _compile(text, flags) if "patterns" in OFF else cast("Pattern[str]", _LatePattern(text, flags))
 
 
 @contextmanager
 def late_patterns() -> Generator[None]:
     """Let what is imported meanwhile get late patterns. Only for modules that use nothing but their methods."""
-    re.compile = late_pattern
+    re.compile = _compile if "patterns" in OFF else late_pattern
     try:
         yield
     finally:
         re.compile = _compile
 
 
-class _Late:
+class _LatePattern:
     """Stands for a pattern; keeps the methods that were asked for."""
 
     def __init__(self, text: str, flags: int) -> None:

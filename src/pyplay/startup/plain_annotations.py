@@ -12,6 +12,8 @@ from contextlib import contextmanager
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from pyplay.startup.switch import OFF
+
 if TYPE_CHECKING:
     from collections.abc import Generator
 
@@ -25,6 +27,9 @@ TYPES = (
 @contextmanager
 def plain_annotations() -> Generator[ModuleType]:
     """Let modules that are imported have a `typing` whose generic types leave unread what stands in their brackets."""
+    if "plain_annotations" in OFF:
+        yield typing
+        return
     plain, names = ModuleType("typing"), vars(typing)
     vars(plain).update(names | {name: _Plain(names[name]) for name in TYPES if name in names})
     sys.modules["typing"] = plain

@@ -15,11 +15,12 @@ import importlib
 import os
 import sys
 import warnings
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.plain_annotations import plain_annotations
+from pyplay.startup.switch import OFF
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Mapping
@@ -29,21 +30,18 @@ DIRECTORIES = ("/usr/local/lib", "/lib", "/usr/lib", "/lib64", "/usr/lib64")
 LIST = "/etc/ld.so.cache"
 
 
-def load_ssh() -> ModuleType:
-    """Give `pyplay.connection.ssh.transport`, with asyncssh loaded the quick way if it is not loaded yet."""
-    if "asyncssh" not in sys.modules:
-        # asyncssh names algorithms that cryptography has deprecated, such as DSA; users can do nothing about that.
-        warnings.filterwarnings("ignore", category=UserWarning, module=r"asyncssh\.crypto\.")
-        with (
-            _own_search(),
-            plain_annotations() as plain,
-            _stand_ins({"asyncssh.crypto.x509": None, "typing_extensions": plain}),
-            suppress(ImportError, TypeError, AttributeError),
-        ):
-            importlib.import_module("asyncssh")
-    return importlib.import_module(
-        "pyplay.connection.ssh.transport"
-    )  # imports it as usual if it wants more than the above
+def load_asyncssh() -> None:
+    """Import asyncssh, the quick way if it is not loaded yet."""
+    if "asyncssh" in sys.modules:
+        return
+    # asyncssh names algorithms that cryptography has deprecated, such as DSA; users can do nothing about that.
+    warnings.filterwarnings("ignore", category=UserWarning, module=r"asyncssh\.crypto\.")
+    with suppress(ImportError, TypeError, AttributeError), plain_annotations() as plain, ExitStack() as tricks:
+        if "ssh_library" not in OFF:
+            tricks.enter_context(_own_search())
+            tricks.enter_context(_stand_ins({"asyncssh.crypto.x509": None, "typing_extensions": plain}))
+        importlib.import_module("asyncssh")
+    importlib.import_module("asyncssh")  # as usual, if it wanted more than the above
 
 
 @contextmanager

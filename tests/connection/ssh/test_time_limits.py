@@ -11,10 +11,9 @@ import pytest
 from hosts import drive, embedded, ssh_options
 
 from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.open import Connector
+from pyplay.connection.open import Connector, load_ssh
 from pyplay.connection.ssh.time_limits import SlowLogin
 from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.startup.ssh_library import load_ssh
 
 if TYPE_CHECKING:
     from pathlib import Path

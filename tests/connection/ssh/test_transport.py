@@ -23,11 +23,10 @@ from pyplay.connection.login import queues as ssh_crowd
 from pyplay.connection.login.config import SshConfigs
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import plan_login
-from pyplay.connection.open import Connector
+from pyplay.connection.open import Connector, load_ssh
 from pyplay.connection.ssh.faults import explain_login
 from pyplay.connection.ssh.keys import Offered
 from pyplay.diagnostics.errors import HostUnreachable
-from pyplay.startup.ssh_library import load_ssh
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

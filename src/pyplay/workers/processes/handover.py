@@ -12,6 +12,7 @@ import copyreg
 import io
 import pickle
 from functools import partial
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.model import Block, Task
@@ -28,8 +29,8 @@ if TYPE_CHECKING:
 MOST_TASKS, MOST_BYTES = 4000, 1_500_000
 """Above these a pickle takes longer than loading anew what workers are made of, some 70 ms."""
 
-_ARG_ORIGINS = list(Task.__slots__).index("arg_origins")
-_NOWHERE: dict[str, Any] = {}
+_SENT = tuple(name for name in Task.__slots__ if name != "arg_origins")
+_sent_values = attrgetter(*_SENT)
 
 
 def hand_over(handover: Handover, log: int, early: Zygote | None = None) -> Zygote:
@@ -85,17 +86,13 @@ def _left_out(_: Block) -> tuple[Any, ...]:
     return Block, ()
 
 
-def _flat(task: Any) -> tuple[Any, ...]:
+def _flat(task: Task) -> tuple[Any, ...]:
     """Leave out where arguments stand, too: they were judged here."""
-    state: list[Any] = list(task.__getstate__())
-    state[_ARG_ORIGINS] = _NOWHERE
-    return _task_of, tuple(state)
+    return _task_of, _sent_values(task)
 
 
-def _task_of(*state: Any) -> Task:
-    task: Any = Task.__new__(Task)
-    task.__setstate__(state)
-    return task
+def _task_of(*values: Any) -> Task:
+    return Task(**dict(zip(_SENT, values, strict=True)))
 
 
 def _take(handover: Handover, descriptors: Sequence[int]) -> RunWorker:

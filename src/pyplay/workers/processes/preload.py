@@ -3,12 +3,10 @@
 from __future__ import annotations
 
 import importlib
-from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.startup.late_modules import late_modules
 from pyplay.startup.patterns import late_patterns
-from pyplay.startup.plain_annotations import plain_annotations
+from pyplay.startup.worker_libraries import load_asyncio_and_jinja
 from pyplay.workers.processes.zygote import Zygote
 
 if TYPE_CHECKING:
@@ -49,31 +47,9 @@ def load_shared() -> None:
         importlib.import_module(name)
 
 
-UNUSED = (
-    *("asyncio.sslproto", "ssl"),  # asyncio's TLS
-    *("inspect", "ipaddress", "locale", "random", "tempfile", "tokenize"),
-)
-UNUSED_FUNCTIONS = (
-    *("ast.literal_eval", "hashlib.sha1", "inspect.getattr_static"),
-    *("random.choice", "random.randrange", "urllib.parse.quote_from_bytes"),
-)
-"""What asyncio and Jinja import for what few runs ask of them: some 15 ms, OpenSSL's libraries among it."""
-
-
 def load() -> None:
-    """Load what workers are made of: the controller has no use for it, and goes on meanwhile.
-
-    Jinja, asyncio and what they import have patterns that take 4 ms to compile; those that templates need are compiled
-    later (`TemplateEnvironment.make_ready`). Jinja has annotations whose types take as long.
-    """
-    with (
-        late_patterns(),
-        late_modules(*UNUSED, functions=UNUSED_FUNCTIONS),
-        plain_annotations(),
-        suppress(ImportError, TypeError, AttributeError),  # one that wants more is imported as usual below
-    ):
-        for name in ("asyncio", "jinja2"):
-            importlib.import_module(name)
+    """Load what workers are made of: the controller has no use for it, and goes on meanwhile."""
+    load_asyncio_and_jinja()
     for name in ("pyplay.workers.processes.worker_setup", "pyplay.templating.plugins", "pyplay.shipping.search"):
         importlib.import_module(name)
 

@@ -8,7 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from pyplay.actions.registry import find_action
-from pyplay.startup.ssh_library import load_ssh
+from pyplay.startup.ssh_library import load_asyncssh
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import Codec
 from pyplay.variables.fact_cache import fact_cache
@@ -63,7 +63,8 @@ def found(handover: Handover, log: int) -> RunWorker:
         for name in TALKING:
             importlib.import_module(name)
     if will_connect(handover):
-        load_ssh()
+        load_asyncssh()
+        importlib.import_module("pyplay.connection.ssh.transport")
         importlib.import_module("ssl")  # asyncio looks whether a socket is one of its own
     return partial(run_worker, setup=setup)
 

@@ -1,0 +1,36 @@
+"""Loading asyncio and Jinja without what few runs ask of them."""
+
+from __future__ import annotations
+
+import importlib
+from contextlib import suppress
+
+from pyplay.startup.late_modules import late_modules
+from pyplay.startup.patterns import late_patterns
+from pyplay.startup.plain_annotations import plain_annotations
+
+UNUSED = (
+    *("asyncio.sslproto", "ssl"),  # asyncio's TLS
+    *("inspect", "ipaddress", "locale", "random", "tempfile", "tokenize"),
+)
+UNUSED_FUNCTIONS = (
+    *("ast.literal_eval", "hashlib.sha1", "inspect.getattr_static"),
+    *("random.choice", "random.randrange", "urllib.parse.quote_from_bytes"),
+)
+"""What asyncio and Jinja import for what few runs ask of them: some 15 ms, OpenSSL's libraries among it."""
+
+
+def load_asyncio_and_jinja() -> None:
+    """Import both the quick way; one that wants more is left to the next ordinary import.
+
+    Jinja, asyncio and what they import have patterns that take 4 ms to compile; those that templates need are compiled
+    later (`TemplateEnvironment.make_ready`). Jinja has annotations whose types take as long.
+    """
+    with (
+        late_patterns(),
+        late_modules(*UNUSED, functions=UNUSED_FUNCTIONS),
+        plain_annotations(),
+        suppress(ImportError, TypeError, AttributeError),
+    ):
+        for name in ("asyncio", "jinja2"):
+            importlib.import_module(name)
