@@ -24,7 +24,8 @@ from pyplay.report.shown import exact, printable
 from pyplay.report.tree import TreeReporter
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
-from pyplay.variables.facts import may_be_injected, namespaced
+from pyplay.variables.facts import may_be_injected
+from pyplay.variables.store import namespaced
 from pyplay.workers.contract.messages import TaskResult
 
 if TYPE_CHECKING:
