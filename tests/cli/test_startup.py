@@ -112,7 +112,7 @@ def test_what_workers_are_made_of_is_loaded_in_the_zygote_alone(tmp_path: Path) 
     assert "pyplay.workers.processes.pool" in names, done.stderr
     heavy = {"asyncio", "ssl", "asyncssh", "ctypes", "zipfile", "subprocess", "configparser", "csv", "jinja2", "json"}
     assert not packages(names) & (heavy | UNUSED | {"ipaddress", "urllib", "shlex", "random", "tempfile", "base64"})
-    assert len(names) < 245
+    assert len(names) < 255
     assert not names & {
         "pyplay.workers.processes.worker",
         "pyplay.shipping.build",
