@@ -213,28 +213,6 @@ def test_the_same_files_are_packed_into_the_same_bytes(tmp_path: Path) -> None:
     assert pack_collection(one, tmp_path / "x").read_bytes() == pack_collection(two, tmp_path / "y").read_bytes()
 
 
-def test_locks_of_two_branches_merge(tmp_path: Path) -> None:
-    def git(*words: str) -> None:
-        name = ["-c", "user.name=me", "-c", "user.email=me@example.com"]
-        subprocess.run(["git", "-C", str(tmp_path), *name, *words], check=True, capture_output=True)
-
-    def write(*names: str) -> None:
-        lines = sorted(f"collection {name} 1.0.0 https://g.example/ h1:x=" for name in names)
-        (tmp_path / "pyplay.lock").write_text("# head\n" + "".join(f"{line}\n" for line in lines))
-        git("add", ".")
-        git("commit", "-qm", "lock")
-
-    git("init", "-q", "-b", "main")
-    write("b.b", "d.d", "f.f", "h.h")
-    git("checkout", "-qb", "other")
-    write("a.a", "b.b", "d.d", "f.f", "h.h")
-    git("checkout", "-q", "main")
-    write("b.b", "d.d", "f.f", "h.h", "i.i")
-    git("merge", "-q", "other")
-    names = [line.split()[1] for line in (tmp_path / "pyplay.lock").read_text().splitlines()[1:]]
-    assert names == ["a.a", "b.b", "d.d", "f.f", "h.h", "i.i"]
-
-
 @pytest.mark.parity
 def test_ansible_galaxy_installs_the_same_from_the_site(project: Project) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE names no directory of ansible-core")

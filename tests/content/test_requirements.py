@@ -23,7 +23,7 @@ FORMS: list[tuple[str, dict[str, Any]]] = [
     ("collections: [a.b]", {"name": "a.b", "type": GALAXY}),
     ("collections: ['a.b:>=1.0.0']", {"name": "a.b", "version": ">=1.0.0"}),
     ("collections: [{name: a.b, version: '1.0.0', source: https://g.example/}]", {"server": "https://g.example/"}),
-    ("collections: [{name: a.b, version: 1.0.0, signatures: [x.asc]}]", {"signatures": ("x.asc",)}),
+    ("collections: [{name: a.b, version: 1.0.0, signatures: [/x.asc]}]", {"signatures": ("/x.asc",)}),
     ("collections: [{name: git+https://g.example/r.git, version: main}]", {"type": GIT, "version": "main"}),
     ("collections: ['git+https://g.example/r.git#/sub/x,v1']", {"subdirectory": "sub/x", "version": "v1"}),
     ("collections: ['git@g.example:o/r.git,v1']", {"place": "git@g.example:o/r.git", "version": "v1"}),
@@ -40,6 +40,9 @@ FORMS: list[tuple[str, dict[str, Any]]] = [
     ("- {src: o.r, name: short}", {"place": "o.r", "name": "short"}),
     ("- src: https://github.com/o/r", {"type": GIT, "name": "r"}),
     ("- {src: https://g.example/o/r, scm: git, name: x}", {"type": GIT, "name": "x"}),
+    ("- {src: https://g.example/o/r, scm: hg}", {"type": GIT, "scm": "hg", "name": "r"}),
+    ("- src: file:///srv/r.tar.gz", {"type": FILE, "place": "/srv/r.tar.gz"}),
+    ("collections: ['a.b:>=1.5,<2']", {"version": ">=1.5,<2"}),
     ("- src: git+file:///srv/r.git", {"type": GIT, "name": "r"}),
     ("- src: https://g.example/r.tar.gz", {"type": URL, "name": "r"}),
     ("- {src: 'git@g.example:o/r.git', version: v1}", {"type": GIT, "name": "r"}),
@@ -59,7 +62,7 @@ FAULTS = [
     ("collections:\n- a b\n", "no name of a collection", 2),
     ("collections:\n- name: a.b\n  version: '>x'\n", "the version of a.b", 3),
     ("collections:\n- name: a.b\n  type: gti\n", "no type 'gti'", 3),
-    ("roles:\n- src: x\n  scm: hg\n", "'hg' cannot be read from", 3),
+    ("roles:\n- src: x\n  scm: svn\n", "unknown scm 'svn'", 3),
     ("roles:\n- src: --upload-pack=x\n", "", 2),
     ("collections:\n- name: git+https://x/y.git\n  version: --help\n", "begins its place or version with -", 3),
     ("just text\n", "is a mapping with `collections`", 1),
@@ -88,3 +91,8 @@ def test_included_roles_are_read_from_beside(tmp_path: Path) -> None:
     (tmp_path / "more.yml").write_text("- o.second\n")
     names = [each.name for each in read(tmp_path, "- o.first\n- include: more.yml\n")]
     assert names == ["o.first", "o.second"]
+
+
+def test_signatures_are_relative_to_the_file(tmp_path: Path) -> None:
+    (wanted,) = read(tmp_path, "collections: [{name: a.b, signatures: [./x.asc, 'https://g.example/y.asc']}]")
+    assert wanted.signatures == (str(tmp_path / "x.asc"), "https://g.example/y.asc")

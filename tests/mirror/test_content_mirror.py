@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
-from install_project import COLLECTIONS, Project, role_archive
+from install_project import COLLECTIONS, InProcess, role_archive
 from tls_sites import NGINX, Site, served, served_by_nginx
 
 from pyplay.content.metadata import tree_hash
@@ -27,8 +27,8 @@ if NGINX:
 
 
 @pytest.fixture
-def project(tmp_path: Path) -> Iterator[Project]:
-    made = Project(tmp_path)
+def project(tmp_path: Path) -> Iterator[InProcess]:
+    made = InProcess(tmp_path)
     made.galaxy.add("acme.base", "1.2.0")
     made.galaxy.add("acme.app", "1.0.0", {"acme.base": ">=1.0.0"})
     for name, needs in (("base", "[]"), ("web", "[{role: acme.base}]"), ("other", "[]")):
@@ -38,25 +38,24 @@ def project(tmp_path: Path) -> Iterator[Project]:
     made.galaxy.close()
 
 
-def build(project: Project, *words: str, code: int = 0) -> str:
-    words = ("build", "m", "-r", "requirements.yml", *words)
-    return project.run([sys.executable, "-m", "pyplay", "mirror", *words], code)
+def build(project: InProcess, *words: str, code: int = 0) -> str:
+    return project.mirror("build", "m", "-r", "requirements.yml", *words, code=code)
 
 
-def offline(project: Project, sources: str) -> None:
+def offline(project: InProcess, sources: str) -> None:
     """Close the Galaxy, and name `sources` in the project."""
     project.galaxy.close()
     (project.root / "pyplay.yml").write_text(f"sources:\n{sources}")
 
 
-def listed(project: Project) -> list[str]:
+def listed(project: InProcess) -> list[str]:
     return sorted(" ".join(line.split()[:3]) for line in project("list").splitlines())
 
 
 ALL = ["collection acme.app 1.0.0", "collection acme.base 1.2.0", "role acme.base 1.0", "role acme.web 1.0"]
 
 
-def test_a_directory_is_a_source_without_any_server(project: Project) -> None:
+def test_a_directory_is_a_source_without_any_server(project: InProcess) -> None:
     build(project)
     offline(project, "  - filesystem_mirror: m\n")
     project("-r", "requirements.yml")
@@ -70,7 +69,7 @@ def test_a_directory_is_a_source_without_any_server(project: Project) -> None:
 
 @pytest.mark.parametrize("site", SITES)
 def test_a_web_site_is_a_source(
-    project: Project, tmp_path: Path, site: Callable[[Path, Path], AbstractContextManager[Site]]
+    project: InProcess, tmp_path: Path, site: Callable[[Path, Path], AbstractContextManager[Site]]
 ) -> None:
     build(project)
     tmp_path.chmod(0o755)
@@ -81,7 +80,7 @@ def test_a_web_site_is_a_source(
     assert listed(project) == ALL
 
 
-def test_building_again_downloads_nothing_and_keeps_what_is_there(project: Project) -> None:
+def test_building_again_downloads_nothing_and_keeps_what_is_there(project: InProcess) -> None:
     assert "added collection acme.app 1.0.0" in build(project)
     before = {path: path.read_bytes() for path in (project.root / "m").rglob("*") if path.is_file()}
     project.galaxy.requests.clear()
@@ -94,7 +93,7 @@ def test_building_again_downloads_nothing_and_keeps_what_is_there(project: Proje
     assert index == {"versions": {"1.0.0": {}, "1.1.0": {}}}
 
 
-def test_a_changed_archive_under_a_published_version_is_refused(project: Project) -> None:
+def test_a_changed_archive_under_a_published_version_is_refused(project: InProcess) -> None:
     build(project)
     archive = project.root / "m" / HOME / "app/acme-app-1.0.0.tar.gz"
     archive.write_bytes(archive.read_bytes() + b"x")
@@ -103,7 +102,7 @@ def test_a_changed_archive_under_a_published_version_is_refused(project: Project
     assert "is not what" in project.run(words, 1)
 
 
-def test_the_first_source_that_has_it_wins_and_a_failure_ends_the_search(project: Project) -> None:
+def test_the_first_source_that_has_it_wins_and_a_failure_ends_the_search(project: InProcess) -> None:
     build(project)
     project.galaxy.add("acme.app", "2.0.0")
     sources = project.root / "pyplay.yml"
@@ -133,7 +132,7 @@ def test_the_first_source_that_has_it_wins_and_a_failure_ends_the_search(project
         (None, "has no hashes"),
     ],
 )
-def test_hashes_of_a_mirror_are_all_checked(project: Project, hashes: list[str] | None, said: str) -> None:
+def test_hashes_of_a_mirror_are_all_checked(project: InProcess, hashes: list[str] | None, said: str) -> None:
     build(project)
     path = project.root / "m" / HOME / "app/1.0.0.json"
     document = json.loads(path.read_text())
@@ -153,7 +152,7 @@ def test_hashes_of_a_mirror_are_all_checked(project: Project, hashes: list[str] 
 @pytest.mark.parametrize(
     "url", ["../../../../../../secret", "file:///etc/passwd", "https://example.com/x.tar.gz", "/etc/passwd"]
 )
-def test_an_archive_outside_of_the_directory_is_refused(project: Project, url: str) -> None:
+def test_an_archive_outside_of_the_directory_is_refused(project: InProcess, url: str) -> None:
     build(project)
     path = project.root / "m" / HOME / "base/1.2.0.json"
     document = json.loads(path.read_text())
@@ -179,24 +178,24 @@ def test_an_archive_outside_of_the_directory_is_refused(project: Project, url: s
         ("sources: [{filesystem_mirror: nowhere}]", "is no directory"),
     ],
 )
-def test_faults_of_the_sources_have_their_place(project: Project, text: str, said: str) -> None:
+def test_faults_of_the_sources_have_their_place(project: InProcess, text: str, said: str) -> None:
     (project.root / "pyplay.yml").write_text(text + "\n")
-    told = project("acme.app", code=1)
+    told = project.run(project.words("acme.app"), 1)
     assert said in told
     assert "pyplay.yml:1:" in told
 
 
-def test_a_file_of_sources_that_everybody_may_write_is_refused(project: Project) -> None:
+def test_a_file_of_sources_that_everybody_may_write_is_refused(project: InProcess) -> None:
     path = project.root / "pyplay.yml"
     path.write_text("sources: [direct]\n")
     path.chmod(0o666)
-    assert "every user of this system may write" in project("acme.app", code=5)
+    assert "every user of this system may write" in project.run(project.words("acme.app"), 5)
 
 
 @pytest.mark.parity
 @pytest.mark.parametrize("site", SITES)
 def test_ansible_galaxy_installs_from_the_mirror(
-    project: Project, tmp_path: Path, site: Callable[[Path, Path], AbstractContextManager[Site]]
+    project: InProcess, tmp_path: Path, site: Callable[[Path, Path], AbstractContextManager[Site]]
 ) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE names no directory of ansible-core")
     (project.root / "m").mkdir()

@@ -285,7 +285,7 @@ def test_the_server_gives_files_of_the_mirror_alone(site: tuple[str, ssl.SSLCont
 
 
 @pytest.mark.skipif(NGINX is None, reason="nginx is not installed")
-def test_nginx_serves_the_mirror_by_the_printed_lines(tmp_path: Path) -> None:
+def test_nginx_serves_the_mirror_by_the_written_snippet(tmp_path: Path) -> None:
     provider(tmp_path / "a")
     build(tmp_path / "m", tmp_path / "a")
     with served_by_nginx(tmp_path / "m", tmp_path) as site:
@@ -307,7 +307,8 @@ def test_the_commands_build_list_and_verify(tmp_path: Path) -> None:
         )
 
     made = run("build", tmp_path / "m", "--from", tmp_path / "a")
-    assert (made.returncode, "location /providers/" in made.stdout) == (0, True), made.stderr
+    assert (made.returncode, f'include "{tmp_path}/m/.nginx.conf";' in made.stdout) == (0, True), made.stderr
+    assert "location /providers/" in (tmp_path / "m/.nginx.conf").read_text()
     assert run("list", tmp_path / "m").stdout == "example.com/acme/demo 1.0.0 linux_amd64\n"
     assert run("merge", tmp_path / "n", tmp_path / "m").returncode == 0
     assert run("verify", tmp_path / "n").returncode == 0

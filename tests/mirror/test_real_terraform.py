@@ -36,9 +36,19 @@ def programs(chosen: list[Path]) -> pytest.MarkDecorator:
     return pytest.mark.parametrize("program", dict.fromkeys(chosen or [Path()]), ids=lambda path: str(path)[-16:])
 
 
+def sites(chosen: list[Path]) -> pytest.MarkDecorator:
+    """Run each program against our server, and the newest against nginx, too."""
+    rows = [pytest.param(each, served, id=str(each)[-16:]) for each in dict.fromkeys(chosen)]
+    rows += [pytest.param(each, served_by_nginx, id="nginx", marks=WITH_NGINX) for each in chosen[-1:]]
+    return pytest.mark.parametrize(("program", "mirror"), rows or [(Path(), served)], indirect=["mirror"])
+
+
+WITH_NGINX = pytest.mark.skipif(NGINX is None, reason="nginx is not installed")
+ALL_SITES = sites(TERRAFORM)
+EDGE_SITES = sites([*TERRAFORM[:1], *TERRAFORM[-1:]])
 ALL = programs(TERRAFORM)
 EDGES = programs([*TERRAFORM[:1], *TERRAFORM[-1:]])
-LOCKING = programs([*TERRAFORM[1:2], *TERRAFORM[-1:]])
+LOCKING = sites([*TERRAFORM[1:2], *TERRAFORM[-1:]])
 NEWEST = programs(TERRAFORM[-1:])
 Mirror = tuple[str, Path, Path]
 """The URL of a mirror, its directory, the certificate of its server."""
@@ -64,10 +74,10 @@ def change(root: Path, version: str, key: str, value: Any, platform: str = LINUX
 
 
 @pytest.fixture
-def mirror(tmp_path: Path) -> Iterator[Mirror]:
+def mirror(tmp_path: Path, request: pytest.FixtureRequest) -> Iterator[Mirror]:
     root = tmp_path / "m"
     add(root, "1.0.0")
-    with served(root, tmp_path) as (url, _, cert):
+    with getattr(request, "param", served)(root, tmp_path) as (url, _, cert):
         yield url, root, cert
 
 
@@ -81,7 +91,7 @@ def installed(work: Workspace, version: str) -> bool:
     return any((work.directory / place / str(DEMO) / version).exists() for place in places)
 
 
-@ALL
+@ALL_SITES
 def test_first_install_lock_and_upgrade(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror)
     code, said = work.init()
@@ -124,7 +134,7 @@ def test_a_build_from_a_registry_serves_terraform(
         assert (code, installed(work, "1.0.0")) == (0, True), said
 
 
-@EDGES
+@EDGE_SITES
 @pytest.mark.parametrize(
     ("hashes", "fits"),
     [
@@ -167,7 +177,7 @@ def test_another_archive_than_the_lock_says_is_refused(program: Path, tmp_path: 
     assert "checksums" in said
 
 
-@EDGES
+@EDGE_SITES
 def test_what_is_not_there(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror, ">= 9.0")
     assert work.init()[0] != 0
@@ -183,7 +193,7 @@ def test_what_is_not_there(program: Path, tmp_path: Path, mirror: Mirror) -> Non
     assert work.want(demo=f"{DEMO} 1.0.0").init()[0] != 0
 
 
-@EDGES
+@EDGE_SITES
 def test_several_registries_and_build_metadata(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     add(mirror[1], "2.0.0+build.1")
     add(mirror[1], "3.0.0", address="registry.terraform.io/hashicorp/random")
@@ -236,6 +246,7 @@ def test_credentials_on_a_port(program: Path, tmp_path: Path) -> None:
 def test_locks_for_all_platforms_come_from_the_mirror(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     """hashicorp/terraform 35106 and 27264: `providers lock` heeds a mirror only with -net-mirror; then h1 of each platform."""
     work = workspace(program, tmp_path, mirror)
+    work.settings += f'host "{DEMO.hostname}" {{\n services = {{ "providers.v1" = "{mirror[0]}registry/" }}\n}}\n'
     words = ["providers", "lock", "-no-color", f"-platform={LINUX}", f"-platform={MAC}"]
     assert work.run(*words)[0] != 0  # it asks the registry whatever the settings say
     code, said = work.run(*words[:3], f"-net-mirror={mirror[0]}", *words[3:])
@@ -318,3 +329,31 @@ def test_mirror_and_registry_at_once(program: Path, tmp_path: Path) -> None:
             assert again.init()[0] != 0
     finally:
         signer.close()
+
+
+@NEWEST
+@WITH_NGINX
+def test_credentials_on_a_port_of_nginx(program: Path, tmp_path: Path) -> None:
+    add(tmp_path / "m", "1.0.0")
+    guard = 'set $seen "$uri $http_authorization"; if ($seen !~ "(json Bearer one|zip )$") { return 401; }'
+    with served_by_nginx(tmp_path / "m", tmp_path, more=guard) as (url, _, cert):
+        work = workspace(program, tmp_path, (url, tmp_path, cert))
+        assert work.init()[0] != 0
+        code, said = work.mirror(url, f'credentials "{url.split("/")[2]}" {{ token = "one" }}\n').init()
+    assert code == 0, said
+
+
+@NEWEST
+def test_terraform_locks_by_downloading_and_cannot_copy_a_mirror(program: Path, tmp_path: Path) -> None:
+    """hashicorp/terraform 27264 and 36006."""
+    add(tmp_path / "m", "1.0.0")
+    cert, key = certificate(tmp_path / "tls")
+    with serving(TlsSite(cert, key)) as site:
+        copied(tmp_path / "m", site)
+        registry = f'host "{DEMO.hostname}" {{\n services = {{ "providers.v1" = "{site.base}registry/" }}\n}}\n'
+        work = Workspace(program, tmp_path / "work", cert).mirror(site.base, registry).want(demo=str(DEMO))
+        assert work.run("providers", "mirror", "copy")[0] != 0
+        assert set(site.paths()) == {"/registry/acme/demo/versions"}
+        code, said = work.run("providers", "lock", f"-net-mirror={site.base}", f"-platform={LINUX}", f"-platform={MAC}")
+        assert code == 0, said
+        assert sum(path.endswith(".zip") for path in site.paths()) == 2

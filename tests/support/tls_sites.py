@@ -1,4 +1,4 @@
-"""Web sites over TLS on loopback, for tests: our own server, and a real nginx by the lines that we print."""
+"""Web sites over TLS on loopback, for tests: our own server, and a real nginx by the lines that we write."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ from typing import TYPE_CHECKING
 
 from tls_site import certificate
 
-from pyplay.mirror.serve import Server, nginx_snippet, tls
+from pyplay.mirror.nginx import DEFAULT_PREFIX, write_snippet
+from pyplay.mirror.serve import Server, tls
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -30,7 +31,7 @@ def served(root: Path, certificates: Path) -> Iterator[Site]:
     """Serve the mirror at `root` by our own server; the certificate goes to the directory `certificates`."""
     cert, key = certificate(certificates)
     with Server(root, ("127.0.0.1", 0), tls(cert, key), lambda _: None) as server:
-        thread = threading.Thread(target=server.serve_forever)
+        thread = threading.Thread(target=server.serve_forever, args=(0.02,))
         thread.start()
         try:
             yield f"https://localhost:{server.server_address[1]}/", ssl.create_default_context(cafile=str(cert)), cert
@@ -40,8 +41,8 @@ def served(root: Path, certificates: Path) -> Iterator[Site]:
 
 
 @contextmanager
-def served_by_nginx(root: Path, directory: Path) -> Iterator[Site]:
-    """Serve the mirror at `root` by nginx, with its files below `directory`."""
+def served_by_nginx(root: Path, directory: Path, prefix: str = DEFAULT_PREFIX, more: str = "") -> Iterator[Site]:
+    """Serve the mirror at `root` by nginx, with its files below `directory` and `more` lines in its server block."""
     assert NGINX
     cert, key = certificate(directory)
     for parent in (directory, root):
@@ -55,14 +56,14 @@ def served_by_nginx(root: Path, directory: Path) -> Iterator[Site]:
     (directory / "nginx.conf").write_text(
         f"{user}daemon off;\nmaster_process off;\npid {directory}/pid;\nerror_log stderr;\nevents {{}}\n"
         f"http {{\naccess_log off;\n{temporary}server {{\nlisten 127.0.0.1:{port} ssl;\nssl_certificate {cert};\n"
-        f"ssl_certificate_key {key};\n{nginx_snippet(root)}}}\n}}\n"
+        f"ssl_certificate_key {key};\n{more}include '{write_snippet(root, prefix)}';\n}}\n}}\n"
     )
     process = subprocess.Popen(
         [NGINX, "-p", directory, "-c", directory / "nginx.conf", "-e", "stderr"], stderr=subprocess.PIPE
     )
     try:
         _wait_for(port, process)
-        yield f"https://localhost:{port}/providers/", ssl.create_default_context(cafile=str(cert)), cert
+        yield f"https://localhost:{port}{prefix}", ssl.create_default_context(cafile=str(cert)), cert
     finally:
         process.terminate()
         process.communicate()
@@ -75,6 +76,7 @@ def _wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
         try:
             socket.create_connection(("127.0.0.1", port), 1).close()
         except OSError:
+            time.sleep(0.01)
             continue
         return
     raise AssertionError("nginx does not listen")

@@ -1,258 +1,161 @@
-"""Choosing collections: versions by the resolver, then each fetched, unpacked and checked in a scratch directory."""
+"""Choosing collections: first those at URLs, paths and repositories, then the others by the resolver."""
 
 from __future__ import annotations
 
-from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.content import installed as there
-from pyplay.content.faults import ContentError
-from pyplay.content.git import clone
-from pyplay.content.lock import Locked
-from pyplay.content.metadata import (
-    FILES,
-    MANIFEST,
-    check_files,
-    read_collection,
-    remove_unlisted,
-    sha256_of,
-    tree_hash,
-)
+from pyplay.content.collection_fetch import CollectionFetcher, check_requirement
+from pyplay.content.faults import NotThereError
+from pyplay.content.lock import INSTALLED, Locked
+from pyplay.content.lock_update import not_locked
+from pyplay.content.metadata import read_collection, tree_hash
 from pyplay.content.names import Kind, Origins, Wanted
-from pyplay.content.pack import pack_collection
+from pyplay.content.requirements import placed_collection
 from pyplay.content.resolve import ConflictError, Need, resolve
-from pyplay.content.signatures import check
-from pyplay.content.unpack import unpack
 from pyplay.content.versions import ANY, Range
-from pyplay.content.work import COMMIT, FROM_GIT, Ready, check_announced
-from pyplay.startup.dataclass import replace
+from pyplay.content.work import Ready, side_by_side
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
+    from pathlib import Path
 
+    from pyplay.content.installed import Installed
     from pyplay.content.sources import Sources
-    from pyplay.content.work import Locks, Work
+    from pyplay.content.work import Work
 
-_AT_ONCE = 4
+_REPOSITORY = ("git+", "git@")
 
 
+@dataclass(frozen=True, slots=True)
 class _Index:
-    """What the resolver asks: fetched collections, then installed ones (if `content` nothing else), then servers."""
+    """Answers the resolver. For the names that are `settled`, only the installed version counts."""
 
-    def __init__(
-        self, fixed: Mapping[str, Ready], present: Mapping[str, there.Installed], sources: Sources, *, content: bool
-    ) -> None:
-        self._fixed, self._present, self._sources, self._content = fixed, present, sources, content
+    placed: Mapping[str, Ready]
+    installed: Mapping[str, Installed]
+    sources: Sources
+    settled: frozenset[str]
 
     def versions(self, name: str) -> list[str]:
-        if name in self._fixed:
-            return [self._fixed[name].shown_version]
-        own = [self._present[name].version] if name in self._present else []
-        if own and self._content:
-            return own
-        return list(dict.fromkeys([*own, *self._sources.versions(name)]))
+        if name in self.placed:
+            return [self.placed[name].locked.version]
+        if name not in self.installed:
+            return self.sources.versions(name)
+        own = [self.installed[name].version]
+        return own if name in self.settled else list(dict.fromkeys([*own, *self.sources.versions(name)]))
 
     def dependencies(self, name: str, version: str) -> Mapping[str, str]:
-        if name in self._fixed:
-            return read_collection(self._fixed[name].directory).dependencies
-        if name in self._present and self._present[name].version == version:
-            return read_collection(self._present[name].path).dependencies
-        return self._sources.dependencies(name, version)
+        if name in self.placed:
+            needs = self.placed[name].dependencies
+        elif name in self.installed and self.installed[name].version == version:
+            needs = read_collection(self.installed[name].path).dependencies
+        else:
+            return self.sources.dependencies(name, version)
+        return {other: text for other, text in needs.items() if not other.startswith(_REPOSITORY)}
 
 
 class Collections:
-    """Chooses collections that are to be installed below `root`.
+    """Chooses collections and fetches them into `scratch`. `locked` and `installed` are by name."""
 
-    `search` are all directories in which runs look for collections: what is there already need not be installed again.
-    """
+    def __init__(
+        self, work: Work, scratch: Path, locked: Mapping[str, Locked], installed: Mapping[str, Installed]
+    ) -> None:
+        self._work, self._locked, self._fetcher = work, locked, CollectionFetcher(work, scratch)
+        self._installed = {name: each for name, each in installed.items() if each.version}
 
-    def __init__(self, work: Work, root: Path, search: Sequence[Path]) -> None:
-        self._work, self._root, self._search = work, root, search
-
-    def choose(
-        self, wanted: Sequence[Wanted], locks: Locks, scratch: Path, *, frozen: bool
-    ) -> tuple[list[Ready], list[Locked]]:
-        """Return what was fetched into `scratch`, and what the lock says of what is installed already.
-
-        With `frozen`, only what `locks` hold is taken.
-        """
-        fixed: dict[str, Ready] = {}
-        needs: list[Need] = []
-        for number, each in enumerate(wanted):
-            if each.type is not Origins.GALAXY:
-                for ready in self._placed(each, scratch / f"placed{number}", locks, frozen=frozen):
-                    fixed[ready.locked.name] = ready
-                    needs.append(Need(ready.locked.name, ready.shown_version, "requirements"))
-                continue
+    def choose(self, wanted: Sequence[Wanted]) -> tuple[list[Ready], list[Locked]]:
+        """Return the collections to install, and the lock entries of those that stay."""
+        placed = self._placed([each for each in wanted if each.type is not Origins.GALAXY])
+        named = [each for each in wanted if each.type is Origins.GALAXY]
+        for each in named:
             if each.server:
                 self._work.sources.name_server(each.name, each.server)
-            needs.append(Need(each.name, each.version or ANY, str(each.origin or "the command line")))
-        present = {} if self._work.options.force else self._present()
-        locked = {name: entry.version for (kind, name), entry in locks.items() if kind is Kind.COLLECTION}
-        prefer = {**{n: e.version for n, e in present.items() if not self._work.options.upgrade}, **locked}
-        if frozen:
-            needs = [need for need in needs if need.name in fixed or _met(need, locked)]
-            needs += [Need(n, f"=={v}", "the lock") for n, v in locked.items() if n not in fixed]
-        versions = self._resolved(needs, fixed, present, prefer, deep=self._work.options.dependencies and not frozen)
-        here: list[Locked] = []
-        fetch: list[tuple[str, str]] = []
-        for name, version in versions.items():
-            if name in fixed:
-                continue
-            if name in present and present[name].version == version and _is_whole(present[name], locks):
-                here.append(self._here(present[name], locks))
-                self._work.say(f"{name} {version} is there already")
-            else:
-                fetch.append((name, version))
-        with ThreadPoolExecutor(_AT_ONCE) as pool:
-            jobs = [
-                pool.submit(self._fetch, name, version, scratch, number, len(fetch))
-                for number, (name, version) in enumerate(fetch, 1)
+        versions, signatures = self._versions(named, placed), {each.name: each.signatures for each in named}
+        chosen = [
+            *placed.values(),
+            *side_by_side(
+                lambda name, position: self._by_name(name, versions[name], signatures.get(name, ()), position),
+                [name for name in versions if name not in placed],
+            ),
+        ]
+        kept = [each.locked for each in chosen if each.archive is None]
+        for entry in kept:
+            self._work.say(f"{entry.name} {entry.version} is there already")
+        return [each for each in chosen if each.archive is not None], kept
+
+    def _placed(self, wanted: Sequence[Wanted]) -> dict[str, Ready]:
+        """Return the collections at the wanted places, and in the repositories that those depend on."""
+        placed: dict[str, Ready] = {}
+        while wanted:
+            level = [each for group in side_by_side(self._by_place, wanted) for each in group]
+            new = [each for each in level if placed.setdefault(each.locked.name, each) is each]
+            wanted = [
+                placed_collection(url, each.directory, "" if version == ANY else version, Origins.GIT, None)
+                for each in new
+                for url, version in each.dependencies.items()
+                if url.startswith(_REPOSITORY) and self._work.options.dependencies
             ]
-            fetched = [job.result() for job in jobs]
-        signatures = {each.name: each.signatures for each in wanted}
-        for each in fetched:
-            name, version = each.locked.name, each.locked.version
-            self._check_signatures(each, signatures.get(name, ()), each.signatures)
-        return [*fixed.values(), *fetched], here
+        return placed
 
-    def _resolved(
-        self, needs: list[Need], fixed: Mapping[str, Ready], present: Mapping[str, there.Installed],
-        prefer: Mapping[str, str], *, deep: bool,
-    ) -> dict[str, str]:  # fmt: skip
-        """Return the versions to install. If what is installed meets everything, no server is asked."""
+    def _by_place(self, wanted: Wanted, position: tuple[int, int]) -> list[Ready]:
+        source = self._work.source_of(wanted)
+        locked = [each for each in self._locked.values() if each.place == source]
+        if not locked and self._work.options.frozen:
+            raise not_locked(f"the lock has no collection from {source}", wanted.origin)
+        if not locked or not all(not each.is_local and self._is_installed(each) for each in locked):
+            return self._fetcher.by_place(wanted, locked, position)
+        for each in locked:
+            check_requirement(wanted, each)
+        return [self._kept(each) for each in locked]
 
-        def ask(*, content: bool) -> dict[str, str]:
-            index = _Index(fixed, present, self._work.sources, content=content)
-            return resolve(needs, index, prefer=prefer, pre=self._work.options.pre, dependencies=deep)
+    def _by_name(self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]) -> Ready:
+        old, locked = self._installed.get(name), self._locked.get(name)
+        if locked and locked.version == version:
+            if locked.by_name and self._is_installed(locked):
+                return self._kept(locked)
+        elif old and old.version == version:
+            with suppress(NotThereError):  # lock what the source has: the installed files may have been edited
+                if self._work.project and version in self._work.sources.versions(name):
+                    entry = self._fetcher.by_name(name, version, signatures, position).locked
+                    self._work.warn_if_edited(entry, tree_hash(old.path))
+                    return self._kept(entry)
+            return self._kept(Locked(Kind.COLLECTION, name, version, INSTALLED, (tree_hash(old.path),)))
+        return self._fetcher.by_name(name, version, signatures, position)
 
-        if present and not self._work.options.upgrade:
-            try:
-                return ask(content=True)
-            except ConflictError:
-                pass
-        return ask(content=False)
+    def _is_installed(self, entry: Locked) -> bool:
+        old = self._installed.get(entry.name)
+        return old is not None and tree_hash(old.path) in entry.hashes
 
-    def _present(self) -> dict[str, there.Installed]:
-        found: dict[str, there.Installed] = {}
-        for each in there.collections([self._root, *self._search]):
-            if each.version and each.name not in found:
-                found[each.name] = each
-        return found
+    def _kept(self, entry: Locked) -> Ready:
+        """Return an installed collection that stays; it has no archive."""
+        path = self._installed[entry.name].path
+        return Ready(entry, path, None, read_collection(path).dependencies)
 
-    def _here(self, each: there.Installed, locks: Locks) -> Locked:
-        """Return the lock's line of an installed collection: as it stands there, else by its content."""
-        known = locks.get((Kind.COLLECTION, each.name))
-        if known is not None and known.version == each.version:
-            return known
-        source = self._work.sources.known_home(each.name) or "installed"
-        return Locked(Kind.COLLECTION, each.name, each.version, source, (tree_hash(each.path),))
+    def _versions(self, named: Sequence[Wanted], placed: Mapping[str, Ready]) -> dict[str, str]:
+        """Return the version of each collection. No server is asked if the installed ones meet everything."""
+        options, locked = self._work.options, {name: each.version for name, each in self._locked.items()}
+        needs = [Need(each.name, each.version or ANY, str(each.origin or "the command line")) for each in named]
+        if options.frozen:
+            _check_locked(needs, locked)
+            needs += [Need(name, locked[name], "the lock") for name, each in self._locked.items() if each.by_name]
+        needs += [Need(name, each.locked.version, each.locked.place) for name, each in placed.items()]
+        installed = {} if options.upgrade else {name: each.version for name, each in self._installed.items()}
+        prefer, deep = installed | locked, options.dependencies and not options.frozen
 
-    def _fetch(self, name: str, version: str, scratch: Path, number: int, count: int) -> Ready:  # one job
-        release, server = self._work.sources.release(name, version), self._work.sources.server(name)
-        archive = self._work.archive(Kind.COLLECTION, self._work.sources.address(name), version)
-        if archive is None:
-            archive = scratch / f"{name}-{version}.tar.gz"
-            self._work.fetch(release, server, archive, number=number, count=count)
-        ready = self._unpacked(archive, scratch / f"{name}-{version}", server.url, expected=(name, version))
-        check_announced(ready, release)
-        return replace(ready, signatures=release.signatures)
+        def solve(settled: frozenset[str]) -> dict[str, str]:
+            index = _Index(placed, self._installed, self._work.sources, settled)
+            return resolve(needs, index, prefer=prefer, pre=options.pre, dependencies=deep)
 
-    def _unpacked(self, archive: Path, directory: Path, source: str, expected: tuple[str, str] | None = None) -> Ready:
-        hashes = f"zh:{sha256_of(archive)}"
-        unpack(archive, directory)
-        archive_name = archive.name
-        if not (directory / MANIFEST).is_file() or not (directory / FILES).is_file():
-            message = f"{archive_name} is no collection: it has no {MANIFEST} and {FILES}"
-            raise ContentError.of("no-collection", message, help="build one with `pyplay install build DIRECTORY`")
-        remove_unlisted(directory)
-        faults = check_files(directory)
-        if faults:
-            message = f"{archive_name} does not hold what it says: {'; '.join(faults[:5])}"
-            raise ContentError.of("wrong-hash", message, help="download it again, or build it again")
-        info = read_collection(directory)
-        if expected and (info.name, info.version) != expected:
-            message = f"{archive_name} holds {info.name} {info.version}"
-            raise ContentError.of("wrong-content", message, help="tell who keeps the server")
-        entry = Locked(Kind.COLLECTION, info.name, info.version, source, (hashes, tree_hash(directory)))
-        return Ready(entry, directory, info.version, archive, info.dependencies)
-
-    def _placed(self, wanted: Wanted, scratch: Path, locks: Locks, *, frozen: bool) -> list[Ready]:
-        """Fetch a collection from where the requirement says: the version is known only then."""
-        scratch.mkdir()
-        if wanted.type in {Origins.FILE, Origins.URL}:
-            archive = scratch / "collection.tar.gz"
-            self._work.get(wanted, archive)
-            ready = [self._unpacked(archive, scratch / "unpacked", wanted.place)]
-        else:
-            ready = self._built(wanted, scratch, locks, frozen=frozen)
-        for each in ready:
-            self._check_placed(wanted, each)
-            self._check_signatures(each, wanted.signatures, ())
-        return ready
-
-    def _check_signatures(self, ready: Ready, named: Sequence[str], served: Sequence[str]) -> None:
-        check(ready.locked.name, ready.directory, named, served, keys=self._work.options.keys, web=self._work.web)
-
-    def _check_placed(self, wanted: Wanted, ready: Ready) -> None:
-        if wanted.name and wanted.name != ready.locked.name:
-            message = f"{wanted.place} holds {ready.locked.name}, not {wanted.name}"
-            raise ContentError.of("wrong-content", message, wanted.origin, help="correct the name or the place")
-        if wanted.type is Origins.GIT or not wanted.version:
-            return
-        try:
-            fits = ready.shown_version in Range(wanted.version)
-        except ValueError as error:
-            raise ContentError.of("requirements", f"{wanted.place}: {error}", wanted.origin) from error
-        if not fits:
-            message = f"{wanted.place} holds version {ready.shown_version}, not {wanted.version}"
-            raise ContentError.of("wrong-content", message, wanted.origin, help="correct the version or the place")
-
-    def _built(self, wanted: Wanted, scratch: Path, locks: Locks, *, frozen: bool) -> list[Ready]:
-        source, commit = wanted.place, ""
-        if wanted.type is Origins.GIT:
-            self._work.check_online(wanted)
-            source = FROM_GIT + wanted.place + (f"#{wanted.subdirectory}" if wanted.subdirectory else "")
-            known = [each for each in locks.values() if each.source.partition(COMMIT)[0] == source] if frozen else []
-            pinned = known[0].source.partition(COMMIT)[2] if known else wanted.version
-            self._work.say(f"cloning {wanted.place}")
-            commit = clone(wanted.place, pinned, scratch / "clone")
-            root = scratch / "clone" / wanted.subdirectory
-            if not root.resolve().is_relative_to((scratch / "clone").resolve()):
-                raise ContentError.of("bad-url", f"{wanted.subdirectory} leads out of {wanted.place}", wanted.origin)
-        else:
-            root = Path(wanted.place)
-        roots = [root] if (root / "galaxy.yml").exists() or (root / MANIFEST).exists() else _below(root)
-        if not roots:
-            raise ContentError.of(
-                "no-collection", f"{wanted.place} holds no collection: there is no galaxy.yml", wanted.origin,
-                help="name the directory that has it, #/DIRECTORY behind the URL of a repository",
-            )  # fmt: skip
-        ready: list[Ready] = []
-        for number, each in enumerate(roots):
-            archive = pack_collection(each, scratch / f"built{number}")
-            one = self._unpacked(archive, scratch / f"unpacked{number}", source)
-            entry = replace(one.locked, source=f"{source}{COMMIT}{commit}" if commit else source)
-            ready.append(replace(one, locked=entry))
-        return ready
+        if settled := frozenset(name for name, version in installed.items() if prefer[name] == version):
+            with suppress(ConflictError):
+                return solve(settled)
+        return solve(frozenset())
 
 
-def _is_whole(each: there.Installed, locks: Locks) -> bool:
-    """Whether an installed collection is what the lock says, if that says anything of it."""
-    known = locks.get((Kind.COLLECTION, each.name))
-    return known is None or known.version != each.version or tree_hash(each.path) in known.hashes
-
-
-def _below(root: Path) -> list[Path]:
-    return sorted({path.parent for depth in ("*", "*/*") for path in root.glob(f"{depth}/galaxy.yml")})
-
-
-def _met(need: Need, locked: Mapping[str, str]) -> bool:
-    """Whether the lock has what is needed. Raise ContentError if it does not."""
-    version = locked.get(need.name)
-    if version is None or version not in Range(need.range):
-        has = f"has {version}" if version else "does not have it"
-        message = f"{need.by} wants {need.name} {need.range}, the lock {has}"
-        raise ContentError.of("not-locked", message, help="run `pyplay install -r` once without --frozen")
-    return True
+def _check_locked(needs: Sequence[Need], locked: Mapping[str, str]) -> None:
+    for need in needs:
+        version = locked.get(need.name)
+        if version is None or version not in Range(need.range):
+            has = f"has {version}" if version else "does not have it"
+            raise not_locked(f"{need.by} wants {need.name} {need.range}, the lock {has}")

@@ -6,11 +6,13 @@ content; only the same content is gone on with. Source: RFC 9110, sections 8.8 (
 
 from __future__ import annotations
 
+import errno
 import hashlib
 import http.client
 import json
 import re
 import time
+from contextlib import contextmanager
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, Any
 
@@ -19,11 +21,15 @@ from pyplay.content.patience import SlowError
 from pyplay.content.urls import shown
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Generator, Iterator
     from pathlib import Path
 
 CHUNK = 1 << 18
 LEAST_PER_SECOND = 1 << 10
+_DISK_ERRORS = frozenset({
+    errno.ENOSPC, errno.EDQUOT, errno.EACCES, errno.EROFS, errno.EFBIG, errno.EIO, errno.ENOENT, errno.ENOTDIR,
+    errno.EISDIR, errno.EPERM,
+})  # fmt: skip
 _PART = re.compile(r"bytes ([0-9]{1,18})-([0-9]{1,18})/([0-9]{1,18})", re.ASCII)
 
 
@@ -117,28 +123,16 @@ class Download:
         return ContentError.of("too-large", message, help="see whether this is what you want")
 
 
-class _writing:  # noqa: N801  # used as a function is
-    """Tells faults of our own disk from those of the network."""
-
-    def __init__(self, path: Path) -> None:
-        self._path = path
-
-    def __enter__(self) -> None:
-        pass
-
-    def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
-        if isinstance(error, OSError) and _is_of_disk(error):
-            message = f"cannot write {self._path}: {error.strerror}"
-            raise ContentError.of("unwritable", message, help="make room, or see who may write there") from error
-
-
-def _is_of_disk(error: OSError) -> bool:
-    import errno  # noqa: PLC0415  # seldom needed
-
-    return error.errno in {
-        errno.ENOSPC, errno.EDQUOT, errno.EACCES, errno.EROFS, errno.EFBIG, errno.EIO, errno.ENOENT, errno.ENOTDIR,
-        errno.EISDIR, errno.EPERM,
-    }  # fmt: skip
+@contextmanager
+def _writing(path: Path) -> Generator[None]:
+    """Turn errors of the disk into ContentError, so that they are not retried like those of the network."""
+    try:
+        yield
+    except OSError as error:
+        if error.errno not in _DISK_ERRORS:
+            raise
+        message = f"cannot write {path}: {error.strerror}"
+        raise ContentError.of("unwritable", message, help="free some space, or check the permissions") from error
 
 
 def chunks(

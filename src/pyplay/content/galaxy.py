@@ -5,16 +5,19 @@ Source: the answers of galaxy.ansible.com; what ansible-galaxy 2.21 asks for.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
-from urllib.parse import urlencode, urljoin
+from urllib.parse import quote, urlencode, urljoin
 
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.server import Release
+from pyplay.content.urls import origin_of_url, resolved, shown
 from pyplay.content.versions import newest_role
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
     from pathlib import Path
 
     from pyplay.content.names import Address
@@ -38,12 +41,12 @@ class GalaxyServer:
         bases = [self.url] if self.url.endswith("/api/") else [urljoin(self.url, "api/"), self.url]
         for base in bases:
             try:
-                answer, where = self._web.json(base, headers=self._headers)
+                answer, where = self._json(base)
             except NotThereError:
                 continue
             known = _table(answer).get("available_versions")
             if is_map(known):
-                return {str(key): urljoin(where, str(way)) for key, way in known.items()}
+                return {str(key): resolved(where, str(way)) for key, way in known.items()}
         message = f"{self.url} announces no interface of Galaxy"
         raise ContentError.of("bad-answer", message, help="name the address that ends in /api/")
 
@@ -53,20 +56,35 @@ class GalaxyServer:
         if base is None:
             raise NotThereError.of("not-found", f"{self.url} has no collections (no v3)")
         url = urljoin(base, f"collections/{address.namespace}/{address.name}/versions/?limit=100")
-        versions: list[str] = []
+        return [str(each.get("version")) for each in self._pages(url)]
+
+    def _pages(self, url: str) -> Iterator[dict[Any, Any]]:
+        """Yield the items of a list that comes in pages."""
         for _ in range(_MAX_PAGES):
-            answer, where = self._web.json(url, headers=self._headers)
-            versions += [str(each.get("version")) for each in _maps(_table(answer).get("data"))]
-            following = _table(_table(answer).get("links")).get("next")
+            answer, where = self._json(url)
+            page = _table(answer)
+            yield from _maps(page.get("data", page.get("results")))
+            following = _table(page.get("links")).get("next") or page.get("next_link") or page.get("next")
             if not following:
-                return versions
-            url = urljoin(where, str(following))
-        raise ContentError.of("bad-answer", f"{self.url} gives endless pages of versions of {address}")
+                return
+            url = resolved(where, str(following))
+        raise ContentError.of("bad-answer", f"{shown(url)} has more than {_MAX_PAGES} pages")
+
+    def _json(self, url: str) -> tuple[Any, str]:
+        return self._web.json(url, headers=self._headers_for(url))
+
+    def _headers_for(self, url: str) -> dict[str, str]:
+        """Return the headers for a URL that the server named. Raise ContentError if it leads from https to http."""
+        own, other = origin_of_url(self.url), origin_of_url(url)
+        if own[0] == "https" and other[0] != "https":
+            message = f"{shown(self.url)} leads from https to {shown(url)}"
+            raise ContentError.of("insecure-redirect", message, help="tell who keeps the server")
+        return self._headers if own == other else {}
 
     def release(self, address: Address, version: str) -> Release:
         """Return what the server says of one version of a collection."""
         url = urljoin(self._interfaces["v3"], f"collections/{address.namespace}/{address.name}/versions/{version}/")
-        answer, where = self._web.json(url, headers=self._headers)
+        answer, where = self._json(url)
         table = _table(answer)
         sha256, link = _table(table.get("artifact")).get("sha256"), table.get("download_url")
         if not link or not sha256:
@@ -77,7 +95,7 @@ class GalaxyServer:
         return Release(
             str(address),
             version,
-            urljoin(where, str(link)),
+            resolved(where, str(link)),
             (f"zh:{sha256}",),
             {str(k): str(v) for k, v in needs.items()},
             signatures,
@@ -89,7 +107,7 @@ class GalaxyServer:
         if base is None:
             raise NotThereError.of("not-found", f"{self.url} has no roles (no v1)")
         url = urljoin(base, "roles/?" + urlencode({"owner__username": address.namespace, "name": address.name}))
-        answer, _ = self._web.json(url, headers=self._headers)
+        answer, _ = self._json(url)
         for role in _maps(_table(answer).get("results")):
             if str(role.get("name")) == address.name:
                 return self._role_release(str(address), role, version)
@@ -97,22 +115,26 @@ class GalaxyServer:
 
     def _role_release(self, name: str, role: dict[Any, Any], version: str) -> Release:
         known = {str(each.get("name")): each for each in _maps(_table(role.get("summary_fields")).get("versions"))}
-        chosen = version or newest_role(known) or str(role.get("github_branch") or "")
-        if version and known and version not in known:
+        if version not in known:  # the summary may list only some of the versions
+            listing = urljoin(self._interfaces["v1"], f"roles/{quote(str(role.get('id')), safe='')}/versions/")
+            with suppress(NotThereError):
+                known |= {str(each.get("name")): each for each in self._pages(f"{listing}?page_size=50")}
+        branch = str(role.get("github_branch") or "master")
+        chosen = version or newest_role(known) or branch
+        if known and chosen not in {*known, branch}:
             message = f"the role {name} has no version {version}"
             raise ContentError.of("no-version", message, help=f"there are {', '.join(sorted(known))}")
         link = known.get(chosen, {}).get("download_url")
         user, repository = role.get("github_user"), role.get("github_repo")
         url = str(link) if link else f"https://github.com/{user}/{repository}/archive/{chosen}.tar.gz"
-        return Release(name, chosen, urljoin(self.url, url), (), {})
+        return Release(name, chosen, resolved(self.url, url), (), {})
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Write the archive to `target`. Raise ContentError if it is not what was announced."""
-        own = release.url.startswith(urljoin(self.url, "/"))  # archives of other hosts get no token
-        sha256 = self._web.download(release.url, target, headers=self._headers if own else None, progress=progress)
+        sha256 = self._web.download(release.url, target, headers=self._headers_for(release.url), progress=progress)
         if release.hashes and f"zh:{sha256}" not in release.hashes:
             target.unlink(missing_ok=True)
-            message = f"{release.name} {release.version} from {release.url} is not what {self.url} announces"
+            message = f"{release.name} {release.version} from {shown(release.url)} is not what {self.url} announces"
             raise ContentError.of("wrong-hash", message, help="tell who keeps the server; nothing was installed")
 
 

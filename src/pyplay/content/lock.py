@@ -1,30 +1,46 @@
-"""`pyplay.lock`: one line for each role and collection that was chosen, so that every install gives the same.
+"""`pyplay.lock`: one line for each artifact, so that every install gives the same files.
 
-A line is `KIND NAME VERSION SOURCE HASH…`, words between single spaces; lines are in order of kind and name, so the
-locks of two branches merge line by line.
+    collection NAME VERSION SOURCE HASH…
+    provider ADDRESS VERSION PLATFORM SOURCE HASH…
+    role NAME VERSION SOURCE HASH…
+
+Lines are sorted and separated by empty lines: git reports a conflict when two branches change adjacent lines.
 """
 
 from __future__ import annotations
 
 import os
+import re
+from collections.abc import Mapping
 from typing import TYPE_CHECKING
+from urllib.parse import quote, unquote
 
 from pyplay.content.faults import ContentError
-from pyplay.content.names import Kind
+from pyplay.content.names import Kind, is_collection_name, is_role_name
+from pyplay.content.versions import is_version
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.startup.dataclass import dataclass
 
-NAME = "pyplay.lock"
 if TYPE_CHECKING:
+    from collections.abc import Iterable
     from pathlib import Path
 
-_HEAD = "# Written by `pyplay install`; keep it with requirements.yml. kind name version source hashes\n"
-_HASHES = ("h1:", "zh:")
+NAME = "pyplay.lock"
+NO_VERSION = "-"
+INSTALLED = "installed"
+"""The source of an artifact that is installed, but that no source has."""
+COMMIT = "@commit:"
+"""Separates a repository from its commit in a source."""
+_PROVIDER = "provider"
+_HEAD = "# Written by pyplay; commit it with requirements.yml. kind name version [platform] source hashes\n"
+_SCHEMES = ("h1:", "zh:")
+_CONFLICT = ("<<<<<<<", "|||||||", "=======", ">>>>>>>")
+_QUOTED = re.compile(r"[%\s\x00-\x1f]")
 
 
 @dataclass(frozen=True, slots=True)
 class Locked:
-    """What was chosen. `version` of what comes from git is a commit; `hashes` begin with their scheme."""
+    """A locked role or collection. `source` is a server, URL, path or repository; `hashes` begin with their scheme."""
 
     kind: Kind
     name: str
@@ -32,16 +48,74 @@ class Locked:
     source: str
     hashes: tuple[str, ...]
 
+    def __str__(self) -> str:
+        return f"{self.kind} {self.name}"
+
     @property
     def line(self) -> str:
-        """The line that stands for it."""
-        return " ".join((self.kind, self.name, self.version, self.source.replace(" ", "%20"), *sorted(self.hashes)))
+        """Its line in the lock."""
+        return _line(self.kind, self.name, self.version, self.source, *sorted(self.hashes))
+
+    @property
+    def place(self) -> str:
+        """The source without its commit."""
+        return self.source.partition(COMMIT)[0]
+
+    @property
+    def commit(self) -> str:
+        """The commit of a source that is a repository, else ""."""
+        return self.source.partition(COMMIT)[2]
+
+    @property
+    def by_name(self) -> bool:
+        """Whether it was required by name, so that any server or mirror may deliver it."""
+        return self.source == INSTALLED or self.source.endswith("/")
+
+    @property
+    def is_local(self) -> bool:
+        """Whether it comes from a file or directory, which its owner may edit."""
+        return not (self.by_name or self.commit or "://" in self.source)
+
+    @property
+    def content_hash(self) -> str:
+        """The `h1:` hash, which does not depend on how the files were packed."""
+        return next((each for each in self.hashes if each.startswith("h1:")), "")
 
 
-def write_lock(path: Path, entries: list[Locked]) -> bool:
-    """Write the lock at `path` in one step; whether it changed."""
-    lines = sorted(entry.line for entry in entries)
-    text = _HEAD + "".join(line + "\n" for line in lines)
+@dataclass(frozen=True, slots=True)
+class LockedProvider:
+    """The locked archive of one version of a Terraform provider for one platform."""
+
+    address: str
+    version: str
+    platform: str
+    source: str
+    hashes: tuple[str, ...]
+
+    def __str__(self) -> str:
+        return f"{_PROVIDER} {self.address} {self.version} {self.platform}"
+
+    @property
+    def line(self) -> str:
+        """Its line in the lock."""
+        return _line(_PROVIDER, self.address, self.version, self.platform, self.source, *sorted(self.hashes))
+
+
+Locks = Mapping[tuple[Kind, str], Locked]
+"""Locked roles and collections by kind and name."""
+
+
+@dataclass(frozen=True, slots=True)
+class Lock:
+    """The entries of a lock file."""
+
+    content: Locks
+    providers: tuple[LockedProvider, ...] = ()
+
+
+def write_lock(path: Path, entries: Iterable[Locked | LockedProvider]) -> bool:
+    """Write the lock at `path` atomically; return whether it changed."""
+    text = _HEAD + "".join(f"\n{line}\n" for line in sorted(entry.line for entry in entries))
     if path.is_file() and path.read_text(encoding="utf-8") == text:
         return False
     fresh = path.with_name(f".{path.name}.{os.getpid()}")
@@ -49,50 +123,61 @@ def write_lock(path: Path, entries: list[Locked]) -> bool:
         fresh.write_text(text, encoding="utf-8")
         fresh.replace(path)
     except OSError as error:
+        if fresh.exists():
+            fresh.unlink()
         message = f"cannot write {path}: {error.strerror}"
         raise ContentError.of("unwritable", message, help="--no-lock installs without one") from error
-    finally:
-        fresh.unlink(missing_ok=True)
     return True
 
 
-def read_lock(path: Path) -> dict[tuple[Kind, str], Locked]:
-    """Return what the lock at `path` holds, by kind and name. Raise ContentError with every fault and its line."""
+def read_lock(path: Path, *, required: bool = False) -> Lock:
+    """Return the lock at `path`, an empty one if there is none. Raise ContentError with every fault and its line."""
     try:
         lines = path.read_text(encoding="utf-8").splitlines()
     except FileNotFoundError as error:
-        help_ = "make it with `pyplay install -r requirements.yml`"
+        if not required:
+            return Lock({})
+        help_ = "create it with `pyplay install -r` or `pyplay mirror lock`"
         raise ContentError.of("no-lock", f"there is no {path}", help=help_) from error
     except (OSError, UnicodeError) as error:
         raise ContentError.of("bad-lock", f"{path} cannot be read: {error}") from error
-    entries: dict[tuple[Kind, str], Locked] = {}
+    entries: dict[str, Locked | LockedProvider] = {}
     faults: list[Diagnostic] = []
     for number, line in enumerate(lines, 1):
         if not line.strip() or line.startswith("#"):
             continue
-        entry = _entry(line)
-        if isinstance(entry, str):
-            faults.append(Diagnostic("bad-lock", entry, Origin(str(path), number, 1), help=_mend(line)))
-        elif (entry.kind, entry.name) in entries:
-            message = f"the {entry.kind} {entry.name} is locked twice"
-            faults.append(Diagnostic("bad-lock", message, Origin(str(path), number, 1), help="keep one of the lines"))
-        else:
-            entries[entry.kind, entry.name] = entry
+        entry, origin = _entry(line), Origin(str(path), number, 1)
+        if entry is None:
+            faults.append(_bad_line(line, origin))
+        elif entries.setdefault(str(entry), entry) is not entry:
+            faults.append(Diagnostic("bad-lock", f"the {entry} is locked twice", origin, help="keep one of the lines"))
     if faults:
         raise ContentError(faults)
-    return entries
+    content = {(each.kind, each.name): each for each in entries.values() if isinstance(each, Locked)}
+    return Lock(content, tuple(each for each in entries.values() if isinstance(each, LockedProvider)))
 
 
-def _entry(line: str) -> Locked | str:
-    words = line.split(" ")
-    if line.startswith(("<<<<<<<", "=======", ">>>>>>>")):
-        return "git could not merge this place"
-    if len(words) < 5 or words[0] not in list(Kind) or not all(word.startswith(_HASHES) for word in words[4:]):
-        return "a line of the lock is `KIND NAME VERSION SOURCE HASH…`"
-    return Locked(Kind(words[0]), words[1], words[2], words[3].replace("%20", " "), tuple(words[4:]))
+def _line(*words: str) -> str:
+    return " ".join(_QUOTED.sub(lambda match: quote(match[0]), word) for word in words)
 
 
-def _mend(line: str) -> str:
-    if line.startswith(("<", "=", ">")):
-        return "keep the lines that you want, or remove the lock and make it anew"
-    return "make it anew with `pyplay install -r requirements.yml`"
+def _entry(line: str) -> Locked | LockedProvider | None:
+    kind, *words = map(unquote, line.split())
+    hashes = tuple(words[4 if kind == _PROVIDER else 3 :])
+    if not hashes or not all(each.startswith(_SCHEMES) for each in hashes):
+        return None
+    name, version = words[:2]
+    if kind == _PROVIDER and is_version(version):
+        return LockedProvider(name, version, words[2], words[3], hashes)
+    is_collection = kind == Kind.COLLECTION and is_collection_name(name) and is_version(version)
+    if is_collection or (kind == Kind.ROLE and is_role_name(name)):
+        return Locked(Kind(kind), name, version, words[2], hashes)
+    return None
+
+
+def _bad_line(line: str, origin: Origin) -> Diagnostic:
+    if line.startswith(_CONFLICT):
+        help_ = "keep the lines that you want and remove the markers"
+        return Diagnostic("bad-lock", "the lock has a merge conflict", origin, help=help_)
+    message = "a line of the lock must be `KIND NAME VERSION [PLATFORM] SOURCE HASH…`"
+    return Diagnostic("bad-lock", message, origin, help="remove the line and run `pyplay install -r` again")

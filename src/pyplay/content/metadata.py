@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from pyplay.content.faults import ContentError
-from pyplay.content.names import Wanted, is_collection_name
+from pyplay.content.names import Origins, Wanted, is_collection_name
 from pyplay.content.requirements import role_of_text
 from pyplay.content.versions import Version
 from pyplay.source.shapes import is_list, is_map
@@ -73,15 +73,16 @@ def _listed(directory: Path) -> list[dict[str, Any]]:
 def check_files(directory: Path) -> list[str]:
     """Return what differs between the unpacked collection in `directory` and its own list of checksums."""
     manifest = _json(directory / MANIFEST)
-    listed: Any = manifest.get("file_manifest_file") or {}
-    if sha256_of(directory / FILES) != listed.get("chksum_sha256"):
+    listed: Any = manifest.get("file_manifest_file")
+    if not is_map(listed) or sha256_of(directory / FILES) != listed.get("chksum_sha256"):
         return [f"{FILES} differs from what {MANIFEST} says"]
     faults: list[str] = []
     known = {MANIFEST, FILES}
     for entry in _listed(directory):
         name = str(entry.get("name"))
         path = directory / name
-        if Path(name).is_absolute() or ".." in Path(name).parts:
+        known.add(name)
+        if name.startswith("/") or ".." in name.split("/"):
             faults.append(f"{name} is listed, but lies outside")
         elif entry.get("ftype") != "file":
             continue
@@ -89,8 +90,9 @@ def check_files(directory: Path) -> list[str]:
             faults.append(f"{name} is missing")
         elif sha256_of(path) != entry.get("chksum_sha256"):
             faults.append(f"{name} was changed")
-        known.add(name)
-    return faults + [f"{name} is not listed" for name in tree(directory) if name not in known and not _made(name)]
+    return faults + [
+        f"{name} is not listed" for name in tree(directory) if name not in known and not _is_bytecode(name)
+    ]
 
 
 def remove_unlisted(directory: Path) -> None:
@@ -101,7 +103,7 @@ def remove_unlisted(directory: Path) -> None:
             (directory / name).unlink()
 
 
-def _made(name: str) -> bool:
+def _is_bytecode(name: str) -> bool:
     return "__pycache__" in name.split("/")
 
 
@@ -110,7 +112,8 @@ def tree(directory: Path) -> list[str]:
     names: list[str] = []
     for where, directories, files in os.walk(directory):
         links = [name for name in directories if Path(where, name).is_symlink()]
-        names += [Path(where, name).relative_to(directory).as_posix() for name in (*files, *links)]
+        prefix = "".join(f"{part}/" for part in Path(where).relative_to(directory).parts)
+        names += [prefix + name for name in (*files, *links)]
     return sorted(names)
 
 
@@ -124,13 +127,21 @@ def sha256_of(path: Path) -> str:
 
 def tree_hash(directory: Path, *, leave_out: str = "") -> str:
     """Return the hash `h1:` of the files below `directory`: of their names and contents alone."""
-    lines = [
-        f"{hashlib.sha256(os.readlink(path).encode()).hexdigest() if path.is_symlink() else sha256_of(path)}  {name}\n"  # noqa: PTH115
-        for name in tree(directory)
-        for path in (directory / name,)
-        if not _made(name) and name != leave_out
-    ]
-    return "h1:" + b64encode(hashlib.sha256("".join(lines).encode()).digest()).decode()
+    names = (name for name in tree(directory) if not _is_bytecode(name) and name != leave_out)
+    lines = [f"{_entry_hash(directory / name)}  {name}\n" for name in names]
+    return "h1:" + b64encode(hashlib.sha256(os.fsencode("".join(lines))).digest()).decode()
+
+
+def _entry_hash(path: Path) -> str:
+    if path.is_symlink():
+        return hashlib.sha256(os.fsencode(os.readlink(path))).hexdigest()  # noqa: PTH115  # Path would normalise it
+    return sha256_of(path)
+
+
+def remove_bytecode(directory: Path) -> None:
+    """Remove the files in `__pycache__` directories: `tree_hash` does not cover them, and Python would run them."""
+    for name in filter(_is_bytecode, tree(directory)):
+        (directory / name).unlink()
 
 
 def role_root(directory: Path) -> Path:
@@ -146,12 +157,12 @@ def role_root(directory: Path) -> Path:
 
 
 def role_dependencies(directory: Path) -> list[Wanted]:
-    """Return the roles that the role in `directory` names in `meta/main.yml`."""
+    """Return the roles that the role in `directory` names in `meta/main.yml` and `meta/requirements.yml`."""
     wanted: list[Wanted] = []
-    for name in _META:
+    for name in (*_META, "requirements.yml", "requirements.yaml"):
         path = directory / "meta" / name
         data = load_file(path) if path.is_file() else None
-        entries: Any = data.get("dependencies") if is_map(data) else None
+        entries: Any = data.get("dependencies") if is_map(data) else data
         for entry in entries if is_list(entries) else ():
             wanted += _dependency(entry, directory)
     return wanted
@@ -162,19 +173,24 @@ def _dependency(entry: Any, base: Path) -> list[Wanted]:
         text = entry
     elif is_map(entry):
         src = entry.get("src") or entry.get("role") or entry.get("name")
-        scm = "git+" if entry.get("scm") == "git" else ""
+        scm = (
+            f"{entry['scm']}+" if entry.get("scm") in ("git", "hg") and not str(src).startswith(("git+", "hg+")) else ""
+        )
         text = f"{scm}{src},{entry.get('version') or ''},{entry.get('name') or ''}" if src else ""
     else:
         text = ""
     role = role_of_text(text, base) if text else None
     # a plain name is another role of the same project, a name of three parts a collection's: neither is fetched
-    return [] if role is None or (not role.place and role.name.count(".") != 1) else [role]
+    if role is None or (role.type is Origins.GALAXY and (role.place or role.name).count(".") != 1):
+        return []
+    # nor is a path: a downloaded role must not have files of this machine copied into a mirror
+    return [] if role.type in {Origins.FILE, Origins.DIR} else [role]
 
 
 def _json(path: Path) -> dict[str, Any]:
     try:
         data = json.loads(path.read_bytes())
-    except (OSError, ValueError) as error:
+    except (OSError, ValueError, RecursionError) as error:
         raise ContentError.of("bad-collection", f"{path} cannot be read: {error}", help="install it again") from error
     if not is_map(data):
         raise ContentError.of("bad-collection", f"{path} is no JSON object", help="install it again")

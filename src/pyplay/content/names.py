@@ -36,7 +36,8 @@ class Origins(StrEnum):
 class Wanted:
     """One requirement. `name` is empty where only its place tells it; `place` is a URL or path, `server` a Galaxy.
 
-    `version` is a range for collections of a Galaxy, and a branch, tag or commit for what comes from git.
+    `version` is a range for collections of a Galaxy, and a branch, tag or commit for what comes from a repository.
+    The type of every repository is GIT; `scm` is the program that clones it.
     """
 
     kind: Kind
@@ -48,6 +49,7 @@ class Wanted:
     subdirectory: str = ""
     signatures: tuple[str, ...] = ()
     origin: Origin | None = None
+    scm: str = "git"
 
     @property
     def shown(self) -> str:

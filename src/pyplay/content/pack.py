@@ -21,7 +21,8 @@ from pyplay.content.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, rea
 from pyplay.source.shapes import is_map
 from pyplay.source.yaml import load_file
 
-_IGNORED = (".git", ".svn", ".hg", "*.pyc", "*.retry", "tests/output", "__pycache__", ".pyplay-*")
+_IGNORED = ("*.pyc", "*.retry", "tests/output", ".pyplay-*", "galaxy.yaml")
+_IGNORED_ANYWHERE = frozenset({".git", ".svn", ".hg", ".bzr", "CVS", ".tox", "__pycache__"})
 _LISTS = ("authors", "tags", "license")
 _TEXTS = ("description", "license_file", "repository", "documentation", "homepage", "issues")
 
@@ -60,9 +61,7 @@ def pack_role(directory: Path, target: Path) -> Path:
 
 def _add(tar: tarfile.TarFile, path: Path, name: str) -> None:
     if path.is_symlink():
-        link = _member(name, 0)
-        link.type, link.linkname = tarfile.SYMTYPE, str(path.readlink())
-        tar.addfile(link)
+        tar.addfile(_member(name, kind=tarfile.SYMTYPE, link=os.readlink(path)))  # noqa: PTH115  # as it is hashed
         return
     mode = 0o755 if path.stat().st_mode & 0o111 else 0o644
     with path.open("rb") as source:
@@ -77,18 +76,21 @@ def _write(stream: Any, directory: Path, files: list[dict[str, Any]], made: dict
         for name, data in made.items():
             tar.addfile(_member(name, len(data)), io.BytesIO(data))
         for entry in files:
-            path = directory / entry["name"]
-            if entry["ftype"] == "dir":
-                member = _member(entry["name"], 0, mode=0o755)
-                member.type = tarfile.DIRTYPE
-                tar.addfile(member)
+            path = directory / str(entry["name"])
+            if path.is_symlink() and path.is_dir():
+                link = os.path.relpath(path.resolve(), path.parent.resolve())
+                tar.addfile(_member(entry["name"], kind=tarfile.SYMTYPE, link=link))
+            elif entry["ftype"] == "dir":
+                tar.addfile(_member(entry["name"], mode=0o755, kind=tarfile.DIRTYPE))
             else:
                 _add(tar, path.resolve(), entry["name"])
 
 
-def _member(name: str, size: int, mode: int = 0o644) -> tarfile.TarInfo:
-    member = tarfile.TarInfo(name)
-    member.size, member.mode, member.mtime = size, mode, 0
+def _member(
+    name: str, size: int = 0, *, mode: int = 0o644, kind: bytes = tarfile.REGTYPE, link: str = ""
+) -> tarfile.TarInfo:
+    member = tarfile.TarInfo(name)  # its constructor takes nothing else
+    member.size, member.mode, member.type, member.linkname = size, mode, kind, link
     return member
 
 
@@ -105,15 +107,13 @@ def _entries(directory: Path, ignored: list[str]) -> list[dict[str, Any]]:
         inside = Path(where).relative_to(directory)
         directories[:] = sorted(name for name in directories if not _matches((inside / name).as_posix(), ignored))
         for name in directories:
-            if Path(where, name).is_symlink():
-                raise _link(inside / name)
+            _check_inside(Path(where, name), directory)
             entries.append({"name": (inside / name).as_posix(), **_DIRECTORY})
         for name in sorted(files):
             path = Path(where, name)
             if _matches((inside / name).as_posix(), ignored):
                 continue
-            if not path.resolve().is_relative_to(directory.resolve()):
-                raise _link(inside / name)
+            _check_inside(path, directory)
             entries.append(
                 {"name": (inside / name).as_posix(), "ftype": "file", "chksum_type": "sha256",
                  "chksum_sha256": sha256_of(path), "format": 1}
@@ -121,18 +121,18 @@ def _entries(directory: Path, ignored: list[str]) -> list[dict[str, Any]]:
     return sorted(entries, key=lambda entry: entry["name"])
 
 
-def _link(name: Path) -> ContentError:
-    message = f"{name} is a link to a directory, or leads out of the collection"
-    return ContentError.of("bad-collection", message, help="put the files themselves there, or add it to build_ignore")
+def _check_inside(path: Path, directory: Path) -> None:
+    if path.is_symlink() and not (path.exists() and path.resolve().is_relative_to(directory.resolve())):
+        message = f"{path.relative_to(directory)} is a link to nothing inside the collection"
+        raise ContentError.of("bad-collection", message, help="replace it with a copy, or add it to build_ignore")
 
 
 def _matches(name: str, patterns: list[str]) -> bool:
     last = name.rpartition("/")[2]
-    return any(fnmatch.fnmatchcase(name, each) or fnmatch.fnmatchcase(last, each) for each in patterns)
+    return last in _IGNORED_ANYWHERE or any(fnmatch.fnmatchcase(name, each) for each in patterns)
 
 
 def _manifest(directory: Path, info: CollectionInfo, listing: bytes) -> dict[str, Any]:
-
     data: Any = {}
     if (directory / GALAXY).is_file():
         data = load_file(directory / GALAXY)

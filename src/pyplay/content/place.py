@@ -6,19 +6,17 @@ Source: renameat2(2), RENAME_EXCHANGE.
 from __future__ import annotations
 
 import ctypes
-import errno
 import fcntl
 import os
 import shutil
-import tempfile
-from contextlib import contextmanager
-from pathlib import Path
+from contextlib import ExitStack, contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError
 
 if TYPE_CHECKING:
-    from collections.abc import Generator
+    from collections.abc import Generator, Mapping
+    from pathlib import Path
 
 _STAGE, _LOCK = ".pyplay-install-", ".pyplay-install.lock"
 _AT_FDCWD, _EXCHANGE = -100, 2
@@ -40,13 +38,12 @@ def stage(root: Path) -> Generator[Path]:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
         for old in root.glob(_STAGE + "*/"):
             shutil.rmtree(old, ignore_errors=True)
-        directory = Path(tempfile.mkdtemp(prefix=_STAGE, dir=root))
+        directory = root / f"{_STAGE}{os.getpid()}"
         try:
+            directory.mkdir(mode=0o700)
             yield directory
         except OSError as error:
-            if error.errno not in {errno.ENOSPC, errno.EDQUOT, errno.EACCES, errno.EROFS, errno.EFBIG}:
-                raise
-            message = f"cannot install below {root}: {error.strerror}"
+            message = f"cannot install below {root}: {error.strerror or error}"
             raise ContentError.of("unwritable", message, help="make room, or name another directory with -p") from error
         finally:
             shutil.rmtree(directory, ignore_errors=True)
@@ -65,6 +62,19 @@ def publish(fresh: Path, target: Path) -> None:
         aside = fresh.with_name(fresh.name + ".old")
         target.rename(aside)
         fresh.rename(target)
+        aside.rename(fresh)
+
+
+def publish_all(targets: Mapping[Path, Path]) -> None:
+    """Put each fresh directory at its target; if one fails, restore the targets that were already changed."""
+    with ExitStack() as undo:
+        for fresh, target in targets.items():
+            publish(fresh, target)
+            if fresh.exists():
+                undo.callback(publish, fresh, target)
+            else:
+                undo.callback(target.rename, fresh)
+        undo.pop_all()
 
 
 def _exchanged(one: Path, other: Path) -> bool:

@@ -68,10 +68,12 @@ def role_of_text(text: str, base: Path, origin: Origin | None = None) -> Wanted:
 
 
 def _role(src: str, version: str, name: str, base: Path, origin: Origin | None, *, scm: str = "") -> Wanted:
-    if src.startswith("git+"):
-        src, scm = src.removeprefix("git+"), "git"
-    if scm == "git" or src.startswith(("git@", "ssh://", "git://", "file://")) or src.endswith(".git"):
-        return Wanted(Kind.ROLE, name or _repository(src), Origins.GIT, _local(src, base), version, origin=origin)
+    if src.startswith(("git+", "hg+")):
+        scm, _, src = src.partition("+")
+    is_repository = src.startswith(("git@", "ssh://", "git://", "file://")) or src.endswith(".git")
+    if scm or (is_repository and not src.endswith(_ARCHIVES)):
+        url = _local(src, base)
+        return Wanted(Kind.ROLE, name or _repository(src), Origins.GIT, url, version, origin=origin, scm=scm or "git")
     if src.startswith(_WEB):
         is_archive = src.endswith(_ARCHIVES)
         kind = Origins.URL if is_archive or "github.com" not in src else Origins.GIT
@@ -112,7 +114,7 @@ def _path(text: str, base: Path) -> str:
 
 
 def _local(url: str, base: Path) -> str:
-    """Return a git URL, absolute where it is a path."""
+    """Return the URL of a repository; a path is taken relative to `base`."""
     return _path(url, base) if url.startswith((".", "~", "/")) else url
 
 
@@ -177,7 +179,9 @@ class _Reader:
             self.fault("a collection without `name`", origin, "add `name: NAMESPACE.NAME`")
             return
         kind = Origins(type_) if type_ else None
-        signatures = _texts(entry.get("signatures"))
+        signatures = tuple(
+            each if each.startswith(_WEB) else _path(each, base) for each in _texts(entry.get("signatures"))
+        )
         if kind in {None, Origins.GALAXY} and not _is_place(place, base):
             wanted = collection_of_text(place, base, origin)
             wanted = replace(wanted, version=version or wanted.version, server=source if name else "")
@@ -201,8 +205,8 @@ class _Reader:
             return
         self.unknown(entry, ROLE_KEYS, path)
         src, scm = _text(entry, "src") or _text(entry, "role") or _text(entry, "name"), _text(entry, "scm")
-        if scm not in {"", "git"}:
-            self.fault(f"'{scm}' cannot be read from", _key_origin(entry, "scm", path), "keep the role in git")
+        if scm not in {"", "git", "hg"}:
+            self.fault(f"unknown scm '{scm}'", _key_origin(entry, "scm", path), "write git or hg")
         elif not src:
             self.fault("a role without `src`", origin, "add `src: NAMESPACE.NAME`, or a URL")
         else:

@@ -8,7 +8,7 @@ import resolvelib
 
 from pyplay.content.faults import ContentError
 from pyplay.content.names import is_collection_name
-from pyplay.content.versions import Range, Version
+from pyplay.content.versions import Range, Version, is_version
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -80,7 +80,7 @@ def resolve(
 def _conflict(needs: list[Need], index: Index) -> ConflictError:
     lines = sorted({f"{need.by} wants {need.name} {need.range}" for need in needs})
     name = needs[0].name
-    known = sorted((each for each in index.versions(name) if _is_version(each)), key=lambda each: Version(each).key)
+    known = sorted((each for each in index.versions(name) if is_version(each)), key=lambda each: Version(each).key)
     message = f"no version of {name} meets what is wanted: {'; '.join(lines)}"
     shown = ", ".join(known[-8:]) or "none"
     return ConflictError.of("conflict", message, help=f"change a range; the newest versions are {shown}")
@@ -109,17 +109,17 @@ class _Provider(resolvelib.AbstractProvider[Need, Candidate, str]):
     ) -> Callable[[], Iterator[Candidate]] | list[Candidate]:
         ranges = [Range(need.range) for need in requirements[identifier]]
         barred = {candidate.version for candidate in incompatibilities[identifier]}
+        liked = self._prefer.get(identifier)
         fitting = [
             version
             for version in self._index.versions(identifier)
-            if version not in barred and _is_version(version) and self._fits(version, ranges)
+            if version not in barred and is_version(version) and self._fits(version, ranges, preferred=version == liked)
         ]
-        liked = self._prefer.get(identifier)
         fitting.sort(key=lambda version: (version == liked, Version(version).key), reverse=True)
         return [Candidate(identifier, version) for version in fitting]
 
-    def _fits(self, version: str, ranges: list[Range]) -> bool:
-        wanted = self._pre or any(each.names_pre_release for each in ranges)
+    def _fits(self, version: str, ranges: list[Range], *, preferred: bool) -> bool:
+        wanted = preferred or self._pre or any(each.names_pre_release for each in ranges)
         return all(version in each for each in ranges) and (wanted or not Version(version).is_pre_release)
 
     def is_satisfied_by(self, requirement: Need, candidate: Candidate) -> bool:
@@ -142,11 +142,3 @@ def _need(name: str, text: str, candidate: Candidate) -> Need:
     if not is_collection_name(name):
         raise ContentError.of("bad-collection", f"{by} depends on '{name}', which is no name", help=_WITHOUT)
     return Need(name, text, by)
-
-
-def _is_version(text: str) -> bool:
-    try:
-        Version(text)
-    except ValueError:
-        return False
-    return True

@@ -3,132 +3,135 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 import shutil
+from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.content import installed as there
-from pyplay.content.faults import ContentError
-from pyplay.content.git import clone
-from pyplay.content.lock import Locked
-from pyplay.content.metadata import role_dependencies, role_root, sha256_of, tree_hash
-from pyplay.content.names import Kind, Origins, Wanted, is_role_name
+from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.installed import INFO
+from pyplay.content.lock import COMMIT, INSTALLED, NO_VERSION, Locked
+from pyplay.content.lock_update import not_locked
+from pyplay.content.metadata import remove_bytecode, role_dependencies, role_root, sha256_of, tree_hash
+from pyplay.content.names import Kind, Origins, Wanted
+from pyplay.content.requirements import checked
 from pyplay.content.unpack import unpack
-from pyplay.content.work import COMMIT, FROM_GIT, Ready, check_announced
+from pyplay.content.work import Ready, check_announced, side_by_side
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
     from pathlib import Path
 
-    from pyplay.content.work import Locks, Work
+    from pyplay.content.installed import Installed
+    from pyplay.content.work import Work
 
 
 class Roles:
-    """Chooses roles that are to be installed below `root`."""
+    """Chooses roles and fetches them into `scratch`. `locked` and `installed` are by name."""
 
-    def __init__(self, work: Work, root: Path) -> None:
-        self._work, self._root = work, root
+    def __init__(
+        self, work: Work, scratch: Path, locked: Mapping[str, Locked], installed: Mapping[str, Installed]
+    ) -> None:
+        self._work, self._scratch, self._locked, self._installed = work, scratch / "roles", locked, installed
 
-    def choose(
-        self, wanted: Sequence[Wanted], locks: Locks, scratch: Path, *, frozen: bool
-    ) -> tuple[list[Ready], list[Locked]]:
-        """Return what was fetched into `scratch`, and what the lock says of what is installed already.
+    def choose(self, wanted: Sequence[Wanted]) -> tuple[list[Ready], list[Locked]]:
+        """Return the roles to install, and the lock entries of those that stay. A name's first requirement wins."""
+        fetched: list[Ready] = []
+        kept: list[Locked] = []
+        seen: dict[str, Wanted] = {}
+        while level := [seen.setdefault(each.name, each) for each in wanted if each.name not in seen]:
+            wanted = []
+            for each, role in zip(level, side_by_side(self._role, level), strict=True):
+                directory = role.directory if isinstance(role, Ready) else self._installed[each.name].path
+                needs = role_dependencies(directory) if self._work.options.dependencies else []
+                wanted += [checked(replace(need, origin=each.origin)) for need in needs]
+                if isinstance(role, Ready):
+                    fetched.append(replace(role, dependencies={need.name: need.version for need in needs}))
+                else:
+                    self._work.say(f"{each.name} is there already")
+                    kept.append(role)
+        return fetched, kept
 
-        With `frozen`, only what `locks` hold is taken.
-        """
-        present = {each.name: each for each in there.roles([self._root])}
-        ready: dict[str, Ready] = {}
-        here: dict[str, Locked] = {}
-        waiting = list(wanted)
-        while waiting:
-            each = waiting.pop(0)
-            if each.name in ready or each.name in here:
-                continue
-            locked = locks.get((Kind.ROLE, each.name))
-            if frozen and locked is None:
-                message = f"the role {each.name} is not in the lock"
-                raise ContentError.of(
-                    "not-locked", message, each.origin, help="run `pyplay install -r` once without --frozen"
-                )
-            if self._is_there(each, present, locked):
-                self._work.say(f"{each.name} is there already")
-                old = present[each.name]
-                here[each.name] = locked or Locked(
-                    Kind.ROLE, old.name, old.version or "-", "installed", (_role_hash(old),)
-                )
-                directory = old.path
-            else:
-                if each.name in present and not (self._work.options.force or self._work.options.upgrade or locked):
-                    message = f"the role {each.name} is there in version {present[each.name].version or 'unknown'}"
-                    raise ContentError.of("other-version", message, each.origin, help="--force replaces it")
-                ready[each.name] = self._role(each, scratch / f"role{len(ready)}", locked)
-                directory = ready[each.name].directory
-            if self._work.options.dependencies:
-                waiting += [replace(need, origin=each.origin) for need in role_dependencies(directory)]
-        return list(ready.values()), list(here.values())
+    def _role(self, wanted: Wanted, position: tuple[int, int]) -> Ready | Locked:
+        """Return the fetched role, or only its lock entry if the installed one stays."""
+        locked, old = self._entry(wanted), self._installed.get(wanted.name)
+        if old is None or self._work.options.upgrade:
+            return self._fetch(wanted, locked, position)
+        content_hash = tree_hash(old.path, leave_out=INFO.as_posix())
+        if wanted.name in self._locked:
+            if locked and locked.source == INSTALLED and not (old.path / INFO).exists():
+                return locked  # a working copy, which its owner edits
+            same = locked and (old.version or NO_VERSION) == locked.version and content_hash in locked.hashes
+            return locked if locked and same and not locked.is_local else self._fetch(wanted, locked, position)
+        if wanted.version not in {"", old.version}:
+            message = f"the role {wanted.name} is there in version {old.version or 'unknown'}"
+            raise ContentError.of("other-version", message, wanted.origin, help="--force replaces it")
+        if self._work.project and not self._work.options.offline and (old.path / INFO).exists():
+            with suppress(NotThereError):  # lock what the source has: the installed files may have been edited
+                same_version = replace(wanted, version=old.version) if wanted.type is Origins.GALAXY else wanted
+                entry = self._fetch(same_version, None, position).locked
+                self._work.warn_if_edited(entry, content_hash)
+                return entry
+        return Locked(Kind.ROLE, old.name, old.version or NO_VERSION, INSTALLED, (content_hash,))
 
-    def _is_there(self, wanted: Wanted, present: Mapping[str, there.Installed], locked: Locked | None) -> bool:
-        old = present.get(wanted.name)
-        if old is None or self._work.options.force or self._work.options.upgrade:
-            return False
-        if locked is not None:
-            return old.version == locked.version and _role_hash(old) in locked.hashes
-        return not wanted.version or old.version == wanted.version
+    def _entry(self, wanted: Wanted) -> Locked | None:
+        """Return the lock entry that meets the requirement. Raise ContentError if --frozen finds none."""
+        entry = self._locked.get(wanted.name)
+        if entry and wanted.version in {"", entry.version}:
+            by_name = wanted.type is Origins.GALAXY
+            if entry.by_name if by_name else entry.place in {INSTALLED, self._work.source_of(wanted)}:
+                return entry
+        if self._work.options.frozen:
+            has = f"has {entry.version} from {entry.place}" if entry else "does not have it"
+            raise not_locked(f"the role {wanted.name} is new or changed, the lock {has}", wanted.origin)
+        return None
 
-    def _role(self, wanted: Wanted, scratch: Path, locked: Locked | None) -> Ready:
-        if not is_role_name(wanted.name):
-            raise ContentError.of("requirements", f"'{wanted.name}' is no name of a role", wanted.origin)
-        scratch.mkdir()
-        unpacked, archive = scratch / "unpacked", scratch / "role.tar.gz"
+    def _fetch(self, wanted: Wanted, locked: Locked | None, position: tuple[int, int]) -> Ready:
+        scratch = self._scratch / wanted.name
+        scratch.mkdir(parents=True)
+        directory, target = scratch / wanted.name, scratch / f"{wanted.name}.tar.gz"
         if wanted.type is Origins.GALAXY:
-            return self._served(wanted, archive, unpacked, locked)
-        version, source = wanted.version, wanted.place
+            version = locked.version if locked and locked.version != NO_VERSION else wanted.version
+            return self._served(replace(wanted, version=version), target, directory, position)
+        if locked and (archive := self._work.mirrored(locked, target, position)):
+            return _ready(wanted.name, locked.version, locked.source, directory, archive)
+        version, source, archive = wanted.version, self._work.source_of(wanted), None
         if wanted.type is Origins.GIT:
-            self._work.check_online(wanted)
-            self._work.say(f"cloning {wanted.place}")
-            pinned = locked.source.partition(COMMIT)[2] if locked else ""
-            commit = clone(wanted.place, pinned or version, unpacked)
-            source, version = f"{FROM_GIT}{wanted.place}{COMMIT}{commit}", version or commit
+            commit = self._work.clone(wanted, locked.commit if locked else "", directory)
+            version, source = version or commit, source + COMMIT + commit
         elif wanted.type is Origins.DIR:
-            shutil.copytree(wanted.place, unpacked, symlinks=True)
+            shutil.copytree(wanted.place, directory, symlinks=True, ignore=shutil.ignore_patterns(".git", ".hg"))
         else:
-            self._work.get(wanted, archive)
-            return _unpacked(wanted.name, version, source, archive, unpacked)
-        root = role_root(unpacked)
-        return _ready(wanted.name, version, source, root, (tree_hash(root),), None)
+            stored = self._work.stored(Kind.ROLE, wanted.name, version) if wanted.type is Origins.URL else None
+            archive = stored or self._work.get(wanted, target, position)
+        return _ready(wanted.name, version, source, directory, archive)
 
-    def _served(self, wanted: Wanted, archive: Path, unpacked: Path, locked: Locked | None) -> Ready:
-        sources, name = self._work.sources, wanted.place or wanted.name
-        server, release = sources.role(name, locked.version if locked else wanted.version)
-        own = self._work.archive(Kind.ROLE, sources.address(name), release.version)
-        if own is None:
-            self._work.fetch(release, server, archive)
-        ready = _unpacked(wanted.name, release.version, server.url, own or archive, unpacked)
+    def _served(self, wanted: Wanted, target: Path, directory: Path, position: tuple[int, int]) -> Ready:
+        work, name = self._work, wanted.place or wanted.name
+        server, release = work.sources.role(name, wanted.version)
+        archive = work.stored(Kind.ROLE, name, release.version) or work.fetch(server, release, target, position)
+        ready = _ready(wanted.name, release.version, server.url, directory, archive)
         check_announced(ready, release)
-        return ready
+        return replace(ready, served_as=name)
 
 
-def _unpacked(name: str, version: str, source: str, archive: Path, directory: Path) -> Ready:
-    unpack(archive, directory)
+def _ready(name: str, version: str, source: str, directory: Path, archive: Path | None) -> Ready:
+    """Return the role in `directory`, unpacking `archive` there first if there is one."""
+    if archive:
+        unpack(archive, directory)
     root = role_root(directory)
-    return _ready(name, version, source, root, (f"zh:{sha256_of(archive)}", tree_hash(root)), archive)
-
-
-def _ready(  # noqa: PLR0917  # what the lock says
-    name: str, version: str, source: str, root: Path, hashes: tuple[str, ...], archive: Path | None
-) -> Ready:
-    return Ready(Locked(Kind.ROLE, name, version or "-", source, hashes), root, version or "-", archive)
+    remove_bytecode(root)
+    hashes = (tree_hash(root, leave_out=INFO.as_posix()), *([f"zh:{sha256_of(archive)}"] if archive else []))
+    return Ready(Locked(Kind.ROLE, name, version or NO_VERSION, source, hashes), root, archive)
 
 
 def write_info(root: Path, version: str) -> None:
     """Note in the role at `root` what was installed, and when, as `ansible-galaxy` does."""
     now = dt.datetime.now(dt.UTC).strftime("%a %d %b %Y %H:%M:%S")
-    path = root / there.INFO
+    path = root / INFO
+    if path.is_symlink() or path.parent.is_symlink() or path.is_dir() or path.parent.is_file():
+        raise ContentError.of("hostile-archive", f"{INFO} is not a plain file in this role", help="tell its author")
     path.parent.mkdir(exist_ok=True)
-    if path.is_symlink() or path.parent.is_symlink():
-        raise ContentError.of("hostile-archive", f"{there.INFO} is a link in this role", help="tell its author")
-    path.write_text(f"install_date: '{now}'\nversion: '{'' if version == '-' else version}'\n", encoding="utf-8")
-
-
-def _role_hash(each: there.Installed) -> str:
-    return tree_hash(each.path, leave_out=there.INFO.as_posix())
+    quoted = json.dumps("" if version == NO_VERSION else version)
+    path.write_text(f"install_date: '{now}'\nversion: {quoted}\n", encoding="utf-8")

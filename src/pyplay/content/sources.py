@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, TypeVar
 from urllib.parse import urlsplit
 
 from pyplay.content.faults import ContentError, NotThereError
-from pyplay.content.names import DEFAULT_HOST, address_of
+from pyplay.content.mirror_names import mirror_name, mirror_versions
+from pyplay.content.names import DEFAULT_HOST, Kind, address_of
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.content.lock import Locked
     from pyplay.content.names import Address
     from pyplay.content.server import Release, Server
 
@@ -83,9 +86,25 @@ class Sources:
         """Return where the collection `name` comes from."""
         return self._home(name)[0]
 
-    def known_home(self, name: str) -> str:
-        """Return the URL of the source of `name` if one was asked, else ""."""
-        return self._homes[name][0].url if name in self._homes else ""
+    def copy_of(self, entry: Locked) -> tuple[Server, Release] | None:
+        """Return the first mirror that has exactly the content of `entry`, and its release."""
+        address = self.address(mirror_name(entry.name))
+
+        def ask(server: Server) -> Release:
+            for version in mirror_versions(entry):
+                if entry.kind is Kind.COLLECTION and version not in server.versions(address):
+                    break
+                with suppress(NotThereError):
+                    release = (server.role if entry.kind is Kind.ROLE else server.release)(address, version)
+                    if entry.content_hash in release.hashes:
+                        return release
+            raise NotThereError.of("not-found", f"{server.url} does not have the {entry}")
+
+        return self.ask_mirrors(str(address), ask)
+
+    def ask_mirrors(self, name: str, ask: Callable[[Server], _T]) -> tuple[Server, _T] | None:
+        """Return the first mirror for `name` for which `ask` does not raise NotThereError, and the answer."""
+        return self._ask([each for each in self._of(name) if not each.direct], ask)
 
     def role(self, name: str, version: str) -> tuple[Server, Release]:
         """Return the first source that has the role, and its release."""
@@ -98,12 +117,19 @@ class Sources:
         return self._homes[name]
 
     def _first(self, name: str, kind: str, ask: Callable[[Server], _T]) -> tuple[Server, _T]:
+        sources = self._of(name)
+        if answer := self._ask(sources, ask):
+            return answer
         if self._offline:
             message = f"the {kind} {name} is not installed, and --offline asks no server"
-            raise ContentError.of("offline", message, help="install it once without --offline")
-        asked: list[str] = []
-        for source in self._of(name):
-            asked.append(source.server.url)
+            raise NotThereError.of("offline", message, help="install it once without --offline")
+        asked = ", ".join(each.server.url for each in sources) or "any source: none is asked for it"
+        raise NotThereError.of("not-found", f"there is no {kind} {name} at {asked}", help="check its name and version")
+
+    def _ask(self, sources: Sequence[Source], ask: Callable[[Server], _T]) -> tuple[Server, _T] | None:
+        for source in sources:
+            if self._offline and not source.server.url.startswith("file:"):
+                continue
             try:
                 return source.server, ask(source.server)
             except NotThereError:
@@ -112,8 +138,7 @@ class Sources:
                 if not source.next_on_error:
                     raise
                 self._say(f"warning: {error}; the next source is asked")
-        message = f"there is no {kind} {name} at {', '.join(asked) or 'any source: none is asked for it'}"
-        raise NotThereError.of("not-found", message, help="see whether its name is right")
+        return None
 
     def _of(self, name: str) -> list[Source]:
         """Return the sources that are asked for `name`, in their order."""

@@ -8,6 +8,7 @@ from __future__ import annotations
 import ssl
 import urllib.error
 import urllib.request
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.faults import ContentError
@@ -27,7 +28,6 @@ class Transport:
 
     def __init__(self, timeout: float, *, verify: bool, https_only: bool) -> None:
         self._timeout, self._verify, self._https_only = timeout, verify, https_only
-        self._opener: urllib.request.OpenerDirector | None = None
 
     def open(self, url: str, headers: Mapping[str, str], authorization: Callable[[str], str]) -> Any:
         """Return the answer of the server, after redirects.
@@ -75,12 +75,11 @@ class Transport:
         return checked_url(following, https_only=self._https_only)
 
     def _one(self, url: str, headers: Mapping[str, str]) -> Any:
-        if self._opener is None:
-            self._opener = self._built()
         request = urllib.request.Request(url, headers=dict(headers))  # noqa: S310  # as checked
         return self._opener.open(request, timeout=self._timeout)
 
-    def _built(self) -> urllib.request.OpenerDirector:
+    @cached_property
+    def _opener(self) -> urllib.request.OpenerDirector:
         context = ssl.create_default_context()
         if not self._verify:
             context.check_hostname, context.verify_mode = False, ssl.CERT_NONE

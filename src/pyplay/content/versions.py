@@ -17,6 +17,8 @@ if TYPE_CHECKING:
 _SEMVER = re.compile(
     r"(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)\.(0|[1-9][0-9]*)(?:-([0-9A-Za-z.-]+))?(?:\+[0-9A-Za-z.-]+)?", re.ASCII
 )
+_SHORT = re.compile(r"[0-9]+(?:\.[0-9]+)?", re.ASCII)
+_TAG = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]{0,127}", re.ASCII)
 _CLAUSE = re.compile(r"\s*(==|!=|>=|<=|=|>|<)?\s*(\S+)\s*")
 _COMPARE: dict[str, Callable[[Any, Any], bool]] = {
     "==": operator.eq,
@@ -91,14 +93,30 @@ def _clause(text: str) -> tuple[str, Version]:
     if match is None:
         raise ValueError(f"'{text.strip()}' is no condition such as >=1.2.3")
     sign = match[1] or "=="
-    return "==" if sign == "=" else sign, Version(match[2])
+    bound = ".".join([*match[2].split("."), "0", "0"][:3]) if _SHORT.fullmatch(match[2]) else match[2]
+    return "==" if sign == "=" else sign, Version(bound)
 
 
-def newest_role(names: Iterable[str]) -> str:
-    """Return the newest of the versions of a role, which are tags of any form; "" of none."""
+def is_version(text: str) -> bool:
+    """Whether `text` is a semantic version."""
+    return len(text) <= _LONGEST and _SEMVER.fullmatch(text) is not None
 
-    def key(name: str) -> tuple[Any, ...]:
-        words = name.removeprefix("v").replace("-", ".").split(".")
-        return tuple((1, int(word), "") if word.isdecimal() else (0, 0, word) for word in words)
 
-    return max(names, key=key, default="")
+def is_tag(text: str) -> bool:
+    """Whether a mirror can list `text` as the version of a role: VERSION.json must be a plain, unused file name."""
+    return text != "index" and _TAG.fullmatch(text) is not None
+
+
+def tag_order(tag: str) -> tuple[Any, ...]:
+    """Return the sort key of a version of any form: numbered ones after other names, releases after pre-releases."""
+    text = tag.removeprefix("v")
+    if is_version(text):
+        *numbers, pre = Version(text).key
+        return tuple((1, number, "") for number in numbers), pre, tag
+    words = re.split(r"[.-]", text[:_LONGEST])
+    return tuple((1, int(word), "") if word.isdecimal() else (0, 0, word) for word in words), (1,), tag
+
+
+def newest_role(tags: Iterable[str]) -> str:
+    """Return the newest of the versions of a role, "" if there is none."""
+    return max(tags, key=tag_order, default="")

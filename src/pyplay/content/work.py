@@ -2,19 +2,25 @@
 
 from __future__ import annotations
 
+import re
 import shutil
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
+from pathlib import Path
 from types import MappingProxyType
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol, TypeVar
 
 from pyplay.content.faults import ContentError
+from pyplay.content.metadata import sha256_of
+from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import Origins
+from pyplay.content.repository import clone
 from pyplay.content.signatures import Keys
+from pyplay.content.urls import shown
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping
-    from pathlib import Path
+    from collections.abc import Callable, Generator, Mapping, Sequence
 
     from pyplay.content.lock import Locked
     from pyplay.content.names import Address, Kind, Wanted
@@ -23,73 +29,130 @@ if TYPE_CHECKING:
     from pyplay.content.watcher import Watcher
     from pyplay.content.web import Web
 
-    Locks = Mapping[tuple[Kind, str], Locked]
-    """What a lock holds, by kind and name."""
-
-FROM_GIT, COMMIT = "git+", "@commit:"
+_Item = TypeVar("_Item")
+_Result = TypeVar("_Result")
+_LOGIN = re.compile(r"^(https?://)[^/]*@")
+AT_ONCE = 4
+"""How many downloads run side by side."""
 
 
 @dataclass(frozen=True, slots=True)
 class Options:
-    """How it is installed."""
+    """The options of the command line. With `frozen` only the lock counts; with `locked` it must not change."""
 
     force: bool = False
     upgrade: bool = False
     dependencies: bool = True
     pre: bool = False
     offline: bool = False
+    frozen: bool = False
+    locked: bool = False
     keys: Keys = Keys()
 
 
 @dataclass(frozen=True, slots=True)
 class Ready:
-    """A collection or role that stands in whole in `directory`, packed in `archive`, and what the lock says of it.
+    """A role or collection that is unpacked and checked in `directory`, with its lock entry.
 
-    `dependencies` and `signatures` are what a mirror tells of a collection beside.
+    `served_as` is a role's name on its server, which a requirement may install under another.
     """
 
     locked: Locked
     directory: Path
-    shown_version: str
     archive: Path | None = None
     dependencies: Mapping[str, str] = MappingProxyType({})
     signatures: tuple[str, ...] = ()
+    served_as: str = ""
+
+
+class Store(Protocol):
+    """Keeps archives from one run to the next: the mirror that is being built."""
+
+    def archive(self, kind: Kind, address: Address, version: str, content_hash: str = "") -> Path | None:
+        """Return the archive of a version, None if it is missing or has another `content_hash`."""
+        ...
+
+    def download_path(self, url: str, name: str) -> Path:
+        """Return where to download `url` as the file `name`, so that a later run can resume."""
+        ...
 
 
 @dataclass(frozen=True, slots=True)
 class Work:
-    """What is worked with. `watcher` is told of each step; `archive` returns an archive that need not be fetched."""
+    """The means of fetching. `project` is the directory of the lock, None if no lock is used."""
 
     sources: Sources
     web: Web
     options: Options
     watcher: Watcher
-    archive: Callable[[Kind, Address, str], Path | None] = lambda _kind, _address, _version: None
+    project: Path | None = None
+    store: Store | None = None
 
     def say(self, line: str) -> None:
-        """Tell of a step."""
+        """Report a step."""
         self.watcher.say(line)
 
-    def fetch(self, release: Release, server: Server, target: Path, *, number: int = 1, count: int = 1) -> None:
-        """Fetch the archive of a release from its server, `number` of `count`, to `target`."""
-        with self._watched(f"{release.name} {release.version} from {server.url}", number, count) as progress:
-            server.fetch(release, target, progress)
+    def warn_if_edited(self, entry: Locked, installed_hash: str) -> None:
+        """Warn if installed files differ from the entry that is about to be locked for them."""
+        if installed_hash not in entry.hashes:
+            self.say(f"warning: the installed {entry} differs from its source; the next install will replace it")
 
-    def get(self, wanted: Wanted, archive: Path) -> None:
-        """Write the archive that a URL or path names to `archive`."""
+    def source_of(self, wanted: Wanted) -> str:
+        """Return the place of `wanted` as the lock names it: paths relative to the project, and no passwords."""
+        place = _LOGIN.sub(r"\1", wanted.place).rstrip("/")
+        path = Path(place).absolute()
+        if ":" not in place and self.project and path.is_relative_to(self.project):
+            place = f"./{path.relative_to(self.project)}"
+        if wanted.type is not Origins.GIT:
+            return place
+        subdirectory = f"#{wanted.subdirectory}" if wanted.subdirectory else ""
+        return f"{wanted.scm}+{place}{subdirectory}" + (f",{wanted.version}" if wanted.version else "")
+
+    def stored(self, kind: Kind, name: str, version: str, content_hash: str = "") -> Path | None:
+        """Return the archive of a version if the store has it."""
+        address = self.sources.address(mirror_name(name))
+        return self.store.archive(kind, address, version, content_hash) if self.store else None
+
+    def mirrored(self, entry: Locked, target: Path, position: tuple[int, int]) -> Path | None:
+        """Return an archive with the content of `entry` from the store or a mirror, None if neither has one."""
+        if entry.is_local:
+            return None
+        for version in mirror_versions(entry):
+            if archive := self.stored(entry.kind, entry.name, version, entry.content_hash):
+                return archive
+        copy = self.sources.copy_of(entry)
+        return self.fetch(*copy, target, position) if copy else None
+
+    def fetch(self, server: Server, release: Release, target: Path, position: tuple[int, int]) -> Path:
+        """Return the archive of a release, downloaded to the store or to `target`. `position` is (number, count)."""
+        target = self.store.download_path(release.url, target.name) if self.store else target
+        if f"zh:{sha256_of(target)}" not in release.hashes:
+            with self._watched(f"{release.name} {release.version} from {server.url}", *position) as progress:
+                server.fetch(release, target, progress)
+        return target
+
+    def get(self, wanted: Wanted, target: Path, position: tuple[int, int]) -> Path:
+        """Return the archive that a URL or path names, copied to the store or to `target`."""
         if wanted.type is Origins.URL:
-            self.check_online(wanted)
-            with self._watched(wanted.place) as progress:
-                self.web.download(wanted.place, archive, progress=progress)
-            return
+            self._check_online(wanted)
+            target = self.store.download_path(wanted.place, target.name) if self.store else target
+            with self._watched(shown(wanted.place), *position) as progress:
+                self.web.download(wanted.place, target, progress=progress)
+            return target
         try:
-            shutil.copyfile(wanted.place, archive)
+            return shutil.copyfile(wanted.place, target)
         except (FileNotFoundError, IsADirectoryError, PermissionError) as error:
             message = f"{wanted.place} cannot be read: {error.strerror}"
             raise ContentError.of("no-file", message, wanted.origin, help="correct the path") from error
 
+    def clone(self, wanted: Wanted, commit: str, target: Path) -> str:
+        """Clone the repository of `wanted` at `commit`, or else at the wanted version; return the commit."""
+        self._check_online(wanted)
+        self.say(f"cloning {shown(wanted.place)}")
+        return clone(wanted.scm, wanted.place, commit or wanted.version, target)
+
     @contextmanager
-    def _watched(self, name: str, number: int = 1, count: int = 1) -> Generator[Progress]:
+    def _watched(self, name: str, number: int, count: int) -> Generator[Progress]:
         """Yield what is to be told how far the fetching of `name` is."""
         self.watcher.begin(name, number, count)
         try:
@@ -97,10 +160,10 @@ class Work:
         finally:
             self.watcher.end(name)
 
-    def check_online(self, wanted: Wanted) -> None:
+    def _check_online(self, wanted: Wanted) -> None:
         """Raise ContentError if no server may be asked for what is wanted."""
         if self.options.offline:
-            message = f"{wanted.place} is elsewhere, and --offline asks no server"
+            message = f"{shown(wanted.place)} is remote, and --offline asks no server"
             raise ContentError.of("offline", message, wanted.origin, help="install it without --offline")
 
 
@@ -109,5 +172,11 @@ def check_announced(ready: Ready, release: Release) -> None:
     known = {each.partition(":")[0] for each in ready.locked.hashes}
     for each in release.hashes:
         if each.partition(":")[0] in known and each not in ready.locked.hashes:
-            message = f"{release.name} {release.version} from {release.url} is not what was announced"
+            message = f"{release.name} {release.version} from {shown(release.url)} is not what was announced"
             raise ContentError.of("wrong-hash", message, help="tell who keeps the server; nothing was installed")
+
+
+def side_by_side(function: Callable[[_Item, tuple[int, int]], _Result], items: Sequence[_Item]) -> list[_Result]:
+    """Return `function(item, (number, count))` for each item, called in threads."""
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        return list(pool.map(function, items, [(number + 1, len(items)) for number in range(len(items))]))

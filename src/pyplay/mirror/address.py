@@ -8,14 +8,13 @@ from __future__ import annotations
 import re
 
 from pyplay.content.faults import ContentError
-from pyplay.content.versions import Version
+from pyplay.content.versions import is_version
 from pyplay.startup.dataclass import dataclass
 
 DEFAULT_HOST, DEFAULT_NAMESPACE = "registry.terraform.io", "hashicorp"
 _LABEL = re.compile(r"[a-z0-9](?:[a-z0-9-]*[a-z0-9])?", re.ASCII)
 _PART = re.compile(r"[a-z0-9](?:[a-z0-9_-]*[a-z0-9])?", re.ASCII)
 _PLATFORM = re.compile(r"[a-z0-9]+_[a-z0-9]+", re.ASCII)
-_TAG = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+-]*", re.ASCII)
 _ARCHIVE = re.compile(r"terraform-provider-([^_/]+)_([^_/]+)_([a-z0-9]+_[a-z0-9]+)\.zip", re.ASCII)
 _HELP = "write HOSTNAME/NAMESPACE/TYPE, such as registry.terraform.io/hashicorp/random"
 
@@ -77,20 +76,6 @@ def read_archive_name(name: str) -> ArchiveName | None:
     if match is None or not _PART.fullmatch(match[1]) or not is_version(match[2]):
         return None
     return ArchiveName(match[1], match[2], match[3])
-
-
-def is_version(text: str) -> bool:
-    """Whether `text` is a semantic version."""
-    try:
-        Version(text)
-    except ValueError:
-        return False
-    return True
-
-
-def is_tag(text: str) -> bool:
-    """Whether `text` may be the version of a role, and the name of a document."""
-    return _TAG.fullmatch(text) is not None
 
 
 def is_platform(text: str) -> bool:

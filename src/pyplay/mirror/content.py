@@ -6,32 +6,31 @@ documents come last, the one that names the newest version after all that it lea
 
 from __future__ import annotations
 
-import re
 import shutil
 import tempfile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
-from urllib.parse import quote, unquote
+from urllib.parse import quote
 
-from pyplay.content.collections import Collections
+from pyplay.content.choice import choose
 from pyplay.content.faults import ContentError
 from pyplay.content.metadata import sha256_of
+from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import DEFAULT_HOST, Address, Kind, address_of
 from pyplay.content.pack import pack_role
-from pyplay.content.roles import Roles
 from pyplay.content.site import Archive, documents, role_documents
-from pyplay.content.versions import Version
-from pyplay.mirror.address import is_tag, is_version
+from pyplay.content.versions import is_tag, tag_order
 from pyplay.mirror.content_source import PLATFORM, directory_of
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
 from pyplay.mirror.layout import CONTENT
-from pyplay.mirror.staging import alone, copy_file, read_document, write_document
+from pyplay.mirror.staging import alone, copy_file, download_path, read_document, remove_downloads, write_document
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
+    from pyplay.content.lock import Locked, Locks
     from pyplay.content.names import Wanted
     from pyplay.content.work import Ready, Work
 
@@ -53,27 +52,48 @@ class ContentMirror:
     def __init__(self, root: Path) -> None:
         self.root = root
 
-    def archive(self, kind: Kind, address: Address, version: str) -> Path | None:
-        """Return the archive of a version that the mirror holds in whole, None if it does not."""
-        directory = self.root / directory_of(kind, address)
-        path = directory / f"{version}.json"
-        package = read_packages(read_document(path), str(path)).get(PLATFORM) if path.is_file() else None
-        archive = directory / unquote(package.url) if package else None
-        whole = package and archive and f"zh:{sha256_of(archive)}" in package.hashes
-        return archive if whole else None
+    @property
+    def base_url(self) -> str:
+        """The URL that an earlier build was given for the mirror, "" if there was none."""
+        path = self.root / CONTENT / _API
+        document: Any = read_document(path) if path.is_file() else None
+        return str(document.get("base_url") or "") if is_map(document) else ""
 
-    def publish(self, wanted: Sequence[Wanted], work: Work, base_url: str) -> None:
-        """Fetch what is wanted, with all that it depends on, and publish it beside what is there.
+    def is_at(self, place: str) -> bool:
+        """Whether a URL or path names this mirror."""
+        if "://" in place:
+            return place.rstrip("/") == self.base_url.rstrip("/")
+        return bool(place) and Path(place).resolve() == self.root.resolve()
 
-        `base_url` is where the mirror will be, for Galaxy's documents; where it is "", that of the last time holds.
-        """
-        with tempfile.TemporaryDirectory() as name:
-            scratch = Path(name)
-            ready = self._fetched(wanted, work, scratch)
-            with alone(self.root):
-                for kind, each in ready:
-                    self._add(kind, each, work, scratch)
-                self.write_galaxy(base_url)
+    def archive(self, kind: Kind, address: Address, version: str, content_hash: str = "") -> Path | None:
+        """Return the archive of a version, None if it is missing, damaged or has another `content_hash`."""
+        path = self.root / directory_of(kind, address) / f"{version}.json"
+        if not is_tag(version) or not path.is_file():
+            return None
+        archive, hashes = _package(path)
+        return archive if content_hash in {"", *hashes} and f"zh:{sha256_of(archive)}" in hashes else None
+
+    def download_path(self, url: str, name: str) -> Path:
+        """Return where to download `url` as the file `name`, so that a later build can resume."""
+        return download_path(self.root, CONTENT, url, name)
+
+    def publish(self, wanted: Sequence[Wanted], locks: Locks, work: Work) -> None:
+        """Fetch what is wanted, with all that it depends on, and publish it beside what is there."""
+        with alone(self.root), tempfile.TemporaryDirectory() as name:
+            fetched = choose(work, wanted, locks, dict.fromkeys(Kind, Path(name))).fetched
+            try:
+                for each in _dependencies_first(fetched):
+                    if added := self._add(each, work, Path(name)):
+                        users = ", ".join(other.locked.name for other in fetched if _needs(other, each))
+                        work.say(f"added {added}" + (f" (needed by {users})" if users else ""))
+            finally:
+                self._write_galaxy(self.base_url)
+            remove_downloads(self.root, CONTENT)
+
+    def move_to(self, base_url: str) -> None:
+        """Rewrite Galaxy's documents for a mirror that is served at `base_url`."""
+        with alone(self.root):
+            self._write_galaxy(base_url)
 
     def merge(self, other: ContentMirror, say: Callable[[str], None]) -> None:
         """Publish what another mirror holds, beside what is there. Raise ContentError if that mirror is damaged."""
@@ -83,13 +103,13 @@ class ContentMirror:
         with alone(self.root):
             for index in other.indexes():
                 self._merge(index, self.root / index.parent.relative_to(other.root), say)
-            self.write_galaxy("")
+            self._write_galaxy(self.base_url)
 
     def _merge(self, index: Path, directory: Path, say: Callable[[str], None]) -> None:
-        versions = read_index(read_document(index), str(index), any_version=True)
+        versions = _versions(index)
         for version in versions:
             document = read_document(index.with_name(f"{version}.json"))
-            source = index.with_name(unquote(read_packages(document, str(index))[PLATFORM].url))
+            source = _package(index.with_name(f"{version}.json"))[0]
             target = directory / source.name
             if not target.exists():
                 copy_file(source, target)
@@ -98,46 +118,42 @@ class ContentMirror:
                 message = f"{source} differs from {target}, which is published"
                 raise ContentError.of("changed-archive", message, help="locks hold the old hashes: keep one of them")
             write_document(directory / f"{version}.json", document)
-        own = directory / "index.json"
-        before = read_index(read_document(own), str(own), any_version=True) if own.is_file() else []
-        write_document(own, index_document(dict.fromkeys([*before, *versions])))
+        _list_versions(directory / "index.json", versions)
 
     def prune(self, keep: int, say: Callable[[str], None]) -> None:
         """Leave the newest `keep` versions of each role and collection; indexes forget the others before they go."""
         with alone(self.root):
             gone: list[tuple[Path, str]] = []
             for index in self.indexes():
-                versions = sorted(read_index(read_document(index), str(index), any_version=True), key=_order)
+                versions = sorted(_versions(index), key=tag_order)
                 old = versions[: max(0, len(versions) - keep)]
                 if old:
                     write_document(index, index_document(versions[len(old) :]))
                     gone += [(index, version) for version in old]
-            self.write_galaxy("")
+            self._write_galaxy(self.base_url)
             for index, version in gone:
                 self._remove(index, version)
                 say(f"removed {index.parent.relative_to(self.root / CONTENT)} {version}")
 
     def _remove(self, index: Path, version: str) -> None:
         path = index.with_name(f"{version}.json")
-        package = read_packages(read_document(path), str(path)).get(PLATFORM)
-        path.unlink(missing_ok=True)
-        if package is not None and "/" not in unquote(package.url):
-            index.with_name(unquote(package.url)).unlink(missing_ok=True)
-        namespace, name = index.parts[-3:-1]
-        shutil.rmtree(
-            self.root / CONTENT / f"api/v3/collections/{namespace}/{name}/versions/{version}", ignore_errors=True
-        )
+        kind, _, namespace, name = index.parts[-5:-1]
+        other_hosts = set(index.parents[3].glob(f"*/{namespace}/{name}/{path.name}")) - {path}
+        if kind == "collections" and not other_hosts:
+            document = self.root / CONTENT / f"api/v3/collections/{namespace}/{name}/versions/{version}"
+            shutil.rmtree(document, ignore_errors=True)
+        archive, _ = _package(path)
+        path.unlink()
+        archive.unlink(missing_ok=True)
 
     def indexes(self) -> list[Path]:
         """Return the indexes of all roles and collections."""
         root = self.root / CONTENT
         return [path for kind in Kind for path in sorted(root.glob(f"{kind}s/*/*/*/index.json"))]
 
-    def write_galaxy(self, base_url: str) -> None:
+    def _write_galaxy(self, url: str) -> None:
         """Write the documents that `ansible-galaxy` asks for; nothing where no base URL was ever named."""
         root = self.root / CONTENT
-        before: Any = read_document(root / _API) if (root / _API).is_file() else {}
-        url = base_url or str(before.get("base_url") or "")
         if not url:
             return
         at = url.rstrip("/") + "/" + CONTENT + "/"
@@ -162,54 +178,45 @@ class ContentMirror:
                 yield str(error)
 
     def _faults(self, index: Path) -> Iterator[str]:
-        for version in read_index(read_document(index), str(index), any_version=True):
+        for version in _versions(index):
             path = index.with_name(f"{version}.json")
-            package = read_packages(read_document(path), str(path)).get(PLATFORM)
-            archive = index.parent / unquote(package.url) if package else None
-            if package is None or archive is None or not archive.is_file():
+            archive, hashes = _package(path)
+            if not archive.is_file():
                 yield f"{path} has no archive"
-            elif f"zh:{sha256_of(archive)}" not in package.hashes:
+            elif f"zh:{sha256_of(archive)}" not in hashes:
                 yield f"{archive} is not what {path} lists"
 
-    def _fetched(self, wanted: Sequence[Wanted], work: Work, scratch: Path) -> list[tuple[Kind, Ready]]:
-        ready: list[tuple[Kind, Ready]] = []
-        choosers = {
-            Kind.COLLECTION: Collections(work, scratch / "none", ()).choose,
-            Kind.ROLE: Roles(work, scratch / "none").choose,
-        }
-        for kind, choose in choosers.items():
-            parts = [each for each in wanted if each.kind is kind]
-            (scratch / kind).mkdir()
-            ready += [(kind, each) for each in choose(parts, {}, scratch / kind, frozen=False)[0]]
-        return ready
-
-    def _add(self, kind: Kind, ready: Ready, work: Work, scratch: Path) -> None:
-        name, version = ready.locked.name, ready.locked.version
-        if name.count(".") != 1:
-            message = f"the role {name} has no owner, by which a mirror could name it"
-            raise ContentError.of("role-name", message, help=f"give it a name with one: `name: OWNER.{name}`")
-        if not is_tag(version) or version == "-":
-            message = f"the {kind} {name} has no version that a mirror could list: '{version}'"
-            raise ContentError.of("role-version", message, help="name one with `version:`")
-        address = work.sources.address(name)
-        directory = self.root / directory_of(kind, address)
-        source = ready.archive or pack_role(ready.directory, scratch / f"{name}-{version}.tar.gz")
-        between = "-" if kind is Kind.COLLECTION else "."
-        target = directory / f"{address.namespace}{between}{address.name}-{version}.tar.gz"
-        if not target.exists():
+    def _add(self, ready: Ready, work: Work, scratch: Path) -> str:
+        """Publish a role or collection; return its kind, name and version, "" if it was published already."""
+        entry = ready.locked
+        address = work.sources.address(mirror_name(ready.served_as or entry.name))
+        directory, version = self.root / directory_of(entry.kind, address), self._free_version(entry, address)
+        is_new = self.archive(entry.kind, address, version) is None
+        if is_new:
+            source = ready.archive or pack_role(ready.directory, scratch / "role.tar.gz")
+            between = "-" if entry.kind is Kind.COLLECTION else "."
+            target = directory / f"{address.namespace}{between}{address.name}-{version}.tar.gz"
+            sha256 = sha256_of(source)
+            if sha256_of(target) not in {"", sha256}:
+                message = f"the {entry} {version} differs from {target}, which is damaged"
+                raise ContentError.of("changed-archive", message, help="remove that file and build again")
             copy_file(source, target)
-            work.say(f"added {kind} {address} {version}")
-        elif sha256_of(source) != sha256_of(target):
-            message = f"{kind} {address} {version} differs from {target}, which is published"
-            raise ContentError.of("changed-archive", message, help="locks hold the old hashes: publish a new version")
-        hashes = (f"zh:{sha256_of(target)}", *(each for each in ready.locked.hashes if each.startswith("h1:")))
-        document = packages_document({PLATFORM: Package(quote(target.name, safe="+~"), hashes)})
-        if kind is Kind.COLLECTION:
-            document |= {"dependencies": dict(ready.dependencies), "signatures": list(ready.signatures)}
-        write_document(directory / f"{version}.json", document)
-        index = directory / "index.json"
-        before = read_index(read_document(index), str(index), any_version=True) if index.is_file() else []
-        write_document(index, index_document(dict.fromkeys([*before, version])))
+            package = Package(quote(target.name, safe="+~"), (entry.content_hash, f"zh:{sha256}"))
+            document = packages_document({PLATFORM: package})
+            if entry.kind is Kind.COLLECTION:
+                document |= {"dependencies": dict(ready.dependencies), "signatures": list(ready.signatures)}
+            write_document(directory / f"{version}.json", document)
+        _list_versions(directory / "index.json", [version])
+        return f"{entry.kind} {address} {version}" if is_new else ""
+
+    def _free_version(self, entry: Locked, address: Address) -> str:
+        """Return the version to list `entry` under. Raise ContentError if other content is published under it."""
+        for version in mirror_versions(entry):
+            path = self.root / directory_of(entry.kind, address) / f"{version}.json"
+            if not path.is_file() or entry.content_hash in _package(path)[1]:
+                return version
+        message = f"the {entry} {entry.version} differs from what is published under that version"
+        raise ContentError.of("changed-archive", message, help="locks hold the old hashes: publish a new version")
 
     def _published(self) -> Iterator[_Published]:
         """Yield all versions, those of the usual host first, so that they win where names meet."""
@@ -217,28 +224,49 @@ class ContentMirror:
         for index in sorted(self.indexes(), key=lambda path: path.relative_to(root).parts[1] != DEFAULT_HOST):
             kind, host, namespace, name = index.relative_to(root).parts[:4]
             address = address_of(f"{namespace}.{name}", host)
-            for version in read_index(read_document(index), str(index), any_version=True):
+            for version in _versions(index):
                 path = index.with_name(f"{version}.json")
-                archive = _archive(address, version, read_document(path), path, root)
+                archive = _archive(address, version, path, root)
                 if archive is not None:
                     yield _Published(Kind(kind.removesuffix("s")), address, archive)
 
 
-def _order(version: str) -> tuple[Any, ...]:
-    """Return what versions are ordered by: semantic ones after other tags."""
-    if is_version(version):
-        return 1, Version(version).key, version
-    words = re.split(r"[.-]", version.removeprefix("v"))
-    return 0, tuple((1, int(word), "") if word.isdecimal() else (0, 0, word) for word in words), version
+def _versions(index: Path) -> list[str]:
+    return read_index(read_document(index), str(index), any_version=index.parts[-5] == "roles")
 
 
-def _archive(address: Address, version: str, document: Any, path: Path, root: Path) -> Archive | None:
-    package = read_packages(document, str(path)).get(PLATFORM)
-    if package is None:
+def _list_versions(index: Path, versions: Sequence[str]) -> None:
+    before = _versions(index) if index.is_file() else []
+    write_document(index, index_document(sorted({*before, *versions}, key=tag_order)))
+
+
+def _package(path: Path) -> tuple[Path, tuple[str, ...]]:
+    """Return the archive that the `VERSION.json` at `path` names, and its hashes."""
+    package = read_packages(read_document(path), str(path)).get(PLATFORM)
+    archive = package.file_in(path.parent) if package else None
+    if package is None or archive is None or not archive.name.endswith(".tar.gz"):
+        raise ContentError.of("bad-mirror", f"{path} has no archive in its directory", help="remove it and build again")
+    return archive, package.hashes
+
+
+def _needs(user: Ready, other: Ready) -> bool:
+    return user.locked.kind is other.locked.kind and other.locked.name in user.dependencies
+
+
+def _dependencies_first(fetched: Sequence[Ready]) -> Iterator[Ready]:
+    """Yield each one after those that it needs, so that readers can install whatever they see; cycles in any order."""
+    left = list(fetched)
+    while left:
+        free = (number for number, each in enumerate(left) if not any(_needs(each, other) for other in left))
+        yield left.pop(next(free, 0))
+
+
+def _archive(address: Address, version: str, path: Path, root: Path) -> Archive | None:
+    file, hashes = _package(path)
+    if not file.is_file():
         return None
-    file = path.with_name(unquote(package.url))
-    status = file.stat()
-    sha256 = next((each[3:] for each in package.hashes if each.startswith("zh:")), "")
+    status, document = file.stat(), read_document(path)
+    sha256 = next((each[3:] for each in hashes if each.startswith("zh:")), "")
     needs, signatures = document.get("dependencies"), document.get("signatures")
     return Archive(
         str(address), version, file.relative_to(root).as_posix(), sha256, status.st_size, status.st_mtime,

@@ -15,10 +15,11 @@ from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.metadata import sha256_of
 from pyplay.content.names import Kind
 from pyplay.content.server import Release
-from pyplay.content.urls import resolved
+from pyplay.content.urls import resolved, shown
 from pyplay.content.versions import newest_role
 from pyplay.mirror.documents import read_index, read_packages
 from pyplay.mirror.layout import CONTENT
+from pyplay.mirror.network import NetworkMirror
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -41,6 +42,7 @@ class MirrorServer:
     def __init__(self, url: str, web: Web, *, unverified: bool = False) -> None:
         self.name, self.url = "", url if url.endswith("/") else url + "/"
         self._web, self._unverified = web, unverified
+        self.providers = NetworkMirror(self.url, web, unverified=unverified)
 
     def versions(self, address: Address) -> list[str]:
         """Return the versions of a collection that the mirror lists."""
@@ -56,15 +58,17 @@ class MirrorServer:
         if version and version not in versions:
             message = f"{self.url} has no version {version} of the role {address}"
             raise NotThereError.of("not-found", message, help=f"there are {', '.join(versions) or 'none'}")
+        if not versions:
+            raise NotThereError.of("not-found", f"{self.url} has no version of the role {address}")
         return self._release(Kind.ROLE, address, version or newest_role(versions))
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
         """Write the archive to `target`. Raise ContentError if it is not what was announced."""
         sha256 = self._web.download(release.url, target, progress=progress)
         announced = [each for each in release.hashes if each.startswith("zh:")]
-        if announced and f"zh:{sha256}" not in announced:
+        if any(each != f"zh:{sha256}" for each in announced):
             target.unlink(missing_ok=True)
-            message = f"{release.name} {release.version} from {release.url} is not what {self.url} announces"
+            message = f"{release.name} {release.version} from {shown(release.url)} is not what {self.url} announces"
             raise ContentError.of("wrong-hash", message, help="tell who keeps the mirror; nothing was installed")
 
     def _versions(self, kind: Kind, address: Address) -> list[str]:
@@ -86,7 +90,7 @@ class MirrorServer:
         self._check_hashes(package.hashes, where)
         link = resolved(where, package.url)
         if urlsplit(link).scheme != urlsplit(self.url).scheme:
-            message = f"{where} leads to {link}"
+            message = f"{where} leads to {shown(link)}"
             raise ContentError.of(
                 "insecure-archive", message, help="tell who keeps the mirror: https:// alone is taken"
             )

@@ -6,14 +6,17 @@ Source: the provider network mirror protocol.
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
+from urllib.parse import unquote
 
 from pyplay.content.faults import ContentError
-from pyplay.mirror.address import is_platform, is_tag, is_version
+from pyplay.content.versions import is_tag, is_version
+from pyplay.mirror.address import is_platform
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
+    from pathlib import Path
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,6 +25,11 @@ class Package:
 
     url: str
     hashes: tuple[str, ...]
+
+    def file_in(self, directory: Path) -> Path | None:
+        """Return the archive in the directory of its document, None if the URL leads elsewhere."""
+        name = unquote(self.url)
+        return None if set(name) & set("/:\0") or name.startswith(".") else directory / name
 
 
 def read_index(data: Any, place: str, *, any_version: bool = False) -> list[str]:

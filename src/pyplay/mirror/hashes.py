@@ -17,7 +17,7 @@ from pyplay.diagnostics.render import escape
 from pyplay.mirror.archives import read_entries
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Collection, Iterable
     from pathlib import Path
 
     from pyplay.mirror.archives import Entry
@@ -65,6 +65,12 @@ def check_hashes(path: Path, listed: Iterable[str], name: str, *, unverified: bo
                 "wrong-hash", f"{name} has {have}, but {escape(each)[:100]} is listed",
                 help="do not use this archive; get it again from where it was published",
             )  # fmt: skip
+
+
+def contradict(one: Iterable[str], other: Collection[str]) -> bool:
+    """Whether two lists of hashes cannot be of the same archive: they differ in a scheme that both have."""
+    schemes = {each.partition(":")[0] for each in other}
+    return any(each.partition(":")[0] in schemes and each not in other for each in one)
 
 
 def _h1(path: Path) -> str:

@@ -6,21 +6,20 @@ An archive is there before its `VERSION.json` names it, and that before `index.j
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
-from urllib.parse import quote, unquote
+from urllib.parse import quote
 
 from pyplay.content.faults import ContentError
 from pyplay.content.metadata import sha256_of
-from pyplay.content.versions import Version
-from pyplay.mirror.address import Address, ArchiveName, is_version, read_address, read_archive_name
+from pyplay.mirror.address import Address, ArchiveName, read_address, read_archive_name
 from pyplay.mirror.archives import check_names, has_directories, read_entries
+from pyplay.mirror.constraints import order_of
 from pyplay.mirror.documents import Package, index_document, packages_document, read_index, read_packages
-from pyplay.mirror.hashes import archive_hashes, check_hashes
+from pyplay.mirror.hashes import archive_hashes, check_hashes, contradict
 from pyplay.mirror.staging import alone, copy_file, move_file, read_document, write_document
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Sequence
-    from contextlib import AbstractContextManager
+    from collections.abc import Callable, Iterable, Iterator, Mapping
     from pathlib import Path
 
 
@@ -61,8 +60,7 @@ class Layout:
 
     def archive(self, address: Address, package: Package) -> Path | None:
         """Return the path of an archive, None where its URL leads out of the directory."""
-        name = unquote(package.url)
-        return None if "/" in name or ":" in name or name.startswith(".") else self._directory(address) / name
+        return package.file_in(self._directory(address))
 
     def publish(self, sources: Iterable[Source], say: Callable[[str], None]) -> None:
         """Publish archives, beside those that are there. Raise ContentError for one that differs from what is there."""
@@ -73,23 +71,19 @@ class Layout:
             for address, group in sorted(by_address.items(), key=lambda item: str(item[0])):
                 self._publish(address, group, say)
 
-    def alone(self) -> AbstractContextManager[None]:
-        """Return what holds the right to change the mirror."""
-        return alone(self.root)
+    def published(self, address: Address, version: str) -> dict[str, Package]:
+        """Return the packages of a version whose archives exist, by platform."""
+        packages = self.packages(address, version).items()
+        return {key: each for key, each in packages if (path := self.archive(address, each)) and path.is_file()}
 
-    def published(self, address: Address, version: str) -> list[str]:
-        """Return the platforms of a version of which the archive is there."""
-        packages = self.packages(address, version)
-        paths = {platform: self.archive(address, package) for platform, package in packages.items()}
-        return [platform for platform, path in paths.items() if path is not None and path.is_file()]
-
-    def add_version(self, address: Address, sources: Sequence[Source], say: Callable[[str], None]) -> None:
-        """Move checked archives of one version into the mirror and tell of them; the index is left as it is."""
-        version = sources[0].name.version
+    def add_version(
+        self, address: Address, version: str, sources: Mapping[Source, tuple[str, ...]], say: Callable[[str], None]
+    ) -> None:
+        """Move the checked archives of a version, with their hashes, into the mirror; the index is left as it is."""
         old = self.packages(address, version)
         new = dict(old)
-        for each in sources:
-            new[each.name.platform] = self._moved(each, old.get(each.name.platform))
+        for each, hashes in sources.items():
+            new[each.name.platform] = self._moved(each, hashes, old.get(each.name.platform))
         if new != old:
             write_document(self._directory(address) / f"{version}.json", packages_document(new))
         for each in sources:
@@ -158,16 +152,15 @@ class Layout:
             old = self.packages(address, version)
             new = dict(old)
             for each in sources:
-                new[each.name.platform] = self._add(directory, each, old.get(each.name.platform), say)
+                new[each.name.platform] = self._add(directory, each, new.get(each.name.platform), say)
             if new != old:
                 write_document(directory / f"{version}.json", packages_document(new))
         self.list_versions(address, by_version)
 
-    def _moved(self, source: Source, old: Package | None) -> Package:
+    def _moved(self, source: Source, hashes: tuple[str, ...], old: Package | None) -> Package:
         """Return the archive `source`, moved into the mirror. Raise ContentError where another one is published."""
         target = self._directory(source.address) / str(source.name)
-        hashes = archive_hashes(source.path)
-        if old is not None and not set(old.hashes) & set(hashes):
+        if old is not None and contradict(old.hashes, hashes):
             raise _changed(source.path, target)
         move_file(source.path, target)
         return old or Package(quote(target.name, safe="+~"), hashes)
@@ -179,9 +172,12 @@ class Layout:
                 raise _changed(source.path, target)
             return old
         check_archive(source.path, source.address.type, say)
+        hashes = archive_hashes(source.path)
+        if old is not None and contradict(old.hashes, hashes):
+            raise _changed(source.path, target)
         copy_file(source.path, target)
         say(f"added {source.address} {source.name.version} {source.name.platform}")
-        return Package(quote(target.name, safe="+~"), archive_hashes(target))
+        return Package(quote(target.name, safe="+~"), hashes)
 
     def _directory(self, address: Address) -> Path:
         return self.root / str(address)
@@ -266,4 +262,4 @@ def _address_of(directory: Path, root: Path) -> Address:
 
 
 def _ordered(versions: Iterable[str]) -> list[str]:
-    return sorted(filter(is_version, versions), key=lambda each: (Version(each).key, each))
+    return sorted(versions, key=order_of)

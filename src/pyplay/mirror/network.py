@@ -18,18 +18,21 @@ from pyplay.mirror.provider_source import no_platform
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from pyplay.content.server import Progress
     from pyplay.content.web import Web
     from pyplay.mirror.address import Address
-    from pyplay.mirror.provider_source import Progress
 
 _HELP = "write https://HOST/PATH/"
 
 
 class NetworkMirror:
-    """The mirror at `url`; with `unverified`, archives for which it lists no hash are taken."""
+    """The mirror at `url`; with `unverified`, archives for which it lists no hash are taken.
+
+    A directory is read by its `file:` URL, with a DirectoryWeb.
+    """
 
     def __init__(self, url: str, web: Web, *, unverified: bool = False) -> None:
-        self.url = base_url(url)
+        self.url = url if url.startswith("file:") else base_url(url)
         self.shown = shown(self.url)
         self._web, self._unverified = web, unverified
         self._packages = cache(self._ask)
@@ -78,6 +81,8 @@ class NetworkMirror:
     def _link(self, where: str, url: str) -> str:
         """Return where an archive is: relative to its document, after the redirects that led there."""
         link = resolved(where, url)
+        if self.url.startswith("file:"):
+            return link
         if urlsplit(link).scheme != "https":
             message = f"{shown(where)} leads to {shown(link)}, which is not https"
             raise ContentError.of("insecure-archive", message, help="tell who keeps the mirror")

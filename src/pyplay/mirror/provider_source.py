@@ -7,12 +7,11 @@ from typing import TYPE_CHECKING, Protocol
 from pyplay.content.faults import ContentError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
+    from collections.abc import Iterable
     from pathlib import Path
 
+    from pyplay.content.server import Progress
     from pyplay.mirror.address import Address
-
-    Progress = Callable[[int, int | None], None]
 
 
 class ProviderSource(Protocol):

@@ -12,7 +12,8 @@ from urllib.parse import quote
 
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.urls import checked_url, resolved, shown
-from pyplay.mirror.address import is_platform, is_version
+from pyplay.content.versions import is_version
+from pyplay.mirror.address import is_platform
 from pyplay.mirror.provider_source import no_platform
 from pyplay.mirror.signing import check_signature
 from pyplay.source.shapes import is_list, is_map
@@ -22,14 +23,15 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
+    from pyplay.content.server import Progress
     from pyplay.content.web import HttpWeb
     from pyplay.mirror.address import Address
-    from pyplay.mirror.provider_source import Progress
 
 _SERVICE = "providers.v1"
 _SUM = re.compile(r"([0-9a-fA-F]{64}) [ *](\S.*)", re.ASCII)
 _FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+~-]*", re.ASCII)
 _MAX_SUMS, _MAX_SIGNATURE = 4 << 20, 1 << 16
+_LINKS = ("shasums_url", "shasums_signature_url")
 _HELP = "tell who keeps the registry"
 
 
@@ -106,8 +108,6 @@ class Registry:
         try:
             answer, where = self._web.json(url)
         except NotThereError as error:
-            if error.diagnostics[0].code == "no-registry":
-                raise
             message = f"the registry {self._place(address)} does not have {address}"
             raise NotThereError.of("not-found", message, help="see whether the address is right") from error
         versions: Any = answer.get("versions") if is_map(answer) else None
@@ -165,9 +165,6 @@ class Registry:
         check_signature(sums, self._web.content(signature_url, _MAX_SIGNATURE), keys, shown(sums_url))
         matches = map(_SUM.fullmatch, sums.decode("utf-8", errors="replace").splitlines())
         return {match[2]: match[1].lower() for match in matches if match is not None}
-
-
-_LINKS = ("shasums_url", "shasums_signature_url")
 
 
 def _platforms(value: Any, where: str) -> list[str]:

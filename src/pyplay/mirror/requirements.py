@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import platform as machine
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.content.faults import ContentError
+from pyplay.content.requirements import read_requirements
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.mirror.address import Address, is_platform, read_address
@@ -20,6 +21,9 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from pyplay.content.names import Wanted
+
+_T = TypeVar("_T")
 KEY, ALL = "providers", "all"
 _KEYS = ("address", "versions", "newest", "platforms", "source", "unverified")
 _KINDS = ("registry", "mirror", "directory")
@@ -62,6 +66,23 @@ def read_providers(path: Path) -> list[WantedProvider]:
     wanted = [each for entry in entries if (each := reader.entry(entry, at)) is not None]
     if reader.faults:
         raise ContentError(reader.faults)
+    return wanted
+
+
+def read_all(path: Path) -> tuple[list[Wanted], list[WantedProvider]]:
+    """Return the roles and collections, and the providers, that a file wants. Raise ContentError with all faults."""
+    faults: list[Diagnostic] = []
+
+    def read(reader: Callable[[Path], list[_T]]) -> list[_T]:
+        try:
+            return reader(path)
+        except ContentError as error:
+            faults.extend(error.diagnostics)
+            return []
+
+    wanted = read(read_requirements), read(read_providers)
+    if faults:
+        raise ContentError(faults)
     return wanted
 
 
@@ -123,6 +144,8 @@ def _constraints(value: Any) -> tuple[Constraint, ...]:
     if value is None:
         return (Constraint(""),)
     texts: list[Any] = value if is_list(value) else [value]
+    if not texts:
+        raise ValueError("`versions` is empty: name one, or leave it out for the newest")
     if any(isinstance(each, float) for each in texts):
         raise ValueError("YAML reads this version as a number: put it in quotes")
     return tuple(Constraint(str(each)) for each in texts)

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-_RANGE = re.compile(r"bytes=([0-9]*)-([0-9]*)", re.ASCII)
+_RANGE = re.compile(r"bytes=([0-9]{0,18})-([0-9]{0,18})", re.ASCII)
 _TYPES = {".json": "application/json", ".zip": "application/zip"}
 _CHUNK = 1 << 18
 
@@ -31,6 +31,7 @@ class Server(ThreadingHTTPServer):
     """Serves the directory `root`; the handshake of TLS is made in the connection's own thread."""
 
     daemon_threads = True
+    request_queue_size = 128
 
     def __init__(self, root: Path, place: tuple[str, int], context: ssl.SSLContext, say: Callable[[str], None]) -> None:
         self.root, self.say, self._context = root.resolve(), say, context
@@ -50,6 +51,7 @@ class Server(ThreadingHTTPServer):
 
 class _Handler(BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True  # headers and body are separate writes: the second would wait 40 ms
     server: Server  # pyright: ignore[reportIncompatibleVariableOverride]
 
     def do_GET(self) -> None:  # the standard library's
@@ -146,9 +148,6 @@ def _range(text: str | None, size: int) -> tuple[int, int]:
 
 
 def _send(source: BinaryIO, target: Any, size: int) -> None:
-    if size <= _CHUNK:
-        target.write(source.read(size))
-        return
     while size > 0 and (chunk := source.read(min(_CHUNK, size))):
         target.write(chunk)
         size -= len(chunk)
@@ -163,32 +162,3 @@ def tls(cert: Path, key: Path) -> ssl.SSLContext:
         message = f"{cert} and {key} are no certificate and its key: {error}"
         raise ContentError.of("tls", message, help="name files in PEM form with --cert and --key") from error
     return context
-
-
-def nginx_snippet(root: Path) -> str:
-    """Return what makes nginx serve the mirror at `/providers/`."""
-    return (
-        "location /providers/ {\n"
-        f"    alias {root.absolute()}/;\n"
-        "    types { application/json json; application/zip zip; }\n"
-        "    default_type application/octet-stream;\n"
-        "    autoindex off;\n"
-        "    index index.json;\n"
-        "    absolute_redirect off;\n"
-        "}\n"
-        "location ~ ^/providers/(.*/)?\\. {\n"
-        "    return 404;\n"
-        "}\n"
-        f"location = /providers/{CONTENT}/api/ {{\n"
-        f"    rewrite ^ /providers/{CONTENT}/{ROLES_API} last;\n"
-        "}\n"
-        f"location = /providers/{CONTENT}/{ROLES}/ {{\n"
-        '    if ($arg_owner__username$arg_name ~ "[^A-Za-z0-9_.+-]") { return 404; }\n'
-        f"    rewrite ^ /providers/{CONTENT}/{ROLES}/$arg_owner__username.$arg_name/index.json last;\n"
-        "}\n"
-        f"location ~ ^/providers/{CONTENT}/({ROLES}/[^/]+/index\\.json)$ {{\n"
-        f"    alias {root.absolute()}/{CONTENT}/$1;\n"
-        "    default_type application/json;\n"
-        f"    error_page 404 =200 /providers/{CONTENT}/{NO_ROLE};\n"
-        "}\n"
-    )

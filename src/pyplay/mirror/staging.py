@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import fcntl
+import hashlib
 import json
 import os
 import shutil
@@ -16,7 +17,7 @@ from pyplay.content.faults import ContentError
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-_LOCK, _STAGE = ".pyplay-mirror.lock", ".pyplay-stage-"
+_LOCK, _STAGE, _DOWNLOADS = ".pyplay-mirror.lock", ".pyplay-stage-", ".pyplay-downloads"
 
 
 @contextmanager
@@ -38,6 +39,18 @@ def alone(root: Path) -> Generator[None]:
         os.close(descriptor)
 
 
+def download_path(root: Path, group: str, source: str, name: str) -> Path:
+    """Return where the file `name` from `source` is downloaded; it stays there until `remove_downloads`."""
+    directory = root / f"{_DOWNLOADS}-{group}"
+    directory.mkdir(mode=0o700, exist_ok=True)
+    return directory / f"{hashlib.sha256(source.encode()).hexdigest()[:16]}-{name}"
+
+
+def remove_downloads(root: Path, group: str) -> None:
+    """Remove the downloads of one group, providers or content, once all of it is published."""
+    shutil.rmtree(root / f"{_DOWNLOADS}-{group}", ignore_errors=True)
+
+
 def read_document(path: Path) -> Any:
     """Return the JSON document at `path`. Raise ContentError for a file that holds none."""
     try:
@@ -48,9 +61,13 @@ def read_document(path: Path) -> Any:
 
 def write_document(path: Path, document: Any) -> None:
     """Write a JSON document to `path` in one step, unless it is there already."""
-    text = json.dumps(document, indent=1) + "\n"
+    write_text(path, json.dumps(document, indent=1) + "\n")
+
+
+def write_text(path: Path, text: str) -> None:
+    """Write `text` to `path` in one step, unless it is there already."""
     path.parent.mkdir(parents=True, exist_ok=True)
-    if path.is_file() and path.read_text() == text:
+    if path.is_file() and path.read_bytes() == text.encode():
         return
     with _staged(path) as stage:
         stage.write_text(text)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shutil
-from functools import cached_property
+from functools import cache
 from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError, NotThereError
@@ -13,8 +13,8 @@ from pyplay.mirror.provider_source import no_platform
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from pyplay.content.server import Progress
     from pyplay.mirror.address import Address
-    from pyplay.mirror.provider_source import Progress
 
 
 class ZipDirectory:
@@ -22,10 +22,11 @@ class ZipDirectory:
 
     def __init__(self, root: Path) -> None:
         self.root, self.shown = root, str(root)
+        self._of = cache(self._scan)
 
     def versions(self, address: Address) -> list[str]:
         """Return the versions that there are archives of. Raise NotThereError where there is none."""
-        versions = sorted({version for at, version, _ in self._archives if at == self._place(address)})
+        versions = list(self._of(address))
         if not versions:
             message = f"there is no zip of {address} in {self.root} nor in {self.root / str(address)}"
             raise NotThereError.of("no-archives", message, help="they are terraform-provider-TYPE_VERSION_OS_ARCH.zip")
@@ -33,12 +34,11 @@ class ZipDirectory:
 
     def platforms(self, address: Address, version: str) -> list[str]:
         """Return the platforms of a version."""
-        place = self._place(address)
-        return sorted(platform for at, other, platform in self._archives if (at, other) == (place, version))
+        return sorted(self._of(address)[version])
 
     def fetch(self, address: Address, version: str, platform: str, target: Path, progress: Progress) -> None:
         """Copy an archive to `target`."""
-        path = self._archives.get((self._place(address), version, platform))
+        path = self._of(address)[version].get(platform)
         if path is None:
             raise no_platform(address, version, platform, self.platforms(address, version), self.shown)
         try:
@@ -49,18 +49,11 @@ class ZipDirectory:
             raise ContentError.of("unreadable", message, help="see who may read it, and make room") from error
         progress(size, size)
 
-    def _place(self, address: Address) -> tuple[str, str]:
-        """Return directory and type of the archives of a provider: a directory of its own comes before flat ones."""
-        own = str(address) if (self.root / str(address)).is_dir() else "."
-        return own, address.type
-
-    @cached_property
-    def _archives(self) -> dict[tuple[tuple[str, str], str, str], Path]:
-        """All archives by directory and type, version, platform."""
-        archives: dict[tuple[tuple[str, str], str, str], Path] = {}
-        for path in [*self.root.glob("*.zip"), *self.root.glob("*/*/*/*.zip")]:
-            name = read_archive_name(path.name)
-            if name is not None:
-                directory = path.parent.relative_to(self.root).as_posix()
-                archives[(directory, name.type), name.version, name.platform] = path
+    def _scan(self, address: Address) -> dict[str, dict[str, Path]]:
+        """Return the archives of a provider by version and platform: from its own directory if it has one."""
+        own = self.root / str(address)
+        archives: dict[str, dict[str, Path]] = {}
+        for path in (own if own.is_dir() else self.root).glob(f"terraform-provider-{address.type}_*.zip"):
+            if name := read_archive_name(path.name):
+                archives.setdefault(name.version, {})[name.platform] = path
         return archives

@@ -18,7 +18,7 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import watcher
 from pyplay.cli.tools.install_places import Home, home_of_process
-from pyplay.content import installed as there
+from pyplay.content import installed
 from pyplay.content.collections import Collections
 from pyplay.content.faults import ContentError
 from pyplay.content.install import Installer
@@ -28,6 +28,7 @@ from pyplay.content.pack import pack_collection
 from pyplay.content.requirements import checked, collection_of_text, read_requirements, role_of_text
 from pyplay.content.skeleton import new_collection, new_role
 from pyplay.content.work import Options, Work
+from pyplay.diagnostics.render import escape
 from pyplay.startup.dataclass import replace
 from pyplay.startup.yaml_library import yaml
 
@@ -99,13 +100,13 @@ class _Group(click.Group):
 
 
 def _say(line: str) -> None:
-    click.echo(line)
+    click.echo(escape(line))
 
 
 @click.group(cls=_Group, context_settings=HELP)
 @version_option
 @o.shared(o.COMMON)
-def command(**_given: Any) -> None:
+def command(**_flags: Any) -> None:
     """Install, list, check and build roles and collections by the words of ansible-galaxy.
 
     `pyplay install` does the same, and keeps a lock.
@@ -114,13 +115,13 @@ def command(**_given: Any) -> None:
 
 @command.group(cls=_Words, context_settings=HELP)
 @o.shared(o.COMMON)
-def collection(**_given: Any) -> None:
+def collection(**_flags: Any) -> None:
     """Do something with collections."""
 
 
 @command.group(cls=_Words, context_settings=HELP)
 @o.shared(o.COMMON)
-def role(**_given: Any) -> None:
+def role(**_flags: Any) -> None:
     """Do something with roles; the word `role` may be left out."""
 
 
@@ -130,15 +131,15 @@ def role(**_given: Any) -> None:
 @o.option("-g", "--keep-scm-meta", is_flag=True, help="Refused: git's own files are never installed.")
 @o.shared(_SERVER, _DEPENDENCIES, o.COMMON)
 @_NAMES
-def install_both(names: tuple[str, ...], **given: Any) -> int:
+def install_both(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles, and the collections that a file names beside them (those not with -p)."""
-    wanted = _wanted(names, given["requirements"], Kind.ROLE)
+    wanted = _wanted(names, flags["requirements"], Kind.ROLE)
     parts = [each for each in wanted if each.kind is Kind.ROLE]
-    if not given["path"]:
+    if not flags["path"]:
         parts = wanted
     elif len(parts) < len(wanted):
         _say("collections of the file are left out, since -p names a directory of roles")
-    return _install(parts, given)
+    return _install(parts, flags)
 
 
 @role.command("install", cls=o.Command, context_settings=HELP)
@@ -147,10 +148,10 @@ def install_both(names: tuple[str, ...], **given: Any) -> int:
 @o.option("-g", "--keep-scm-meta", is_flag=True, help="Refused: git's own files are never installed.")
 @o.shared(_SERVER, _DEPENDENCIES, o.COMMON)
 @_NAMES
-def install_roles(names: tuple[str, ...], **given: Any) -> int:
+def install_roles(names: tuple[str, ...], **flags: Any) -> int:
     """Install roles."""
-    wanted = _wanted(names, given["requirements"], Kind.ROLE)
-    return _install([each for each in wanted if each.kind is Kind.ROLE], given)
+    wanted = _wanted(names, flags["requirements"], Kind.ROLE)
+    return _install([each for each in wanted if each.kind is Kind.ROLE], flags)
 
 
 @collection.command("install", cls=o.Command, context_settings=HELP)
@@ -161,14 +162,14 @@ def install_roles(names: tuple[str, ...], **given: Any) -> int:
 @o.option("--offline", is_flag=True, help="Ask no server.")
 @o.shared(_SERVER, _CACHE, _DEPENDENCIES, _SIGNATURES, o.COMMON)
 @_NAMES
-def install_collections(names: tuple[str, ...], **given: Any) -> int:
+def install_collections(names: tuple[str, ...], **flags: Any) -> int:
     """Install collections."""
-    wanted = _wanted(names, given["requirements"], Kind.COLLECTION)
+    wanted = _wanted(names, flags["requirements"], Kind.COLLECTION)
     parts = [
-        replace(each, signatures=(*each.signatures, *given["signatures"]))
+        replace(each, signatures=(*each.signatures, *flags["signatures"]))
         for each in wanted if each.kind is Kind.COLLECTION
     ]  # fmt: skip
-    return _install(parts, given)
+    return _install(parts, flags)
 
 
 def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted]:
@@ -180,24 +181,24 @@ def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted
     return [checked(read(name, Path())) for name in names]
 
 
-def _install(wanted: Sequence[Wanted], given: Mapping[str, Any]) -> int:
-    if given.get("keep_scm_meta"):
+def _install(wanted: Sequence[Wanted], flags: Mapping[str, Any]) -> int:
+    if flags.get("keep_scm_meta"):
         raise click.UsageError("git's own files are never installed: clone the role's repository where you need them")
-    home = _home(given)
-    force = given["force"] or given["force_with_deps"]
+    home = _home(flags)
+    force = flags["force"] or flags["force_with_deps"]
     installer = Installer(
-        _work(home, given, force=force),
-        home.collections(given["path"])[0],
-        home.roles(given["path"])[0],
-        search=home.collections() if not given["path"] else [],
+        _work(home, flags, force=force),
+        home.collections(flags["path"])[0],
+        home.roles(flags["path"])[0],
+        search=home.collections() if not flags["path"] else [],
         placed=_tell_placed,
     )
-    if not given["ignore_errors"]:
-        installer.install(wanted, {}, frozen=False)
+    if not flags["ignore_errors"]:
+        installer.install(wanted, {})
         return 0
     for each in wanted:
         try:
-            installer.install([each], {}, frozen=False)
+            installer.install([each], {})
         except ContentError as error:
             _say(f"[WARNING]: {each.shown} was not installed: {error}")
     return 0
@@ -212,24 +213,24 @@ def _tell_placed(locked: Locked, target: Path) -> None:
         _say(f"- {locked.name} ({locked.version}) was installed successfully")
 
 
-def _home(given: Mapping[str, Any]) -> Home:
+def _home(flags: Mapping[str, Any]) -> Home:
     return home_of_process(
-        timeout=given.get("timeout"), insecure=bool(given.get("ignore_certs")), token=given.get("token") or ""
+        timeout=flags.get("timeout"), insecure=bool(flags.get("ignore_certs")), token=flags.get("token") or ""
     )
 
 
-def _work(home: Home, given: Mapping[str, Any], *, force: bool = False) -> Work:
-    keys = home.keys(given.get("keyring"), disabled=given.get("disable_gpg_verify", False))
+def _work(home: Home, flags: Mapping[str, Any], *, force: bool = False) -> Work:
+    keys = home.keys(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
     keys = replace(
-        keys, required=given.get("required") or keys.required,
-        ignored=frozenset(given.get("ignored") or keys.ignored),
+        keys, required=flags.get("required") or keys.required,
+        ignored=frozenset(flags.get("ignored") or keys.ignored),
     )  # fmt: skip
-    offline = given.get("offline", False)
+    offline = flags.get("offline", False)
     options = Options(
-        force=force, upgrade=given.get("upgrade", False), dependencies=not given.get("no_deps", False),
-        pre=given.get("pre", False), offline=offline, keys=keys,
+        force=force, upgrade=flags.get("upgrade", False), dependencies=not flags.get("no_deps", False),
+        pre=flags.get("pre", False), offline=offline, keys=keys,
     )  # fmt: skip
-    return Work(home.sources(given.get("server"), offline=offline, say=_say), home.web(), options, watcher(_say))
+    return Work(home.sources(flags.get("server"), offline=offline, say=_say), home.web(), options, watcher(_say))
 
 
 @collection.command("download", cls=o.Command, context_settings=HELP)
@@ -239,16 +240,16 @@ def _work(home: Home, given: Mapping[str, Any], *, force: bool = False) -> Work:
 @o.option("-n", "--no-deps", is_flag=True, help="Leave out what they depend on.")
 @o.shared(_SERVER, _CACHE, o.COMMON)
 @_NAMES
-def download(names: tuple[str, ...], **given: Any) -> int:
+def download(names: tuple[str, ...], **flags: Any) -> int:
     """Download collections and what they depend on, with a requirements.yml that installs them from there."""
-    wanted = _wanted(names, given["requirements"], Kind.COLLECTION)
-    target = Path(given["path"]).expanduser().absolute()
+    wanted = _wanted(names, flags["requirements"], Kind.COLLECTION)
+    target = Path(flags["path"]).expanduser().absolute()
     target.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory() as scratch:
-        chooser = Collections(_work(_home(given), given), Path(scratch, "none"), ())
+        chooser = Collections(_work(_home(flags), flags), Path(scratch), {}, {})
         parts = [each for each in wanted if each.kind is Kind.COLLECTION]
         lines: list[dict[str, str]] = []
-        for each in chooser.choose(parts, {}, Path(scratch), frozen=False)[0]:
+        for each in chooser.choose(parts)[0]:
             locked = each.locked
             archive = f"{locked.name.replace('.', '-')}-{locked.version}.tar.gz"
             if each.archive is not None:
@@ -269,14 +270,14 @@ def _yaml(data: Any) -> str:
 @_FORMAT
 @o.shared(_SERVER, o.COMMON)
 @click.argument("name", required=False)
-def list_collections(name: str | None, path: str | None, form: str, **_given: Any) -> int:
+def list_collections(name: str | None, path: str | None, form: str, **_flags: Any) -> int:
     """List the collections that are installed."""
     home = home_of_process()
     roots = [*(home.collections(path) if path else ()), *home.collections()]
     by_root: dict[str, dict[str, str]] = {}
-    for each in there.collections(list(dict.fromkeys(roots))):
+    for each in installed.collections(list(dict.fromkeys(roots))):
         if name in {None, each.name}:
-            by_root.setdefault(str(each.root / there.HOME), {})[each.name] = each.version or "*"
+            by_root.setdefault(str(each.root / installed.HOME), {})[each.name] = each.version or "*"
     table = {root: {key: {"version": value} for key, value in rows.items()} for root, rows in by_root.items()}
     if form == "json":
         _say(json.dumps(table))
@@ -302,10 +303,10 @@ def _table(root: str, rows: Mapping[str, str]) -> str:
 @_ROLES_PATH
 @o.shared(_SERVER, o.COMMON)
 @click.argument("name", required=False)
-def list_roles(name: str | None, path: str | None, **_given: Any) -> int:
+def list_roles(name: str | None, path: str | None, **_flags: Any) -> int:
     """List the roles that are installed."""
     last = None
-    for each in there.roles(home_of_process().roles(path)):
+    for each in installed.roles(home_of_process().roles(path)):
         if name in {None, each.name}:
             if each.root != last:
                 _say(f"# {each.root}")
@@ -321,10 +322,10 @@ def list_roles(name: str | None, path: str | None, **_given: Any) -> int:
 @o.option("--offline", is_flag=True, help="No effect: no server is asked.")
 @o.shared(_SERVER, o.COMMON)
 @_NAMES
-def info_of_roles(names: tuple[str, ...], path: str | None, **_given: Any) -> int:
+def info_of_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Tell version and place of roles that are installed."""
     for name in names:
-        each = there.find(name, Kind.ROLE, home_of_process().roles(path))
+        each = installed.find(name, Kind.ROLE, home_of_process().roles(path))
         _say(f"Role: {each.name}\n  version: {each.version or 'unknown'}\n  path: {each.path}")
     return 0
 
@@ -333,12 +334,12 @@ def info_of_roles(names: tuple[str, ...], path: str | None, **_given: Any) -> in
 @_ROLES_PATH
 @o.shared(_SERVER, o.COMMON)
 @_NAMES
-def remove_roles(names: tuple[str, ...], path: str | None, **_given: Any) -> int:
+def remove_roles(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Remove roles that are installed."""
     roots = home_of_process().roles(path)
     for name in names:
-        if any(each.name == name for each in there.roles(roots)):
-            there.remove(there.find(name, Kind.ROLE, roots))
+        if any(each.name == name for each in installed.roles(roots)):
+            installed.remove(installed.find(name, Kind.ROLE, roots))
             _say(f"- successfully removed {name}")
         else:
             _say(f"- {name} is not installed, skipping.")
@@ -352,35 +353,35 @@ def remove_roles(names: tuple[str, ...], path: str | None, **_given: Any) -> int
 @o.option("--offline", is_flag=True, help="Compare with the collection's own list alone, with no server.")
 @o.shared(_SERVER, _SIGNATURES, o.COMMON)
 @_NAMES
-def verify(names: tuple[str, ...], **given: Any) -> int:
+def verify(names: tuple[str, ...], **flags: Any) -> int:
     """Compare collections with their own lists of checksums, and with what their server has."""
-    wanted = [each for each in _wanted(names, given["requirements"], Kind.COLLECTION) if each.kind is Kind.COLLECTION]
-    home, code = _home(given), 0
+    wanted = [each for each in _wanted(names, flags["requirements"], Kind.COLLECTION) if each.kind is Kind.COLLECTION]
+    home, code = _home(flags), 0
     for each in wanted:
         try:
-            faults = _faults(each, home, given)
+            faults = _faults(each, home, flags)
         except ContentError as error:
-            if not given["ignore_errors"]:
+            if not flags["ignore_errors"]:
                 raise
             faults = [str(error)]
         for fault in faults:
             _say(f"{each.shown}: {fault}")
         if not faults:
             _say(f"Successfully verified that checksums for '{each.shown}' are those of its manifest.")
-        code = 1 if faults and not given["ignore_errors"] else code
+        code = 1 if faults and not flags["ignore_errors"] else code
     return code
 
 
-def _faults(wanted: Wanted, home: Home, given: Mapping[str, Any]) -> list[str]:
-    installed = there.find(wanted.name, Kind.COLLECTION, home.collections(given["path"]))
-    faults = there.verify(installed)
-    if faults or given["offline"]:
+def _faults(wanted: Wanted, home: Home, flags: Mapping[str, Any]) -> list[str]:
+    present = installed.find(wanted.name, Kind.COLLECTION, home.collections(flags["path"]))
+    faults = installed.verify(present)
+    if faults or flags["offline"]:
         return faults
     with tempfile.TemporaryDirectory() as scratch:
-        chooser = Collections(_work(home, {**given, "no_deps": True}), Path(scratch, "none"), ())
-        exact = replace(wanted, version=f"=={installed.version}")
-        served = chooser.choose([exact], {}, Path(scratch), frozen=False)[0][0]
-        return there.differences(installed, served.directory)
+        chooser = Collections(_work(home, {**flags, "no_deps": True}), Path(scratch), {}, {})
+        exact = replace(wanted, version=f"=={present.version}")
+        served = chooser.choose([exact])[0][0]
+        return installed.differences(present, served.directory)
 
 
 @collection.command("build", cls=o.Command, context_settings=HELP)
@@ -388,7 +389,7 @@ def _faults(wanted: Wanted, home: Home, given: Mapping[str, Any]) -> list[str]:
 @o.option("-f", "--force", is_flag=True, help="Replace an archive that is there.")
 @o.shared(_SERVER, o.COMMON)
 @click.argument("directories", nargs=-1, metavar="[DIRECTORY]...")
-def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_given: Any) -> int:
+def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_flags: Any) -> int:
     """Pack collections."""
     for directory in directories or (".",):
         root = Path(directory).absolute()
@@ -403,7 +404,7 @@ def _init(make: Callable[..., Path], kind: str) -> Callable[..., int]:
     @o.option("--offline", is_flag=True, help="No effect: no server is asked.")
     @o.shared(_SERVER, o.COMMON)
     @click.argument("name")
-    def init(name: str, *, init_path: str, force: bool, **_given: Any) -> int:
+    def init(name: str, *, init_path: str, force: bool, **_flags: Any) -> int:
         made = make(name, Path(init_path).expanduser().absolute(), force=force)
         _say(f"- {kind} {name} was created in {made}")
         return 0

@@ -11,17 +11,19 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import watcher
+from pyplay.cli.tools.install_lock import LOCK_OPTIONS, open_lock
 from pyplay.cli.tools.install_places import home_of_process
-from pyplay.content import installed as there
+from pyplay.content import installed
 from pyplay.content.install import Installer
-from pyplay.content.lock import NAME as LOCK
-from pyplay.content.lock import read_lock, write_lock
+from pyplay.content.lock import write_lock
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import Kind, Wanted
 from pyplay.content.pack import pack_collection
-from pyplay.content.requirements import checked, collection_of_text, read_requirements, role_of_text
+from pyplay.content.requirements import checked, collection_of_text, role_of_text
 from pyplay.content.work import Options, Work
-from pyplay.mirror.requirements import read_providers
+from pyplay.diagnostics.render import escape
+from pyplay.mirror.provider_lock import ProviderLock
+from pyplay.mirror.requirements import WantedProvider, read_all
 
 HELP = {"help_option_names": ["-h", "--help"]}
 INSTALL = "add"
@@ -41,7 +43,7 @@ class Group(click.Group):
 
 
 def _say(line: str) -> None:
-    click.echo(line)
+    click.echo(escape(line))
 
 
 @click.group(cls=Group, context_settings=HELP)
@@ -59,67 +61,64 @@ def command() -> None:
 @_PATH
 @o.option("-s", "--server", metavar="URL", help="Ask this Galaxy server alone (a URL, or a name of server_list).")
 @o.option("-f", "--force", is_flag=True, help="Install anew what is there.")
-@o.option("-U", "--upgrade", is_flag=True, help="Take the newest versions that fit.")
 @o.option("-n", "--no-deps", is_flag=True, help="Leave out what they depend on.")
 @o.option("--pre", is_flag=True, help="Pre-releases count.")
 @o.option("--keyring", metavar="FILE", help="Keys that signatures are checked with.")
 @o.option("--disable-gpg-verify", is_flag=True, help="Do without signatures.")
 @o.option("--offline", is_flag=True, help="Ask no server.")
-@o.option("--frozen", is_flag=True, help="Install exactly what the lock says, or fail.")
-@o.option("--locked", is_flag=True, help="Fail if requirements and lock disagree.")
-@o.option("--no-lock", is_flag=True, help="Neither read nor write the lock.")
-@o.shared(o.COMMON)
+@o.shared(LOCK_OPTIONS, o.COMMON)
 @_NAMES
-def add(names: tuple[str, ...], **given: Any) -> int:
+def add(names: tuple[str, ...], **flags: Any) -> int:
     """Install NAME, NAME:RANGE, a URL, a path; or what the requirements want."""
-    home, file = home_of_process(), given["requirements"]
-    wanted = _wanted(names, file, role=given["role"])
-    if (given["frozen"] or given["locked"]) and (not file or given["no_lock"]):
-        raise click.UsageError("--frozen and --locked need -r, and the lock beside that file")
-    lock = Path(file).absolute().with_name(LOCK) if file and not given["no_lock"] else None
-    strict = given["frozen"] or given["locked"]
-    locks = read_lock(lock) if lock and (strict or lock.exists()) else {}
+    home, strict = home_of_process(), flags["frozen"] or flags["locked"]
+    wanted, providers = _wanted(names, flags["requirements"], role=flags["role"])
+    path, lock = open_lock(flags)
     options = Options(
-        force=given["force"],
-        upgrade=given["upgrade"],
-        dependencies=not given["no_deps"],
-        pre=given["pre"],
-        offline=given["offline"],
-        keys=home.keys(given["keyring"], disabled=given["disable_gpg_verify"]),
+        force=flags["force"],
+        upgrade=flags["upgrade"],
+        dependencies=not flags["no_deps"],
+        pre=flags["pre"],
+        offline=flags["offline"],
+        frozen=flags["frozen"],
+        locked=flags["locked"],
+        keys=home.keys(flags["keyring"], disabled=flags["disable_gpg_verify"]),
     )
-    work = Work(home.sources(given["server"], offline=given["offline"], say=_say), home.web(), options, watcher(_say))
+    sources = home.sources(flags["server"], offline=options.offline, say=_say)
+    work = Work(sources, home.web(), options, watcher(_say), path.parent if path else None)
+    provider_lock, locked_providers = ProviderLock(lock.providers, upgrade=options.upgrade), lock.providers
+    if options.locked:
+        provider_lock.check_requirements(providers)
+    elif path and not strict:
+        locked_providers = provider_lock.updated(providers, lambda each: home.provider_mirror(each, work))
     installer = Installer(
         work,
-        home.collections(given["path"])[0],
-        home.roles(given["path"])[0],
-        search=home.collections() if not given["path"] else [],
+        home.collections(flags["path"])[0],
+        home.roles(flags["path"])[0],
+        search=home.collections() if not flags["path"] else [],
         placed=lambda locked, target: _say(f"{locked.name} {locked.version} -> {target}"),
     )
-    chosen = installer.install(wanted, locks, frozen=given["frozen"], keep=given["locked"])
-    if lock and not strict and write_lock(lock, chosen):
-        _say(f"wrote {lock}")
+    entries = installer.install(wanted, lock.content)
+    if path and not strict and write_lock(path, [*entries, *locked_providers]):
+        _say(f"wrote {path}")
     return 0
 
 
-def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> list[Wanted]:
+def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> tuple[list[Wanted], list[WantedProvider]]:
     if bool(names) == bool(file):
         raise click.UsageError("name what is wanted, or a file with -r FILE; not both")
     if file:
-        wanted, providers = read_requirements(Path(file)), read_providers(Path(file))
-        if providers:
-            _say(f"the providers of {file} are for `pyplay mirror build`: nothing is installed for them")
-        return wanted
+        return read_all(Path(file))
     read = role_of_text if role else collection_of_text
-    return [checked(read(name, Path())) for name in names]
+    return [checked(read(name, Path())) for name in names], []
 
 
 @command.command("list", cls=o.Command, context_settings=HELP)
 @_PATH
 @o.shared(o.COMMON)
-def list_(path: str | None, **_given: Any) -> int:
+def list_(path: str | None, **_flags: Any) -> int:
     """List what is installed, and where."""
     home = home_of_process()
-    for each in (*there.collections(home.collections(path)), *there.roles(home.roles(path))):
+    for each in (*installed.collections(home.collections(path)), *installed.roles(home.roles(path))):
         _say(f"{each.kind} {each.name} {each.version or '-'} {each.path}")
     return 0
 
@@ -129,11 +128,11 @@ def list_(path: str | None, **_given: Any) -> int:
 @_PATH
 @o.shared(o.COMMON)
 @_NAMES
-def info(names: tuple[str, ...], *, role: bool, path: str | None, **_given: Any) -> int:
+def info(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any) -> int:
     """Tell version, place and dependencies."""
     kind = Kind.ROLE if role else Kind.COLLECTION
     for name in names:
-        each = there.find(name, kind, home_of_process().roots(kind, path))
+        each = installed.find(name, kind, home_of_process().roots(kind, path))
         _say(f"{each.name} {each.version or '-'}\n  path: {each.path}")
         if kind is Kind.COLLECTION:
             for other, wanted in sorted(read_collection(each.path).dependencies.items()):
@@ -146,12 +145,12 @@ def info(names: tuple[str, ...], *, role: bool, path: str | None, **_given: Any)
 @_PATH
 @o.shared(o.COMMON)
 @_NAMES
-def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_given: Any) -> int:
+def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_flags: Any) -> int:
     """Remove what is installed."""
     kind = Kind.ROLE if role else Kind.COLLECTION
     roots = home_of_process().roots(kind, path)
-    for each in [there.find(name, kind, roots) for name in names]:
-        there.remove(each)
+    for each in [installed.find(name, kind, roots) for name in names]:
+        installed.remove(each)
         _say(f"removed {each.name} from {each.path}")
     return 0
 
@@ -160,13 +159,13 @@ def remove(names: tuple[str, ...], *, role: bool, path: str | None, **_given: An
 @_PATH
 @o.shared(o.COMMON)
 @_NAMES
-def verify(names: tuple[str, ...], path: str | None, **_given: Any) -> int:
+def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     """Tell what was changed in collections since they were packed (without names: in all)."""
     roots = home_of_process().collections(path)
-    chosen = [there.find(name, Kind.COLLECTION, roots) for name in names] or list(there.collections(roots))
+    chosen = [installed.find(name, Kind.COLLECTION, roots) for name in names] or list(installed.collections(roots))
     code = 0
     for each in chosen:
-        faults = there.verify(each)
+        faults = installed.verify(each)
         _say(f"{each.name} {each.version or '-'}: {'as it was packed' if not faults else ''}".rstrip())
         for fault in faults:
             _say(f"  {fault}")
@@ -179,7 +178,7 @@ def verify(names: tuple[str, ...], path: str | None, **_given: Any) -> int:
 @o.option("-f", "--force", is_flag=True, help="Replace an archive that is there.")
 @o.shared(o.COMMON)
 @click.argument("directory", default=".", metavar="[DIRECTORY]")
-def build(directory: str, *, output_path: str, force: bool, **_given: Any) -> int:
+def build(directory: str, *, output_path: str, force: bool, **_flags: Any) -> int:
     """Pack the collection in DIRECTORY: the same files always give the same bytes."""
     archive = pack_collection(Path(directory).absolute(), Path(output_path).absolute(), force=force)
     sys.stdout.write(f"{archive}\n")

@@ -6,9 +6,9 @@ import os
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content import installed as there
+from pyplay.content import installed
 from pyplay.content.credentials import read_credentials
-from pyplay.content.faults import ContentError
+from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.galaxy import GalaxyServer
 from pyplay.content.names import DEFAULT_HOST, Kind
 from pyplay.content.signatures import Keys
@@ -18,7 +18,7 @@ from pyplay.content.sources_file import Method, SourceEntry, read_sources
 from pyplay.content.web import HttpWeb
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.mirror.content_source import DirectoryWeb, MirrorServer
-from pyplay.mirror.network import NetworkMirror
+from pyplay.mirror.network import NetworkMirror, base_url
 from pyplay.mirror.registry import Registry
 from pyplay.mirror.services import read_services
 from pyplay.mirror.zips import ZipDirectory
@@ -32,6 +32,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.content.server import Server
+    from pyplay.content.work import Work
+    from pyplay.mirror.content import ContentMirror
     from pyplay.mirror.provider_source import ProviderSource
     from pyplay.mirror.requirements import Place, WantedProvider
 
@@ -49,7 +51,7 @@ class Home:
         self, environ: Mapping[str, str], cwd: str, *, timeout: int | None = None, insecure: bool = False,
         token: str = "",
     ) -> None:  # fmt: skip
-        self._timeout, self._insecure, self._given_token = timeout, insecure, token
+        self._timeout, self._insecure, self._token_option = timeout, insecure, token
         self.settings: Settings = load_settings(environ, cwd)
         self._environ = environ
         self._provider_sources: dict[Place, ProviderSource] = {}
@@ -94,16 +96,20 @@ class Home:
             return NetworkMirror(place.at, web, unverified=place.unverified)
         return Registry(web, url=place.at, services=read_services(self._environ), unverified=place.unverified)
 
-    def sources(self, named: str | None, *, offline: bool, say: Callable[[str], None]) -> Sources:
+    def sources(
+        self, named: str | None, *, offline: bool, say: Callable[[str], None], building: ContentMirror | None = None
+    ) -> Sources:
         """Return the Galaxy server `named`, a URL or a name of the settings; else the sources of `pyplay.yml`.
 
-        Without such a file they are the servers of the settings, in order.
+        Without such a file they are the servers of the settings, in order. A mirror that is `building` is left out:
+        as its own source it would never get a newer version.
         """
         if named:
             sources = [Source(self.server(named), direct=True)]
         else:
             path = self._cwd / SOURCES
             entries = self._entries(path) if path.is_file() else []
+            entries = [each for each in entries if not (building and building.is_at(each.place))]
             sources = [source for entry in entries or [SourceEntry(Method.DIRECT, "")] for source in self._of(entry)]
         return Sources(sources, make=self.server, offline=offline, say=say)
 
@@ -111,18 +117,38 @@ class Home:
         """Return the Galaxy server called `named` in the settings, or that at this URL."""
         return next((each for each in self._known() if each.name == named), None) or self._other(named)
 
+    def mirror(self, place: str, *, unverified: bool = False) -> MirrorServer:
+        """Return the mirror at a URL or in a directory."""
+        if "://" in place:
+            return MirrorServer(base_url(place), self._mirror_web(), unverified=unverified)
+        root = Path(place)
+        if not root.is_dir():
+            raise ContentError.of("sources", f"{root} is no directory", help="name the directory of a mirror")
+        return MirrorServer(root.resolve().as_uri(), DirectoryWeb(root), unverified=unverified)
+
+    def provider_mirror(self, wanted: WantedProvider, work: Work) -> NetworkMirror | None:
+        """Return the first mirror of the sources that has a provider, else the mirror that its requirement names."""
+
+        def ask(server: Server) -> NetworkMirror:
+            if not isinstance(server, MirrorServer) or not server.providers.versions(wanted.address):
+                raise NotThereError.of("not-found", f"{server.url} does not have {wanted.address}")
+            return server.providers
+
+        if answer := work.sources.ask_mirrors(str(wanted.address), ask):
+            return answer[1]
+        if wanted.place.kind == "mirror" and not work.options.offline:
+            return self.mirror(wanted.place.at).providers
+        work.say(f"no mirror of the sources has the provider {wanted.address}: lock it with `pyplay mirror lock`")
+        return None
+
     def _of(self, entry: SourceEntry) -> list[Source]:
         """Return the sources that an entry of `pyplay.yml` stands for: one, or all servers of the settings."""
         servers: Sequence[Server]
-        if entry.method is Method.FILES:
-            root = Path(entry.place)
-            if not root.is_dir():
-                message = f"{root} is no directory"
-                raise ContentError.of("sources", message, entry.origin, help="name that of a mirror")
-            url = root.resolve().as_uri()
-            servers = [MirrorServer(url, DirectoryWeb(root), unverified=entry.unverified)]
-        elif entry.method is Method.NETWORK:
-            servers = [MirrorServer(entry.place, self._mirror_web(), unverified=entry.unverified)]
+        if entry.method is not Method.DIRECT:
+            try:
+                servers = [self.mirror(entry.place, unverified=entry.unverified)]
+            except ContentError as error:
+                raise error.placed(entry.origin) from error
         elif entry.place:
             servers = [self.server(entry.place)]
         else:
@@ -174,13 +200,13 @@ class Home:
         certs = values.get("validate_certs")
         web = HttpWeb(float(values.get("timeout") or web.timeout), verify=web.verify if certs is None else bool(certs))
         return GalaxyServer(
-            str(values["url"]), web, token=self._given_token or str(values.get("token") or ""), name=name
+            str(values["url"]), web, token=self._token_option or str(values.get("token") or ""), name=name
         )
 
     def _other(self, url: str) -> GalaxyServer:
         server = self._catalogue.find("GALAXY_SERVER")
         own = server is not None and url.rstrip("/") == str(server.value).rstrip("/")
-        return GalaxyServer(url, self.web(), token=self._given_token or (self._token() if own else ""))
+        return GalaxyServer(url, self.web(), token=self._token_option or (self._token() if own else ""))
 
     def _token(self) -> str:
         """Return the token of the file that `ansible-galaxy` keeps it in, for the server of the settings alone."""
@@ -195,7 +221,7 @@ class Home:
 def _plain(path: str) -> Path:
     """Return the directory to install below; who names `ansible_collections` itself means the one that holds it."""
     directory = Path(path).expanduser().absolute()
-    return directory.parent if directory.name == there.HOME else directory
+    return directory.parent if directory.name == installed.HOME else directory
 
 
 def home_of_process(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> Home:

@@ -1,0 +1,40 @@
+"""The options that `pyplay install` and `pyplay mirror build` have for the lock."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.content.lock import NAME, Lock, read_lock
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+UPGRADE = o.option("-U", "--upgrade", is_flag=True, help="Take the newest versions that fit, not the locked ones.")
+LOCK_OPTIONS = (
+    UPGRADE,
+    o.option("--frozen", is_flag=True, help="Take exactly what the lock says, or fail."),
+    o.option("--locked", is_flag=True, help="Fail if requirements and lock disagree."),
+    o.option("--no-lock", is_flag=True, help="Neither read nor write the lock."),
+)
+
+
+def lock_path(requirements: str) -> Path:
+    """Return the path of the lock that belongs to a requirements file."""
+    return Path(requirements).absolute().with_name(NAME)
+
+
+def open_lock(flags: Mapping[str, Any]) -> tuple[Path | None, Lock]:
+    """Return the path and entries of the lock; None and no entries if the command line uses none."""
+    strict, used = flags["frozen"] or flags["locked"], flags["requirements"] and not flags["no_lock"]
+    if strict and not used:
+        raise click.UsageError("--frozen and --locked need -r, and the lock beside that file")
+    if flags["frozen"] and flags["upgrade"]:
+        raise click.UsageError("--frozen and --upgrade exclude each other")
+    if not used:
+        return None, Lock({})
+    path = lock_path(flags["requirements"])
+    return path, read_lock(path, required=strict)

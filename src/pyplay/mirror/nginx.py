@@ -1,0 +1,54 @@
+"""The configuration with which nginx serves a mirror as `pyplay mirror serve` does."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from pyplay.content.site import NO_ROLE, ROLES, ROLES_API
+from pyplay.mirror.layout import CONTENT
+from pyplay.mirror.staging import alone, write_text
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+DEFAULT_PREFIX = "/providers/"
+
+
+def nginx_snippet(root: Path, prefix: str = DEFAULT_PREFIX) -> str:
+    """Return the locations that serve the mirror `root` at the URL path `prefix`, which ends in a slash."""
+    directory = re.sub(r'["\\]', r"\\\g<0>", str(root.absolute()))
+    content, pattern = prefix + CONTENT, re.escape(prefix)
+    return f"""\
+location {prefix} {{
+    alias "{directory}/";
+    types {{ application/json json; application/zip zip; }}
+    default_type application/octet-stream;
+    autoindex off;
+    index index.json;
+    absolute_redirect off;
+}}
+location ~ ^{pattern}(.*/)?\\. {{
+    return 404;
+}}
+location = {content}/api/ {{
+    rewrite ^ {content}/{ROLES_API} last;
+}}
+location = {content}/{ROLES}/ {{
+    if ($arg_owner__username$arg_name ~ "[^A-Za-z0-9_.+-]") {{ return 404; }}
+    rewrite ^ {content}/{ROLES}/$arg_owner__username.$arg_name/index.json last;
+}}
+location ~ ^{pattern}{CONTENT}/({ROLES}/[^/]+/index\\.json)$ {{
+    alias "{directory}/{CONTENT}/$1";
+    default_type application/json;
+    error_page 404 =200 {content}/{NO_ROLE};
+}}
+"""
+
+
+def write_snippet(root: Path, prefix: str) -> Path:
+    """Write the snippet into the mirror, under a hidden name that it does not serve; return the path."""
+    path = root.absolute() / ".nginx.conf"
+    with alone(root):
+        write_text(path, nginx_snippet(root, prefix))
+    return path
