@@ -178,7 +178,8 @@ def test_ansible_galaxy_installs_real_collections_and_sees_new_versions(project:
         for version in ("1.0.0", "2.0.0"):
             project.require(f"collections: [./{posix}, 'acme.app:{version}']")
             assert f"-s {url}content/" in project.mirror("build", str(root), *FILE, "--base-url", url.rstrip("/"))
-            project.run([*install, "ansible.posix", "acme.app"])
+            output = project.run([*install, "ansible.posix", "acme.app"])
+            assert "[WARNING]: ansible.posix" not in output
             assert project.version("acme.app") == version
         project("ansible.posix", "-p", "ours", "-s", f"{url}content/")
     assert (root / ".nginx.conf").read_text().startswith("location / {")

@@ -45,8 +45,10 @@ class Installer:
             # Sorted, so that two installs never hold one directory each while waiting for the other.
             stages = {root: stack.enter_context(stage(root)) for root in sorted(set(roots.values()))}
             present = [
-                *installed.collections([self._roots[Kind.COLLECTION], *self._search]),
-                *installed.roles([self._roots[Kind.ROLE]]),
+                *installed.collections(
+                    [self._roots[Kind.COLLECTION], *self._search] if Kind.COLLECTION in roots else []
+                ),
+                *installed.roles([self._roots[Kind.ROLE]] if Kind.ROLE in roots else []),
             ]
             choice = choose(self._work, wanted, locks, {kind: stages[root] for kind, root in roots.items()}, present)
             targets = {each.directory: self._prepare(each) for each in choice.fetched}

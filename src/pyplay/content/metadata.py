@@ -64,6 +64,13 @@ def _info(info: Any, directory: Path) -> CollectionInfo:
     return CollectionInfo(name, version, {str(key): str(value) for key, value in dependencies.items()})
 
 
+def requires_ansible(directory: Path) -> str | None:
+    """Return the versions of ansible-core that the collection in `directory` supports, None if it does not say."""
+    path = directory / "meta" / "runtime.yml"
+    data = load_file(path) if path.is_file() else None
+    return str(data["requires_ansible"]) if is_map(data) and data.get("requires_ansible") else None
+
+
 def _listed(directory: Path) -> list[dict[str, Any]]:
     """Return the entries of `FILES.json`."""
     entries: Any = _json(directory / FILES).get("files")

@@ -19,6 +19,7 @@ from typing import Any
 from pyplay.content.faults import ContentError
 from pyplay.content.metadata import FILES, GALAXY, MANIFEST, CollectionInfo, read_collection, sha256_of, tree
 from pyplay.source.shapes import is_map
+from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_file
 
 _IGNORED = ("*.pyc", "*.retry", "tests/output", ".pyplay-*", "galaxy.yaml")
@@ -45,6 +46,15 @@ def pack_collection(directory: Path, output: Path, *, force: bool = False) -> Pa
     finally:
         fresh.unlink(missing_ok=True)
     return target
+
+
+def build_collection(directory: Path, output: Path, *, force: bool) -> Path:
+    """Pack a collection for publishing. Raise ContentError if it has `manifest` directives, which may exclude files."""
+    data = load_file(directory / GALAXY) if (directory / GALAXY).is_file() else None
+    if is_map(data) and "manifest" in data:
+        origin = data.key_origins.get("manifest") if isinstance(data, SourceMap) else None
+        raise ContentError.of("bad-collection", "`manifest` is not supported", origin, help="use build_ignore instead")
+    return pack_collection(directory, output, force=force)
 
 
 def pack_role(directory: Path, target: Path) -> Path:

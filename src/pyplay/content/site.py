@@ -35,6 +35,7 @@ class Archive:
     modified: float
     dependencies: Mapping[str, str]
     signatures: tuple[str, ...] = ()
+    requires_ansible: str | None = None
 
 
 def documents(collections: Iterable[Archive], base_url: str) -> _Documents:
@@ -88,7 +89,14 @@ def _collection(name: str, archives: Sequence[Archive], base_url: str) -> Iterat
         {
             "meta": {"count": len(newest)},
             "links": {"first": None, "previous": None, "next": None, "last": None},
-            "data": [{"version": each.version, "href": f"/{where}/versions/{each.version}/"} for each in newest],
+            "data": [
+                {
+                    "version": each.version,
+                    "href": f"/{where}/versions/{each.version}/",
+                    "requires_ansible": each.requires_ansible,
+                }
+                for each in newest
+            ],
         },
     )
     for each in newest:
@@ -97,7 +105,7 @@ def _collection(name: str, archives: Sequence[Archive], base_url: str) -> Iterat
             "href": f"/{where}/versions/{each.version}/", "download_url": base_url + quote(each.path),
             "artifact": {"filename": each.path.rpartition("/")[2], "sha256": each.sha256, "size": each.size},
             "metadata": {"dependencies": dict(each.dependencies)}, "git_url": None,
-            "signatures": [_signature(text) for text in each.signatures],
+            "signatures": [_signature(text) for text in each.signatures], "requires_ansible": each.requires_ansible,
             "git_commit_sha": None, "created_at": _time(each.modified), "updated_at": _time(each.modified),
         }  # fmt: skip
 

@@ -31,8 +31,6 @@ def unpack(archive: Path, directory: Path, *, max_bytes: int = MAX_BYTES, max_fi
             "bad-archive", f"{archive.name} is no whole tar archive: {error}", help="download or build it again"
         ) from error
     except OSError as error:
-        if error.errno is not None and error.filename is not None:
-            raise
         message = f"{archive.name} cannot be unpacked: {error.strerror or error}"
         raise ContentError.of("bad-archive", message, help="download it again, or make room on the disk") from error
 

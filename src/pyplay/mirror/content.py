@@ -14,7 +14,7 @@ from urllib.parse import quote
 
 from pyplay.content.choice import choose
 from pyplay.content.faults import ContentError
-from pyplay.content.metadata import sha256_of
+from pyplay.content.metadata import requires_ansible, sha256_of
 from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import DEFAULT_HOST, Address, Kind, address_of
 from pyplay.content.pack import pack_role
@@ -204,7 +204,11 @@ class ContentMirror:
             package = Package(quote(target.name, safe="+~"), (entry.content_hash, f"zh:{sha256}"))
             document = packages_document({PLATFORM: package})
             if entry.kind is Kind.COLLECTION:
-                document |= {"dependencies": dict(ready.dependencies), "signatures": list(ready.signatures)}
+                document |= {
+                    "dependencies": dict(ready.dependencies),
+                    "signatures": list(ready.signatures),
+                    "requires_ansible": requires_ansible(ready.directory),
+                }
             write_document(directory / f"{version}.json", document)
         _list_versions(directory / "index.json", [version])
         return f"{entry.kind} {address} {version}" if is_new else ""
@@ -271,5 +275,5 @@ def _archive(address: Address, version: str, path: Path, root: Path) -> Archive 
     return Archive(
         str(address), version, file.relative_to(root).as_posix(), sha256, status.st_size, status.st_mtime,
         {str(key): str(value) for key, value in needs.items()} if is_map(needs) else {},
-        tuple(map(str, signatures)) if is_list(signatures) else (),
+        tuple(map(str, signatures)) if is_list(signatures) else (), document.get("requires_ansible"),
     )  # fmt: skip

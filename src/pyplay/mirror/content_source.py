@@ -145,6 +145,9 @@ class DirectoryWeb:
         try:
             shutil.copyfile(path, target)
         except OSError as error:
+            if path.is_file():
+                message = f"{path} cannot be copied to {target}: {error.strerror}"
+                raise ContentError.of("unwritable", message, help="check free space and permissions") from error
             message = f"{path} cannot be read: {error.strerror}"
             raise ContentError.of("bad-mirror", message, help="see `pyplay mirror verify`") from error
         if progress is not None:

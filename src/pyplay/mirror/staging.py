@@ -105,5 +105,5 @@ def _staged(target: Path) -> Generator[Path]:
 
 
 def _unwritable(root: Path, error: OSError) -> ContentError:
-    message = f"cannot write the mirror {root}: {error.strerror} ({error.filename or 'file'})"
+    message = f"cannot write the mirror {root}: {error.strerror} ({error.filename2 or error.filename or 'file'})"
     return ContentError.of("unwritable", message, help="make room, or name a directory that you may write to")

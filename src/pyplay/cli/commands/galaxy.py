@@ -24,7 +24,7 @@ from pyplay.content.faults import ContentError
 from pyplay.content.install import Installer
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import Kind, Wanted
-from pyplay.content.pack import pack_collection
+from pyplay.content.pack import build_collection
 from pyplay.content.requirements import checked, collection_of_text, read_requirements, role_of_text
 from pyplay.content.skeleton import new_collection, new_role
 from pyplay.content.work import Options, Work
@@ -393,7 +393,7 @@ def build(directories: tuple[str, ...], *, output_path: str, force: bool, **_fla
     """Pack collections."""
     for directory in directories or (".",):
         root = Path(directory).absolute()
-        archive = pack_collection(root, Path(output_path).absolute(), force=force)
+        archive = build_collection(root, Path(output_path).absolute(), force=force)
         _say(f"Created collection for {read_collection(root).name} at {archive}")
     return 0
 

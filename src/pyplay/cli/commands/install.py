@@ -18,7 +18,7 @@ from pyplay.content.install import Installer
 from pyplay.content.lock import write_lock
 from pyplay.content.metadata import read_collection
 from pyplay.content.names import Kind, Wanted
-from pyplay.content.pack import pack_collection
+from pyplay.content.pack import build_collection
 from pyplay.content.requirements import checked, collection_of_text, role_of_text
 from pyplay.content.work import Options, Work
 from pyplay.diagnostics.render import escape
@@ -180,6 +180,6 @@ def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
 @click.argument("directory", default=".", metavar="[DIRECTORY]")
 def build(directory: str, *, output_path: str, force: bool, **_flags: Any) -> int:
     """Pack the collection in DIRECTORY: the same files always give the same bytes."""
-    archive = pack_collection(Path(directory).absolute(), Path(output_path).absolute(), force=force)
+    archive = build_collection(Path(directory).absolute(), Path(output_path).absolute(), force=force)
     sys.stdout.write(f"{archive}\n")
     return 0
