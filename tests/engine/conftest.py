@@ -11,6 +11,7 @@ import pytest
 
 from pyplay.diagnostics.errors import UndefinedError
 from pyplay.diagnostics.model import Origin
+from pyplay.engine.announcer import Announcer
 from pyplay.engine.batch import Batch
 from pyplay.engine.changes import InventoryChanges
 from pyplay.engine.context import RunContext
@@ -21,7 +22,7 @@ from pyplay.engine.stepper import Stepper
 from pyplay.engine.strategy.registry import STRATEGIES
 from pyplay.inventory.model import Inventory
 from pyplay.playbook.model import Block, Play, Role, Task, TaskKind
-from pyplay.report.events import Reporter
+from pyplay.report.events import Event, HostEnd, HostStart, Include, ItemEnd, MetaAction, Reporter, RunEnd, RunStart
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
@@ -181,42 +182,42 @@ class KeptEvents(Reporter):
     def caught_up(self) -> None:
         self.shown = len(self.events)
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         self.events.append(("run",))
 
     def play_started(self, play: PlayStart) -> None:
         self.events.append(("play", play.name, play.hosts))
 
-    def no_hosts_matched(self) -> None:
+    def no_hosts_matched(self, event: Event) -> None:
         self.events.append(("no hosts matched",))
 
-    def no_hosts_remaining(self) -> None:
+    def no_hosts_remaining(self, event: Event) -> None:
         self.events.append(("no hosts remaining",))
 
     def task_started(self, task: TaskStart) -> None:
         self.events.append(("handler" if task.handler else "task", task.name))
 
-    def host_started(self, host: str) -> None:
-        self.events.append(("started", host))
+    def host_started(self, event: HostStart) -> None:
+        self.events.append(("started", event.host))
 
-    def item_ended(self, item: ItemResult, *, action: str) -> None:
-        self.events.append(("item", item.host))
+    def item_ended(self, event: ItemEnd) -> None:
+        self.events.append(("item", event.item.host))
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
-        word = next((w for w in ("unreachable", "failed", "skipped", "changed") if getattr(result, w)), "ok")
-        self.events.append((word, result.host))
+    def host_ended(self, event: HostEnd) -> None:
+        word = next((w for w in ("unreachable", "failed", "skipped", "changed") if getattr(event.result, w)), "ok")
+        self.events.append((word, event.result.host))
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
-        self.events.append(("included", path, tuple(hosts), label))
+    def included(self, event: Include) -> None:
+        self.events.append(("included", event.path, tuple(event.hosts), event.label))
 
-    def meta_acted(self, action: str, hosts: Sequence[str]) -> None:
-        self.events.append(("meta", action, tuple(hosts)))
+    def meta_acted(self, event: MetaAction) -> None:
+        self.events.append(("meta", event.action, tuple(event.hosts)))
 
     def warn(self, diagnostic: Any) -> None:
         self.events.append(("warning", diagnostic.code))
 
-    def run_ended(self, stats: Any, custom: Any) -> None:
-        self.events.append(("recap", stats, custom))
+    def run_ended(self, event: RunEnd) -> None:
+        self.events.append(("recap", event.stats, event.custom))
 
 
 class PlainTemplar:
@@ -363,7 +364,7 @@ class Stage:
             pool=self.pool,
             recorder=recorder,
             changes=InventoryChanges(recorder, self.inventory),
-            reporter=self.kept,
+            reporter=Announcer(self.kept),
             terminal=self.terminal,
             stepper=Stepper(self.terminal, active=self.options.step),
             reload_inventory=lambda: self.inventory,

@@ -16,6 +16,7 @@ from pyplay.playbook.keywords import KEYWORDS, LOOP_CONTROL, SYNONYMS
 
 TABLE: dict[str, Any] = yaml.safe_load((Path(__file__).parent / "keywords.yml").read_text())
 CORE = os.environ.get("PYPLAY_ORACLE")
+OUR_OWN = {"id"}  # ansible-core refuses these, so they have tests of their own
 AT_ONCE = 30
 
 
@@ -47,12 +48,13 @@ def label(plays: list[Variant]) -> str:
 
 
 def test_the_table_is_whole() -> None:
-    pairs = {(keyword, kind) for keyword, row in KEYWORDS.items() for kind in row.on}
+    of_ansible = {name: row for name, row in KEYWORDS.items() if name not in OUR_OWN}
+    pairs = {(keyword, kind) for keyword, row in of_ansible.items() for kind in row.on}
     options = {f"loop_control.{option}" for option in LOOP_CONTROL}
     older = {name for names in SYNONYMS.values() for name in names}
     listed = {(keyword, kind) for keyword in TABLE for kind in kinds_of(keyword)}
     assert pairs <= listed
-    assert options | older | KEYWORDS.keys() | {"with_items"} == TABLE.keys()
+    assert options | older | of_ansible.keys() | {"with_items"} == TABLE.keys()
 
 
 @pytest.mark.parametrize("keyword", TABLE)

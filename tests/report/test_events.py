@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.report.events import EVENTS, Fanout, PlayStart, Reporter
+from pyplay.report.events import EVENTS, Fanout, HostStart, PlayStart, Reporter
 
 
 class KeepsPlays(Reporter):
@@ -22,7 +22,7 @@ def test_each_reporter_takes_the_event(number: int) -> None:
     reporters = [KeepsPlays() for _ in range(number)]
     fanout = Fanout(reporters)
     fanout.play_started(PlayStart(name="a"))
-    fanout.host_started("h1")
+    fanout.host_started(HostStart(host="h1"))
     assert [r.plays for r in reporters] == [["a"]] * number
 
 

@@ -7,7 +7,8 @@ from typing import Any
 
 import pytest
 
-from pyplay.report.events import HostStats, PlayStart, TaskStart
+from pyplay.engine.announcer import Announcer
+from pyplay.report.events import HostStats, PlayStart
 from pyplay.report.json_document import JsonReporter
 from pyplay.report.output import Output
 from pyplay.workers.contract.messages import ItemResult, TaskResult
@@ -15,10 +16,10 @@ from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 def document(*, custom: bool = False, indent: int = 4, **output: Any) -> Any:
     out: list[str] = []
-    report = JsonReporter(Output(out.append, out.append, **output), indent=indent, custom_stats=custom)
+    report = Announcer(JsonReporter(Output(out.append, out.append, **output), indent=indent, custom_stats=custom))
     report.play_started(PlayStart(name="First", hosts=("a", "b"), path="site.yml:1:3"))
-    report.task_started(TaskStart(name="r : one", id=7, action="command", path="site.yml:5:7"))
-    report.task_started(TaskStart(name="r : two", id=8, action="debug", path="site.yml:6:7"))
+    report.task_started(name="r : one", task_id=7, action="command", path="site.yml:5:7")
+    report.task_started(name="r : two", task_id=8, action="debug", path="site.yml:6:7")
     values = {"changed": True, "failed": False, "stdout": "x\ny", "invocation": {}, "_ansible_verbose_always": True}
     report.host_ended(TaskResult(host="b", task_id=7, result=values), action="ansible.builtin.command")
     hidden = {"changed": True, "stdout": "s3cret"}
@@ -85,5 +86,5 @@ def test_secrets_are_masked() -> None:
 
 def test_a_run_without_plays_is_a_document() -> None:
     out: list[str] = []
-    JsonReporter(Output(out.append, out.append)).run_ended({}, {})
+    Announcer(JsonReporter(Output(out.append, out.append))).run_ended({}, {})
     assert json.loads("".join(out)) == {"custom_stats": {}, "global_custom_stats": {}, "plays": [], "stats": {}}

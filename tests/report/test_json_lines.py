@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import json
 
-from pyplay.report.events import HostStats, PlayStart, TaskStart
+from pyplay.engine.announcer import Announcer
+from pyplay.report.events import HostStats, PlayStart
 from pyplay.report.json_lines import JsonLinesReporter
 from pyplay.report.output import Output
 from pyplay.workers.contract.messages import TaskResult
@@ -12,13 +13,13 @@ from pyplay.workers.contract.messages import TaskResult
 
 def test_each_event_is_a_line() -> None:
     out: list[str] = []
-    report = JsonLinesReporter(Output(out.append, out.append))
+    report = Announcer(JsonLinesReporter(Output(out.append, out.append)))
     report.play_started(PlayStart(name="First", path="site.yml:1:3"))
-    report.task_started(TaskStart(name="one", id=7, action="ping"))
+    report.task_started(name="one", task_id=7, action="ping")
     for word in ("unreachable", "failed", "skipped", "changed"):
         result = TaskResult(host="h", task_id=7, result={word: True}, **{word: True})  # pyright: ignore[reportArgumentType]
         report.host_ended(result, action="ansible.builtin.ping")
-    report.task_started(TaskStart(name="two", id=8, action="include_tasks", handler=True))
+    report.task_started(name="two", task_id=8, action="include_tasks", handler=True)
     report.included("x.yml", ["h"], None)
     report.run_ended({"h": HostStats(ok=1)}, {})
     assert all(line.endswith("\n") and line.count("\n") == 1 for line in out)

@@ -7,7 +7,8 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from pyplay.report.events import PlayStart, TaskStart
+from pyplay.engine.announcer import Announcer
+from pyplay.report.events import PlayStart
 from pyplay.report.junit import JunitOptions, JunitReporter
 from pyplay.report.output import Output
 from pyplay.workers.contract.messages import TaskResult
@@ -17,8 +18,8 @@ if TYPE_CHECKING:
 
 
 def report(directory: Path, *, mask: Any = str, **options: Any) -> ET.Element:
-    junit = JunitReporter(
-        Output(str, str, mask=mask), JunitOptions(directory=str(directory), **options), lambda _: None
+    junit = Announcer(
+        JunitReporter(Output(str, str, mask=mask), JunitOptions(directory=str(directory), **options), lambda _: None)
     )
     junit.run_started(["/x/site.yml", "/x/other.yml"])
     junit.play_started(PlayStart(name="Play"))
@@ -31,11 +32,11 @@ def report(directory: Path, *, mask: Any = str, **options: Any) -> ET.Element:
         ({"name": "away"}, {"unreachable": True}),
     ]
     for number, (start, flags) in enumerate(values):
-        junit.task_started(TaskStart(**({"id": number, "path": "/x/site.yml:5:7"} | start)))
+        junit.task_started(number, **({"path": "/x/site.yml:5:7"} | start))
         told = {"msg": "s3cret\x1b", "changed": bool(flags.get("changed"))}
         action = "ansible.builtin.setup" if start.get("action") else "ansible.builtin.command"
         junit.host_ended(TaskResult(host="h", task_id=number, result=told, **flags), action=action)
-    junit.task_started(TaskStart(name="includes", id=9, path="/x/site.yml:9:7"))
+    junit.task_started(name="includes", task_id=9, path="/x/site.yml:9:7")
     junit.included("/x/inc.yml", ["h"], None)
     junit.run_ended({}, {})
     (written,) = directory.iterdir()
@@ -125,6 +126,8 @@ def test_classes_are_places(tmp_path: Path, options: dict[str, Any], expected: s
 def test_a_directory_that_cannot_be_made_is_a_warning(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     warnings: list[Any] = []
-    junit = JunitReporter(Output(str, str), JunitOptions(directory=str(tmp_path / "file" / "x")), warnings.append)
+    junit = Announcer(
+        JunitReporter(Output(str, str), JunitOptions(directory=str(tmp_path / "file" / "x")), warnings.append)
+    )
     junit.run_ended({}, {})
     assert [warning.code for warning in warnings] == ["junit"]

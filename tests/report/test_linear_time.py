@@ -12,7 +12,8 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from pyplay.report.events import PlayStart, TaskStart
+from pyplay.engine.announcer import Announcer
+from pyplay.report.events import PlayStart
 from pyplay.report.json_document import JsonReporter
 from pyplay.report.json_lines import JsonLinesReporter
 from pyplay.report.junit import JunitOptions, JunitReporter
@@ -78,7 +79,7 @@ def _told(reporter: Callable[[Path], Reporter]) -> Callable[[str], object]:
             made = reporter(Path(directory))
             made.run_started(["site.yml"])
             made.play_started(PlayStart(name=text))
-            made.task_started(TaskStart(name=text, id=1, path="site.yml:1:1", args={"cmd": text}))
+            made.task_started(name=text, task_id=1, path="site.yml:1:1", args={"cmd": text})
             result = {"msg": text, "stdout": text, "stdout_lines": text.splitlines(), text: [text, {"k": text}]}
             made.host_ended(
                 TaskResult(host="h", task_id=1, result=result, failed=True), action="ansible.builtin.command"
@@ -104,10 +105,12 @@ WAYS: dict[str, Callable[[str], object]] = {
     "masked": _masked,
     "json": _shown(ResultFormat()),
     "yaml": _shown(ResultFormat(yaml=True)),
-    "junit": _told(lambda directory: JunitReporter(OUTPUT, JunitOptions(directory=str(directory)), lambda _: None)),
-    "a document of JSON": _told(lambda _: JsonReporter(OUTPUT)),
-    "lines of JSON": _told(lambda _: JsonLinesReporter(OUTPUT, custom_stats=True)),
-    "files": _told(lambda directory: TreeReporter(OUTPUT, str(directory), lambda _: None)),
+    "junit": _told(
+        lambda directory: Announcer(JunitReporter(OUTPUT, JunitOptions(directory=str(directory)), lambda _: None))
+    ),
+    "a document of JSON": _told(lambda _: Announcer(JsonReporter(OUTPUT))),
+    "lines of JSON": _told(lambda _: Announcer(JsonLinesReporter(OUTPUT, custom_stats=True))),
+    "files": _told(lambda directory: Announcer(TreeReporter(OUTPUT, str(directory), lambda _: None))),
     "facts": _facts,
     "sections": _shown(ResultFormat(sections=True)),
 }

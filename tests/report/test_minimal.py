@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from pyplay.engine.announcer import Announcer
 from pyplay.report.minimal import MinimalReporter
 from pyplay.report.output import Output
 from pyplay.workers.contract.messages import TaskResult
@@ -36,13 +37,15 @@ def result(value: dict[str, Any], **more: Any) -> TaskResult:
 )
 def test_adhoc_commands(given: dict[str, Any], expected: str) -> None:
     out: list[str] = []
-    MinimalReporter(Output(out.append, out.append)).host_ended(result(given), action="ansible.builtin.command")
+    Announcer(MinimalReporter(Output(out.append, out.append))).host_ended(
+        result(given), action="ansible.builtin.command"
+    )
     assert "".join(out) == expected
 
 
 def test_adhoc_modules() -> None:
     out: list[str] = []
-    adhoc = MinimalReporter(Output(out.append, out.append))
+    adhoc = Announcer(MinimalReporter(Output(out.append, out.append)))
     adhoc.host_ended(result({"ping": "pong", "changed": False}), action="ansible.builtin.ping")
     adhoc.host_ended(result({"unreachable": True, "msg": "no", "changed": False}), action="ansible.builtin.ping")
     assert out == [

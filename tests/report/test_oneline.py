@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from pyplay.engine.announcer import Announcer
 from pyplay.report.oneline import OneLineReporter
 from pyplay.report.output import Output
 from pyplay.workers.contract.messages import TaskResult
@@ -29,5 +30,7 @@ def result(value: dict[str, Any], **more: Any) -> TaskResult:
 )  # fmt: skip
 def test_adhoc_results_in_one_line(given: dict[str, Any], action: str, expected: str) -> None:
     out: list[str] = []
-    OneLineReporter(Output(out.append, out.append)).host_ended(result(given), action=f"ansible.builtin.{action}")
+    Announcer(OneLineReporter(Output(out.append, out.append))).host_ended(
+        result(given), action=f"ansible.builtin.{action}"
+    )
     assert "".join(out) == expected

@@ -6,7 +6,8 @@ from typing import Any
 
 import pytest
 
-from pyplay.report.events import Reporter, TaskStart
+from pyplay.engine.announcer import Announcer
+from pyplay.report.events import TaskStart
 from pyplay.report.output import Output
 from pyplay.report.profile_roles import ProfileRolesReporter
 from pyplay.report.profile_tasks import ProfileOptions, ProfileTasksReporter
@@ -27,16 +28,20 @@ def watch() -> Stopwatch:
     return Stopwatch(lambda: next(times))
 
 
-def ran(reporter: Reporter) -> None:
+def ran(reporter: Announcer) -> None:
     reporter.run_started(["site.yml"])
     for task in TASKS:
-        reporter.task_started(task)
+        reporter.task_started(task.id, name=task.name, role=task.role, action=task.action)
     reporter.run_ended({}, {})
 
 
 def profile(**options: Any) -> list[str]:
     out: list[str] = []
-    ran(ProfileTasksReporter(Output(out.append, out.append), ProfileOptions(day_time="DAY", **options), watch()))
+    ran(
+        Announcer(
+            ProfileTasksReporter(Output(out.append, out.append), ProfileOptions(day_time="DAY", **options), watch())
+        )
+    )
     return "".join(out).splitlines()
 
 
@@ -70,7 +75,7 @@ def test_the_list_may_be_short_and_in_another_order(options: dict[str, Any], nam
 
 def test_roles_and_modules_outside_of_them() -> None:
     out: list[str] = []
-    ran(ProfileRolesReporter(Output(out.append, out.append), summary_only=True, watch=watch()))
+    ran(Announcer(ProfileRolesReporter(Output(out.append, out.append), summary_only=True, watch=watch())))
     lines = "".join(out).splitlines()
     assert lines[1] == "ROLES RECAP " + "*" * 68
     assert lines[4:] == [

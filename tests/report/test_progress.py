@@ -6,7 +6,7 @@ import io
 
 import pytest
 
-from pyplay.report.events import PlayStart, TaskStart
+from pyplay.report.events import HostStart, PlayStart, RunStart, TaskStart
 from pyplay.report.progress import LiveLine
 
 
@@ -16,7 +16,7 @@ class Terminal:
     def __init__(self, columns: int) -> None:
         self.now, self.columns, self.stream = 0.0, columns, io.StringIO()
         self.line = LiveLine(self.stream, coloured=False, clock=lambda: self.now, columns=lambda: self.columns)
-        self.line.run_started([])
+        self.line.run_started(RunStart(playbooks=()))
 
     def written(self) -> str:
         text = self.stream.getvalue()
@@ -40,7 +40,7 @@ def test_the_counts_stay_and_the_rest_is_cut(columns: int, shown: str) -> None:
     terminal.line.play_started(PlayStart(name="p", hosts=tuple(f"web{n}" for n in range(1, 6))))
     terminal.line.task_started(TaskStart(name="install all the packages"))
     for number in range(1, 5):
-        terminal.line.host_started(f"web{number}")
+        terminal.line.host_started(HostStart(host=f"web{number}"))
     terminal.now = 3665.0
     terminal.line.caught_up()
     assert terminal.written() == shown

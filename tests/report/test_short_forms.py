@@ -6,8 +6,9 @@ from typing import Any
 
 import pytest
 
+from pyplay.engine.announcer import Announcer
 from pyplay.report.dense import DenseReporter
-from pyplay.report.events import HostStats, PlayStart, Reporter, TaskStart
+from pyplay.report.events import HostStats, PlayStart
 from pyplay.report.look import Look
 from pyplay.report.output import Output
 from pyplay.report.text import TextReporter
@@ -17,17 +18,17 @@ from pyplay.workers.contract.messages import TaskResult
 
 def written(kind: Any, *more: Any, **output: Any) -> list[str]:
     out: list[str] = []
-    reporter: Reporter = kind(Output(out.append, lambda _: None, **output), *more)
+    reporter = Announcer(kind(Output(out.append, lambda _: None, **output), *more))
     reporter.run_started(["/x/site.yml"])
     reporter.play_started(PlayStart(name="First", hosts=("a", "b")))
-    reporter.task_started(TaskStart(name="r : one", id=1))
+    reporter.task_started(name="r : one", task_id=1)
     reporter.host_ended(TaskResult(host="a", task_id=1, result={"stdout": "hi"}, changed=True), action="command")
     reporter.host_ended(TaskResult(host="b", task_id=1, result={"msg": "no"}, failed=True), action="command")
-    reporter.task_started(TaskStart(name="two", id=2))
+    reporter.task_started(name="two", task_id=2)
     reporter.host_ended(TaskResult(host="a", task_id=2, result={}, skipped=True), action="command")
-    reporter.task_started(TaskStart(name="three", id=3, handler=True))
+    reporter.task_started(name="three", task_id=3, handler=True)
     reporter.host_ended(TaskResult(host="a", task_id=3, result={"stdout": "s3cret"}, private=True), action="command")
-    reporter.task_started(TaskStart(name="four", id=4))
+    reporter.task_started(name="four", task_id=4)
     reporter.included("/x/inc.yml", ["a"], None)
     reporter.run_ended({"a": HostStats(ok=3), "b": HostStats(failed=1)}, {})
     return "".join(out).splitlines()
@@ -74,9 +75,9 @@ def test_unixy_leaves_out_what_settings_hide() -> None:
 
 def shown_of_odd_names(kind: Any, *, exact: bool) -> str:
     out: list[str] = []
-    reporter = kind(Output(out.append, out.append, exact=exact))
+    reporter = Announcer(kind(Output(out.append, out.append, exact=exact)))
     reporter.play_started(PlayStart(name="\x1b[2J", hosts=("\x07",)))
-    reporter.task_started(TaskStart(name="\x1b[2J", path="<x>"))
+    reporter.task_started(name="\x1b[2J", path="<x>")
     reporter.host_ended(TaskResult(host="\x07", task_id=0, result={"msg": "\x1b"}, failed=True), action="x")
     reporter.run_ended({"\x07": HostStats(failed=1)}, {})
     return "".join(out)

@@ -7,22 +7,23 @@ from typing import Any
 
 import pytest
 
-from pyplay.report.events import HostStats, PlayStart, TaskStart
+from pyplay.engine.announcer import Announcer
+from pyplay.report.events import HostStats, PlayStart
 from pyplay.report.look import Look, ResultFormat
 from pyplay.report.output import Output
 from pyplay.report.text import TextReporter
 from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
 
 
-def reporter(look: Look = Look(), **options: Any) -> tuple[TextReporter, list[str], list[str]]:  # noqa: B008  # frozen
+def reporter(look: Look = Look(), **options: Any) -> tuple[Announcer, list[str], list[str]]:  # noqa: B008  # frozen
     out: list[str] = []
     err: list[str] = []
-    return TextReporter(Output(out.append, err.append, **options), look), out, err
+    return Announcer(TextReporter(Output(out.append, err.append, **options), look)), out, err
 
 
-def started(**options: Any) -> tuple[TextReporter, list[str], list[str]]:
+def started(**options: Any) -> tuple[Announcer, list[str], list[str]]:
     text, out, err = reporter(**options)
-    text.task_started(TaskStart(name="web : Copy", path="<site>"))
+    text.task_started(name="web : Copy", path="<site>")
     out.clear()
     return text, out, err
 
@@ -192,8 +193,8 @@ def test_verbose_results_stand_behind_the_line() -> None:
 def test_banners_fill_the_line() -> None:
     text, out, _ = reporter()
     text.play_started(PlayStart(name="First", hosts=("h1",)))
-    text.task_started(TaskStart(name="one"))
-    text.task_started(TaskStart(name="two", handler=True))
+    text.task_started(name="one")
+    text.task_started(name="two", handler=True)
     lines = "".join(out).splitlines()
     assert lines == [
         "",
@@ -248,7 +249,7 @@ def test_secrets_are_masked_everywhere() -> None:
 def test_names_cannot_steer_the_terminal() -> None:
     text, out, _ = reporter()
     text.play_started(PlayStart(name="a\x1b[2Jb", hosts=("h1",)))
-    text.task_started(TaskStart(name="t\x1b[31m"))
+    text.task_started(name="t\x1b[31m")
     text.host_ended(
         replace(result({}), host="h\x07", delegate="d\x1b", delegate_address="\x1b[0m"), action="ansible.builtin.ping"
     )
@@ -317,9 +318,9 @@ def test_a_loop_has_no_line_of_its_own_though_another_host_was_shown_between(*, 
         "ansible.builtin.command",
     )
     text.item_ended(ItemResult(host="h1", task_id=1, result=item), action=action)
-    text.task_started(TaskStart(name="other"))
+    text.task_started(name="other")
     text.host_ended(replace(result({}), host="h2"), action=action)
-    text.task_started(TaskStart(name="web : Copy", path="<site>"))
+    text.task_started(name="web : Copy", path="<site>")
     out.clear()
     text.host_ended(loop, action=action)
     assert not out
@@ -335,13 +336,13 @@ def test_settings_of_the_default_reporter() -> None:
     text, out, err = reporter(look)
     text.run_started(["site.yml"])
     text.play_started(PlayStart(name="P", check_mode=True))
-    text.task_started(TaskStart(name="T", path="<x>:1:2", args={"a": 1, "b": "x"}, check_mode=True))
+    text.task_started(name="T", path="<x>:1:2", args={"a": 1, "b": "x"}, check_mode=True)
     text.host_started("h1")
     text.included("inc.yml", ["h1"], None)
     changed = {"changed": True, "diff": {"before": "", "after": "x\n"}}
     text.host_ended(result(changed, diff=True), action="x")
     text.host_ended(result({"failed": True, "msg": "no"}), action="x")
-    text.task_started(TaskStart(name="S", args={"a": "hush"}, private=True))
+    text.task_started(name="S", args={"a": "hush"}, private=True)
     text.run_ended({}, {"_run": {"n": 1}})
     lines = [line.rstrip(" *") for line in "".join(out).splitlines() if line]
     assert lines == [
@@ -381,7 +382,7 @@ def test_a_task_of_which_nothing_is_shown_has_no_banner() -> None:
     text, out, _ = reporter(Look(ok=False))
     for _ in range(2):
         text.play_started(PlayStart(name="P"))
-        text.task_started(TaskStart(name="quiet"))
+        text.task_started(name="quiet")
         text.host_ended(result({}), action="x")
     text.run_ended({}, {})
     assert "quiet" not in "".join(out)

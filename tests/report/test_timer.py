@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 
+from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.timer import TimerReporter
 
@@ -19,7 +20,7 @@ from pyplay.report.timer import TimerReporter
 def test_the_duration_stands_after_the_recap(seconds: float, expected: str) -> None:
     out: list[str] = []
     times = iter([0.0, 5.0, 5.0 + seconds])
-    timer = TimerReporter(Output(out.append, out.append), clock=lambda: next(times))
+    timer = Announcer(TimerReporter(Output(out.append, out.append), clock=lambda: next(times)))
     timer.run_started(["site.yml"])
     timer.run_ended({}, {})
     assert f"Playbook run took {expected}\n" in "".join(out)

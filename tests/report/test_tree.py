@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Any
 
+from pyplay.engine.announcer import Announcer
 from pyplay.report.output import Output
 from pyplay.report.tree import TreeReporter
 from pyplay.workers.contract.messages import TaskResult
@@ -14,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def test_each_host_has_a_file_with_its_last_result(tmp_path: Path) -> None:
-    tree = TreeReporter(Output(str, str), str(tmp_path / "new" / "tree"), lambda _: None)
+    tree = Announcer(TreeReporter(Output(str, str), str(tmp_path / "new" / "tree"), lambda _: None))
     for number in (1, 2):
         tree.host_ended(TaskResult(host="h", task_id=1, result={"changed": False, "n": number}), action="x")
     tree.run_ended({}, {})
@@ -22,7 +23,7 @@ def test_each_host_has_a_file_with_its_last_result(tmp_path: Path) -> None:
 
 
 def test_no_log_and_names_of_hosts_are_no_way_out(tmp_path: Path) -> None:
-    tree = TreeReporter(Output(str, str), str(tmp_path / "tree"), lambda _: None)
+    tree = Announcer(TreeReporter(Output(str, str), str(tmp_path / "tree"), lambda _: None))
     tree.host_ended(TaskResult(host="../h", task_id=1, result={"k": "s3cret"}, private=True), action="x")
     tree.run_ended({}, {})
     (written,) = (tmp_path / "tree").iterdir()
@@ -33,7 +34,7 @@ def test_no_log_and_names_of_hosts_are_no_way_out(tmp_path: Path) -> None:
 def test_a_directory_that_cannot_be_made_is_one_warning(tmp_path: Path) -> None:
     (tmp_path / "file").write_text("")
     warnings: list[Any] = []
-    tree = TreeReporter(Output(str, str), str(tmp_path / "file" / "tree"), warnings.append)
+    tree = Announcer(TreeReporter(Output(str, str), str(tmp_path / "file" / "tree"), warnings.append))
     for host in ("a", "b"):
         tree.host_ended(TaskResult(host=host, task_id=1, result={}), action="x")
     tree.run_ended({}, {})

@@ -12,12 +12,12 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.engine.announcer import Announcer
     from pyplay.engine.changes import InventoryChanges
     from pyplay.engine.record import Recorder
     from pyplay.engine.stepper import Stepper
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Block, Play, Role, Task
-    from pyplay.report.events import Reporter
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
@@ -96,7 +96,7 @@ class RunContext:
     pool: Executor
     recorder: Recorder
     changes: InventoryChanges
-    reporter: Reporter
+    reporter: Announcer
     terminal: Terminal
     stepper: Stepper
     reload_inventory: Callable[[], Inventory]

@@ -65,7 +65,7 @@ class Flight:
                 for answer in self._in_turn(event) if event.host in self._turns else (event,):
                     self._take(answer)
             elif isinstance(event, Progress):
-                reporter.host_started(event.host)
+                reporter.host_started(event.host, event.task_id)
             elif isinstance(event, Notice):
                 reporter.warn(event.diagnostic)
             else:

@@ -172,7 +172,7 @@ class Includes:
         renderer, host = self._batch.renderer, group.hosts[0]
         private = renderer.may_be_set(task, "no_log", host, default=context.settings.no_log)
         label = None if private else renderer.label(task, host, group.call.item_vars)
-        context.reporter.included(group.path, group.hosts, label)
+        context.reporter.included(group.path, group.hosts, label, task.id)
         for host in group.hosts:
             context.stats.ok(host)
 

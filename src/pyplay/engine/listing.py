@@ -23,10 +23,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class ListedTask:
-    """One task: its name with the role's in front, and its sorted tags."""
+    """One task: its name with the role's in front, its sorted tags, and its address."""
 
     name: str
     tags: tuple[str, ...]
+    address: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -86,7 +87,9 @@ def _tasks(play: Play, renderer: Renderer, options: RunOptions) -> Iterator[List
 
     for task in _plain(select(compile_play(play), wanted)):
         if not task.implicit:
-            yield ListedTask(task.label if task.name else task.action, tuple(sorted(set(renderer.tags(task)))))
+            yield ListedTask(
+                task.label if task.name else task.action, tuple(sorted(set(renderer.tags(task)))), task.address
+            )
 
 
 def _plain(items: Iterable[Task | Block]) -> Iterator[Task]:
@@ -98,7 +101,9 @@ def _plain(items: Iterable[Task | Block]) -> Iterator[Task]:
             yield item
 
 
-def as_text(play: ListedPlay, *, hosts: bool = False, tasks: bool = False, tags: bool = False) -> str:
+def as_text(
+    play: ListedPlay, *, hosts: bool = False, tasks: bool = False, tags: bool = False, addresses: bool = False
+) -> str:
     """Give the lines of one play as `ansible-playbook` prints them; several may be asked for at once."""
     lines = [f"  play #{play.number} ({','.join(play.pattern)}): {play.name}\tTAGS: [{','.join(play.tags)}]"]
     if hosts:
@@ -106,7 +111,9 @@ def as_text(play: ListedPlay, *, hosts: bool = False, tasks: bool = False, tags:
         lines += [f"      {host}" for host in play.hosts]
     if tasks:
         lines.append("    tasks:")
-        lines += [f"      {task.name}\tTAGS: [{', '.join(task.tags)}]" for task in play.tasks]
+        for task in play.tasks:
+            address = f"\tADDRESS: {task.address}" if addresses else ""
+            lines.append(f"      {task.name}\tTAGS: [{', '.join(task.tags)}]{address}")
     if tags:
         lines.append(f"      TASK TAGS: [{', '.join(play.task_tags)}]")
     return "\n".join(lines) + "\n"

@@ -99,13 +99,13 @@ def act(
     if name in ONCE:
         if name in UNCONDITIONAL or _chosen(batch, results, task, hosts[:1], announce):
             ONCE[name](batch, task, hosts)
-            batch.context.reporter.meta_acted(name, ())
+            batch.context.reporter.meta_acted(name, (), task.id)
     elif name in EACH:
         chosen = hosts if name in UNCONDITIONAL else _chosen(batch, results, task, hosts, announce)
         if chosen:
             EACH[name](batch, task, chosen)
             if not task.implicit:
-                batch.context.reporter.meta_acted(name, chosen)
+                batch.context.reporter.meta_acted(name, chosen, task.id)
     else:
         close = nearest(name, [*ONCE, *EACH])
         help_ = f"did you mean {close!r}?" if close else "one of " + ", ".join(sorted([*ONCE, *EACH]))

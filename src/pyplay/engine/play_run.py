@@ -18,7 +18,7 @@ from pyplay.engine.vars_files import VarsFiles
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block
-from pyplay.report.events import PlayStart
+from pyplay.report.events import PlayOutcome, PlayStart
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.late_modules import late_modules
@@ -80,18 +80,21 @@ def _is_omitted(raw: Any, renderer: Renderer) -> bool:
 
 @dataclass(slots=True)
 class PlayRun:
-    """One play of a run. `run` gives whether the run goes on with the next play."""
+    """One play of a run."""
 
     context: RunContext
     play: Play
     start_at: StartAt = field(default_factory=StartAt)
 
-    def run(self) -> bool:
-        """Run the play in its batches; False if no host is left that could go on. What is at fault has a place."""
+    def run(self) -> PlayOutcome:
+        """Run the play in its batches. Raises AuthorError, with a place."""
+        roll = self.context.roll
+        failed, unreachable = frozenset(roll.failed), frozenset(roll.unreachable)
         try:
-            return self._run()
+            goes_on = self._run()
         except AuthorError as error:
             raise error.placed(self.play.origin) from error
+        return PlayOutcome(goes_on, frozenset(roll.failed - failed), frozenset(roll.unreachable - unreachable))
 
     def _run(self) -> bool:
         context = self.context
@@ -107,12 +110,12 @@ class PlayRun:
             check_mode=self._shown_check_mode(renderer),
         )
         if not matched:
-            context.reporter.play_started(begun)
+            context.reporter.play_started(begun, play.id)
             context.reporter.no_hosts_matched()
             return True
         hosts = without(matched, context.roll.out)
         if not hosts:
-            context.reporter.play_started(begun)
+            context.reporter.play_started(begun, play.id)
             return True
         files = VarsFiles(context, play, renderer)
         files.read(hosts)
@@ -126,7 +129,7 @@ class PlayRun:
             check = argspec.argspec_task(play, renderer, context.loader, context.read_file)
         for chosen in batches(in_order, serial, play.origin):
             walking = without(chosen, context.roll.out)
-            context.reporter.play_started(replace(begun, hosts=tuple(walking)))
+            context.reporter.play_started(replace(begun, hosts=tuple(walking)), play.id)
             if not walking:
                 continue
             context.roll.ended.clear()

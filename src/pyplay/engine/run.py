@@ -72,7 +72,9 @@ class PlaybookRun:
 
     def _run_play(self, play: Play, start_at: StartAt, number: int, last_use: Mapping[str, int]) -> bool:
         """Run one play and let go of hosts that no later one has; tell whether the run goes on."""
-        if not PlayRun(self._context, play, start_at).run():
+        outcome = PlayRun(self._context, play, start_at).run()
+        self._context.reporter.play_ended(outcome)
+        if not outcome.goes_on:
             return False
         done = [host for host, last in last_use.items() if last == number]
         if done and number < max(last_use.values()):

@@ -7,6 +7,7 @@ from collections import ChainMap
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.keywords import INHERITED
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -30,6 +31,7 @@ class Context:
     play: Play
     file: str
     trail: Step
+    addresses: AddressScope = field(default_factory=AddressScope)
     fields: Mapping[str, Any] = field(default_factory=dict[str, Any])
     role: Role | None = None
     handler: bool = False
@@ -96,14 +98,19 @@ class Context:
         """Give the context in which bare names are searched in `collections`."""
         return replace(self, fields={**self.fields, "collections": collections})
 
-    def enter_file(self, path: str, written: str, origin: Origin | None, *, dynamic: bool = False) -> Context:
+    def enter_file(
+        self, path: str, written: str, origin: Origin | None, *, dynamic: bool = False, arguments: Any = None
+    ) -> Context:
         """Give the context of the file at `path`, which was imported or included as `written` at `origin`.
 
-        What is `dynamic` was included while the play runs: importing what is around is no cycle then.
+        What is `dynamic` was included while the play runs: importing what is around is no cycle then. `arguments`
+        are the `vars` of an import.
         """
         directory = os.path.dirname(written)  # noqa: PTH120  # text as written, not a Path
         dirs = (directory, *self.include_dirs) if written else self.include_dirs
-        return replace(self, file=path, trail=self.trail.to(path, origin, dynamic=dynamic), include_dirs=dirs).placed()
+        addresses = self.addresses.enter(file_step(path, self.role.path if self.role else self.play.basedir), arguments)
+        trail = self.trail.to(path, origin, dynamic=dynamic)
+        return replace(self, file=path, trail=trail, include_dirs=dirs, addresses=addresses).placed()
 
     def enter_role(self, role: Role, file: str) -> Context:
         """Give the context of the tasks in `file` of `role`: of `collections`, only the role's own are searched."""
@@ -111,9 +118,13 @@ class Context:
         trail = self.trail.to(file, role.origin)
         return replace(self, role=role, fields=fields, file=file, trail=trail, include_dirs=()).placed()
 
+    def at(self, addresses: AddressScope) -> Context:
+        """Return the context whose tasks get their addresses from `addresses`."""
+        return replace(self, addresses=addresses)
+
     def as_handler(self) -> Context:
         """Give the context for handlers."""
-        return replace(self, handler=True)
+        return replace(self, handler=True, addresses=self.addresses.enter("handlers:"))
 
     def within_dynamic(self, origin: Origin) -> Context:
         """Give the context of what a dynamic include at `origin` brings in: using a role again inside is no cycle."""

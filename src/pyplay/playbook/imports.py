@@ -48,7 +48,7 @@ class StaticImports:
         inner = context.inherit(values, values.get("vars"))
         if short == "import_role":
             return self._role(raw, use, values, inner)
-        return self._tasks(use, inner)
+        return self._tasks(use, inner, values.get("vars"))
 
     def _check(self, raw: SourceMap, use: ActionUse) -> None:
         for key in map(str, raw):
@@ -63,7 +63,7 @@ class StaticImports:
                     mend="an import is no task of its own: write it on the tasks inside",
                 )  # fmt: skip
 
-    def _tasks(self, use: ActionUse, context: Context) -> list[Task | Block]:
+    def _tasks(self, use: ActionUse, context: Context, variables: Any) -> list[Task | Block]:
         check_options(self.space, use, ("file",))
         written = use.args.get("file", use.args.get(RAW))
         name = self._render(written, use, context)
@@ -78,7 +78,8 @@ class StaticImports:
             self._cycle(around, use)
             return []
         with self.space.noting():
-            return self.parse_list(self.space.read(path), context.enter_file(path, name, origin), path, None)
+            inner = context.enter_file(path, name, origin, arguments=variables)
+            return self.parse_list(self.space.read(path), inner, path, None)
         return []
 
     def _role(self, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context) -> list[Task | Block]:

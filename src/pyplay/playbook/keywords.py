@@ -167,6 +167,8 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("gather_timeout", Takes.INT, PLAYS, When.PLAY, doc="Seconds that one fact collector may take."),
     Keyword("handlers", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run when they are notified."),
     Keyword("hosts", Takes.TEXTS, PLAYS, When.PLAY, doc="Patterns of the hosts that the play is for."),
+    Keyword("id", Takes.TEXT, TASKS, When.NEVER, attribute="own_id", on_include=True, allows=_ALL, described=False,
+            doc="Stands for the task in its address, so that its name may change. Ansible does not know it."),
     Keyword("ignore_errors", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             doc="A failure is shown and the host goes on."),
     Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_JUDGES,

@@ -6,6 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import arrows, places
+from pyplay.playbook.addresses import AddressScope, with_loop_key
 from pyplay.playbook.model import Block
 from pyplay.playbook.objects import read_keywords
 from pyplay.playbook.playparse import PlayParser
@@ -13,7 +14,9 @@ from pyplay.playbook.roleparse import RoleParser, compile_role
 from pyplay.playbook.search import find_tasks_file, missing_tasks_file, searched_for_tasks
 from pyplay.playbook.workspace import Workspace
 from pyplay.source import yaml
+from pyplay.source.booleans import may_be_true
 from pyplay.source.text import SourceMap
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -158,7 +161,7 @@ class PlaybookLoader:
         params: Mapping[str, Any] | None = None,
         apply: Mapping[str, Any] | None = None,
     ) -> Context:
-        context = self._tasks.contexts[parent.id]
+        context = self._tasks.contexts[parent.id].at(_inside(parent, params or {}))
         raw = parent.apply
         if isinstance(raw, SourceMap):
             if apply is not None:
@@ -167,4 +170,11 @@ class PlaybookLoader:
             context = context.inherit(values, values.get("vars"))
         merging = self._space.settings.hash_behaviour == "merge"
         context = context.with_params(parent.vars, params or {}, merging=merging)
-        return context.as_handler() if handler else context
+        return replace(context, handler=True) if handler else context
+
+
+def _inside(include: Task, loop_vars: Mapping[str, Any]) -> AddressScope:
+    """Return the place inside one item of a dynamic include. Under no_log the item is no part of it."""
+    if "ansible_loop_var" not in loop_vars or may_be_true(include.no_log):
+        return AddressScope(include.address)
+    return AddressScope(with_loop_key(include.address, loop_vars.get(loop_vars["ansible_loop_var"])))

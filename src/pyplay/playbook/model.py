@@ -98,6 +98,8 @@ class Task:
     origin: Origin
     kind: TaskKind = TaskKind.TASK
     name: str | None = None
+    own_id: str | None = None  # the keyword `id`
+    address: str = ""  # the same in every run: see `addresses`
     args: Mapping[str, Any] = field(default_factory=dict[str, Any])
     arg_origins: Mapping[str, Origin] = field(default_factory=dict[str, "Origin"])
     role: Role | None = None
@@ -197,6 +199,7 @@ class Play:
     basedir: str
     origin: Origin
     name: str | None = None
+    address: str = ""
     hosts: Any = None
     roles: list[Role] = field(default_factory=list[Role])
     pre_tasks: list[Block] = field(default_factory=list[Block])

@@ -9,6 +9,7 @@ from pyplay.diagnostics.cycles import arrows, places
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import keywords
+from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.arguments import RAW
 from pyplay.playbook.context import Context, added
 from pyplay.playbook.fields import describe, is_variable_name
@@ -47,19 +48,21 @@ class PlayParser:
 
     def __init__(self, space: Workspace, tasks: TaskParser, roles: RoleParser) -> None:
         self.space, self.tasks, self.roles = space, tasks, roles
+        self._playbooks = AddressScope()
 
     def parse_file(
         self, path: str, values: Mapping[str, Any] = NOTHING, variables: Mapping[str, Any] = NOTHING,
-        chain: Step | None = None,
+        chain: Step | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Give the plays of the playbook at `path`; `values` (when, tags) and `variables` are those of its imports."""
         with self.space.noting():
-            return self.parse_plays(self.space.read(path), path, values=values, variables=variables, chain=chain)
+            raw = self.space.read(path)
+            return self.parse_plays(raw, path, values=values, variables=variables, chain=chain, addresses=addresses)
         return []
 
     def parse_plays(
         self, raw: Any, path: str, *, basedir: str | None = None, values: Mapping[str, Any] = NOTHING,
-        variables: Mapping[str, Any] = NOTHING, chain: Step | None = None,
+        variables: Mapping[str, Any] = NOTHING, chain: Step | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Give the plays of the playbook that holds `raw`; its files are found from `basedir`, by default beside it."""
         start = origin_of(raw) or Origin(path, 1, 1)
@@ -77,15 +80,16 @@ class PlayParser:
         else:
             basedir = os.path.dirname(os.path.abspath(path))  # noqa: PTH100, PTH120  # links stay as written
             self.space.add_playbook(basedir)
+        addresses = addresses or self._playbooks.enter(os.path.basename(path))  # noqa: PTH119  # plain text
         plays: list[Play] = []
         for item, _ in as_items(self.space, raw, "plays", start):
             key = next((k for k in item if short_name(str(k)) in ("import_playbook", "include")), None)
             if key is not None and short_name(str(key)) == "include":
                 self._old_include(item, key)
             if key is not None:
-                plays += self._import(item, key, path, values, variables, chain or Step(path))
+                plays += self._import(item, key, path, values, variables, chain or Step(path), addresses)
             else:
-                plays.append(self._play(item, path, basedir, values, variables))
+                plays.append(self._play(item, path, basedir, values, variables, addresses=addresses))
         return plays
 
     def _old_include(self, raw: SourceMap, key: str) -> None:
@@ -99,7 +103,7 @@ class PlayParser:
 
     def _import(  # noqa: PLR0917  # all of them are handed on
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
-        chain: Step,
+        chain: Step, addresses: AddressScope,
     ) -> list[Play]:  # fmt: skip
         for other in raw:
             if other == key or other in keywords.ON_IMPORT_PLAYBOOK:
@@ -137,7 +141,8 @@ class PlayParser:
                 name: added(values.get(name, ()), own.get(name, ()))
                 for name in ("when", "tags") if name in values or name in own
             }  # fmt: skip
-            return self.parse_file(target, inner, given, chain.to(target, origin))
+            inside = addresses.enter(file_step(target, os.path.dirname(path)), own.get("vars"))  # noqa: PTH120
+            return self.parse_file(target, inner, given, chain.to(target, origin), inside)
         return []
 
     def _file_name(self, written: str, variables: Mapping[str, Any], path: str) -> str:
@@ -147,7 +152,14 @@ class PlayParser:
     # one play
 
     def _play(
-        self, raw: SourceMap, path: str, basedir: str, values: Mapping[str, Any], variables: Mapping[str, Any]
+        self,
+        raw: SourceMap,
+        path: str,
+        basedir: str,
+        values: Mapping[str, Any],
+        variables: Mapping[str, Any],
+        *,
+        addresses: AddressScope,
     ) -> Play:
         check_keys(self.space, raw, keywords.PLAY)
         bare = Play(id=self.space.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
@@ -165,13 +177,14 @@ class PlayParser:
             own["collections"] = (owner, *(name for name in own.get("collections", ()) if name != owner))
         play = self.space.plays[bare.id] = replace(
             self._with_vars(bare, _merged(own.get("vars"), variables), own.get("vars_files", ())),
+            address=addresses.add(own.get("name") or ",".join(own.get("hosts", ()))),
             hosts=self._hosts(raw, own),
             vars_prompt=self._prompts(own.get("vars_prompt", ()), raw),
             keywords={name: value for name, value in own.items() if name in keywords.INHERITED},
             **{name: own[name] for name in own.keys() & _AS_READ},
         )
         self._check_order(own.get("order"), raw)
-        self._parts(play, raw, replace(start, play=play).inherit(own).placed())
+        self._parts(play, raw, replace(start, play=play, addresses=AddressScope(play.address)).inherit(own).placed())
         play.flush_points.extend(self._flush(play) for _ in range(FLUSHES))
         return play
 
@@ -272,7 +285,8 @@ class PlayParser:
         """Give a task that no user wrote, for `play`, numbered and known like all others."""
         task = Task(
             id=self.space.new_id(), play_id=play.id, action=action, resolved_action=action, origin=play.origin,
-            args=args, search_dirs=(play.basedir,), **fields,
+            args=args, search_dirs=(play.basedir,),
+            address=AddressScope(play.address).add(f"(implicit {short_name(action)})"), **fields,
         )  # fmt: skip
         self.space.tasks[task.id] = task
         return task

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.cycles import arrows, places
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook import keywords
+from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.fields import describe
 from pyplay.playbook.model import Block, Role, Task, TaskKind
 from pyplay.playbook.objects import read_keywords
@@ -17,6 +18,7 @@ from pyplay.playbook.workspace import is_template
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collection_homes import install_hint
 from pyplay.source.paths import is_dir, is_file
+from pyplay.source.prefixes import short_name
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
@@ -178,6 +180,7 @@ class RoleParser:
         )  # fmt: skip
         self.space.roles[role.id] = role
         self.space.services.add_role(path)
+        context = context.at(_addresses(use, fqcn, context))
         inner = replace(context, role_conditions=0) if resolved else context.inherit_entry(use.values, use.variables)
         around = inner if resolved else context.inherit_entry(use.values)
         outside = around.enter_role(role, os.path.join(path, "meta", "main.yml"))  # noqa: PTH118  # plain text
@@ -342,13 +345,22 @@ class RoleParser:
         origin = role.origin or context.play.origin
         task = Task(
             id=self.space.new_id(), play_id=context.play.id, action=action, resolved_action=action, origin=origin,
-            args=args, **{**context.fields, **fields},
+            args=args, address=context.addresses.add(f"(implicit {short_name(action)})"),
+            **{**context.fields, **fields},
         )  # fmt: skip
         self.space.tasks[task.id] = task
         return task
 
 
 _FROM = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
+
+
+def _addresses(use: RoleUse, fqcn: str, context: Context) -> AddressScope:
+    """Return the place inside one use of a role. The arguments of a dynamic include are in its own address already."""
+    entry = "" if use.tasks_from == "main" else f"/{use.tasks_from}"
+    included = not context.file  # see `Context.within_dynamic`
+    arguments = () if included else (use.params, use.variables)
+    return context.addresses.enter(f"role:{file_step(fqcn, context.play.basedir)}{entry}", *arguments)
 
 
 def compile_role(role: Role) -> list[Block]:

@@ -234,11 +234,26 @@ class TaskParser:
             fields |= self._include(raw, use, context, of_role=kind is TaskKind.INCLUDE_ROLE)
             if fields.get("vars"):  # its own names and conditions see them as strong as the tasks inside will
                 fields["include_params"] = (*fields.get("include_params", ()), fields["vars"])
+        fields["address"] = self._address(fields, resolved, context)
         task = self.space.tasks[number] = Task(
             id=number, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
             origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,
         )  # fmt: skip
         return task
+
+    def _address(self, fields: dict[str, Any], action: str, context: Context) -> str:
+        """Return the address of the task with these attributes. An `id` that is taken already is noted as a fault."""
+        variables: Any = fields.get("vars")
+        own_id = fields.get("own_id") or (variables and variables.get("pyplay_id"))
+        if not own_id:
+            arguments = (fields["args"], variables) if "apply" in fields else ()  # of a dynamic include
+            return context.addresses.add(fields.get("name") or f"({short_name(action)})", *arguments)
+        if f"id:{own_id}" in context.addresses:
+            self.space.fault(
+                "duplicate-id", f"an earlier task here has the id '{own_id}', too", origin_of(own_id),
+                length=len(str(own_id)), mend="give each task of a play or file its own id",
+            )  # fmt: skip
+        return context.addresses.add(f"id:{own_id}")
 
     def _loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
         loops = [key for key in map(str, raw) if (key == "loop" or key.startswith(keywords.LOOP_PREFIX))]

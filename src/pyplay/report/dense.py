@@ -2,17 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.report.blame import Blame
 from pyplay.report.quiet import QuietReporter
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.report.events import HostStats, PlayStart, TaskStart
+    from pyplay.report.events import HostEnd, Include, PlayStart, RunEnd, TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.contract.messages import TaskResult
 
 
 class DenseReporter(QuietReporter):
@@ -49,14 +46,14 @@ class DenseReporter(QuietReporter):
             self._label = f"task {self._tasks}"
         self._name = task.name
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
+    def included(self, event: Include) -> None:
         """Name the hosts for which a file was included."""
-        del path, label
-        self._hosts += [self.output.painted(self.output.safe(host), "ok") for host in hosts]
+        self._hosts += [self.output.painted(self.output.safe(host), "ok") for host in event.hosts]
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Take how the task went on a host."""
-        super().host_ended(result, action=action)
+        result = event.result
+        super().host_ended(event)
         bad = result.failed or result.unreachable
         if bad:
             text = self._blame.text(result.result, private=result.private)
@@ -69,11 +66,10 @@ class DenseReporter(QuietReporter):
         shown = self.output.safe(result.host)
         self._hosts.append(self.output.painted(shown, colour) if self.output.colour else shown + mark)
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the line of the last task, and the hosts that failed."""
-        del custom
         self._finish()
-        bad = [host for host, s in sorted(stats.items()) if s.failed or s.unreachable]
+        bad = [host for host, s in sorted(event.stats.items()) if s.failed or s.unreachable]
         if bad:
             self.output.line(self.output.safe(f"FAILED: {' '.join(bad)}"), "error")
 

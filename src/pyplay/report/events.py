@@ -1,10 +1,14 @@
-"""What the engine tells reporters. Events are values; a reporter consumes them and nothing else."""
+"""What the engine tells reporters. Events are frozen values; a reporter consumes them and nothing else.
+
+`engine.announcer` makes them. Secrets are masked in them before any reporter gets them (`Fanout`, `masking`).
+"""
 
 from __future__ import annotations
 
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
+from pyplay.playbook.addresses import with_loop_key
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -29,8 +33,39 @@ class HostStats:
     ignored: int = 0
 
 
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """What an event is about: the ids of run, play and task (0 outside of one), and the task's address.
+
+    The ids of plays and tasks count within one run. The address is the same in every run (`playbook.addresses`).
+    """
+
+    run: str = ""
+    play: int = 0
+    task: int = 0
+    address: str = ""
+
+
+_NOTHING = Subject()
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
-class PlayStart:
+class Event:
+    """Something that happened at `time`, in seconds since the epoch."""
+
+    time: float = 0.0
+    subject: Subject = _NOTHING
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunStart(Event):
+    """The run begins."""
+
+    playbooks: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PlayStart(Event):
     """A play, or the next batch of a serial play. `name` is rendered, `path` is file:line:column."""
 
     name: str
@@ -40,7 +75,7 @@ class PlayStart:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class TaskStart:
+class TaskStart(Event):
     """A task that begins. `name` is rendered and has the role's name in front, `path` is file:line:column.
 
     `id` is what results name it by, `action` the module as written, `args` its raw arguments. Those of a `private`
@@ -59,54 +94,133 @@ class TaskStart:
     private: bool = False
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HostStart(Event):
+    """A host has begun the task."""
+
+    host: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ItemEnd(Event):
+    """A loop item or an `until` attempt has ended. `action` is the full name of what ran."""
+
+    item: ItemResult
+    action: str
+
+    @property
+    def address(self) -> str:
+        """The task's address with the item's key; under no_log and outside of loops, the task's address alone."""
+        result = self.item.result
+        if self.item.private or "ansible_loop_var" not in result:
+            return self.subject.address
+        return with_loop_key(self.subject.address, result.get(result["ansible_loop_var"]))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HostEnd(Event):
+    """The task has ended on a host. `action` is the full name of what ran (`ansible.builtin.copy`)."""
+
+    result: TaskResult
+    action: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class JobPoll(Event):
+    """A task in the background (`async`) was asked how it stands."""
+
+    report: JobReport
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Include(Event):
+    """A file or role was included for `hosts`; `label` is that of the loop's item."""
+
+    path: str
+    hosts: tuple[str, ...]
+    label: Any
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class MetaAction(Event):
+    """A meta action was done: for `hosts`, or once for all if there are none."""
+
+    action: str
+    hosts: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class PlayOutcome:
+    """How a play ended: whether the run goes on, and the hosts that failed or became unreachable in it."""
+
+    goes_on: bool
+    failed: frozenset[str]
+    unreachable: frozenset[str]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class PlayEnd(Event):
+    """A play has ended, with all its batches."""
+
+    outcome: PlayOutcome
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class RunEnd(Event):
+    """The run has ended. `stats` are the recap's figures by host, `custom` the values of set_stats."""
+
+    stats: Mapping[str, HostStats]
+    custom: Mapping[str, Any]
+
+
 class Reporter(Protocol):
     """Takes the events of one run, in order. What inherits from it does nothing with events it does not define."""
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
-        """Take that the run begins."""
+    def run_started(self, event: RunStart) -> None:
+        """Report that the run begins."""
 
     def play_started(self, play: PlayStart) -> None:
-        """Take that a play (or the next batch of a serial play) begins."""
+        """Report that a play, or the next batch of a serial play, begins."""
 
-    def no_hosts_matched(self) -> None:
-        """Take that the play's pattern matched no host."""
+    def no_hosts_matched(self, event: Event) -> None:
+        """Report that the play's pattern matched no host."""
 
-    def no_hosts_remaining(self) -> None:
-        """Take that every host of the play has failed."""
+    def no_hosts_remaining(self, event: Event) -> None:
+        """Report that every host of the play has failed."""
 
     def task_started(self, task: TaskStart) -> None:
-        """Take that a task begins."""
+        """Report that a task begins."""
 
-    def host_started(self, host: str) -> None:
-        """Take that a host has begun the current task (strategies without barrier, and live progress)."""
+    def host_started(self, event: HostStart) -> None:
+        """Report that a host has begun a task."""
 
-    def item_ended(self, item: ItemResult, *, action: str) -> None:
-        """Take that a loop item or an `until` attempt ended."""
+    def item_ended(self, event: ItemEnd) -> None:
+        """Report the result of a loop item or of an `until` attempt."""
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
-        """Take that the task ended on a host. `action` is the task's action as resolved (`ansible.builtin.copy`)."""
+    def host_ended(self, event: HostEnd) -> None:
+        """Report the result of a task on a host."""
 
-    def job_asked(self, report: JobReport) -> None:
-        """Take how a task in the background (`async`) stands: asked for and not done, done, failed."""
+    def job_asked(self, event: JobPoll) -> None:
+        """Report how a task in the background stands."""
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
-        """Take that a file was included for `hosts`."""
+    def included(self, event: Include) -> None:
+        """Report an include."""
 
-    def meta_acted(self, action: str, hosts: Sequence[str]) -> None:
-        """Take that a meta action was done: for `hosts`, or once for all where it names none."""
+    def meta_acted(self, event: MetaAction) -> None:
+        """Report a meta action."""
+
+    def play_ended(self, event: PlayEnd) -> None:
+        """Report how a play ended."""
 
     def caught_up(self) -> None:
-        """Take that all that has come was told, and that more may be long in coming: what was kept back is shown."""
+        """Report what was held back: the next event may be long in coming."""
 
     def warn(self, diagnostic: Diagnostic) -> None:
-        """Take a warning or deprecation; the same one is shown once in a run."""
+        """Report a warning or deprecation; the same one is shown once in a run."""
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
-        """Take the recap; `custom` are the values of set_stats."""
+    def run_ended(self, event: RunEnd) -> None:
+        """Report the recap."""
 
-
-WITH_VALUES = ("play_started", "task_started", "item_ended", "host_ended", "included", "run_ended")
-"""Events that hold values of playbooks and hosts; diagnostics are masked where they are written."""
 
 EVENTS = tuple(name for name in vars(Reporter) if not name.startswith("_"))
 
@@ -115,7 +229,7 @@ class Fanout(Reporter):
     """Hands every event to several reporters, in order.
 
     Each event goes straight to those that do something with it; with only one of them, calling it costs what calling
-    that reporter costs. `prepare` gives what reporters have in place of each value of an event (masked, for example).
+    that reporter costs. `prepare` returns what reporters get in place of an event: the event with secrets masked.
     """
 
     def __init__(self, reporters: Sequence[Reporter] = (), prepare: Prepare | None = None) -> None:
@@ -132,7 +246,7 @@ class Fanout(Reporter):
             idle = getattr(Reporter, name)
             targets = [getattr(r, name) for r in self._reporters if getattr(type(r), name) is not idle]
             target = targets[0] if len(targets) == 1 else _each(targets)
-            if targets and name in WITH_VALUES and self._prepare is not None:
+            if targets and self._prepare is not None:
                 target = _prepared(target, self._prepare)
             setattr(self, name, target)
 
@@ -146,7 +260,7 @@ def _each(targets: Sequence[Callable[..., None]]) -> Callable[..., None]:
 
 
 def _prepared(call: Callable[..., None], prepare: Prepare) -> Callable[..., None]:
-    def prepared(*args: Any, **kwargs: Any) -> None:
-        call(*map(prepare, args), **kwargs)
+    def prepared(*args: Any) -> None:
+        call(*map(prepare, args))
 
     return prepared

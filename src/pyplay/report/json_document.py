@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.clock import utc_now
+from pyplay.report.clock import utc_text
 from pyplay.report.dump import document
 from pyplay.report.quiet import QuietReporter
 from pyplay.report.records import (
@@ -22,9 +22,8 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-    from pyplay.report.events import HostStats, PlayStart, TaskStart
+    from pyplay.report.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 @dataclass(slots=True)
@@ -57,43 +56,43 @@ class JsonReporter(QuietReporter):
 
     def play_started(self, play: PlayStart) -> None:
         """Begin the play's entry."""
-        self._plays.append(_Play(play, len(self._plays) + 1, {"start": utc_now()}))
+        self._plays.append(_Play(play, len(self._plays) + 1, {"start": utc_text(play.time)}))
         self._task = None
 
     def task_started(self, task: TaskStart) -> None:
         """Begin the task's entry; one that hosts come to at different times has one entry."""
         super().task_started(task)
         tasks = self._plays[-1].tasks
-        self._task = tasks.setdefault(task.id, _Task(task, {"start": utc_now()}))
+        self._task = tasks.setdefault(task.id, _Task(task, {"start": utc_text(task.time)}))
 
-    def item_ended(self, item: ItemResult, *, action: str) -> None:
+    def item_ended(self, event: ItemEnd) -> None:
         """Keep the item's label."""
-        super().item_ended(item, action=action)
-        self._labels.take(item)
+        super().item_ended(event)
+        self._labels.take(event.item)
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Keep the host's result."""
-        super().host_ended(result, action=action)
+        result = event.result
+        super().host_ended(event)
         labels = self._labels.of(result.host)
         task = self._plays[-1].tasks.get(result.task_id, self._task)
         if task is not None:
             record = result_record(result, task.start.action, labels, verbosity=self.output.verbosity)
-            self._keep(task, result.host, record)
+            self._keep(event, task, result.host, record)
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
+    def included(self, event: Include) -> None:
         """Keep that the task was done on the hosts for which it included a file."""
-        del path, label
         if self._task is not None:
-            for host in hosts:
-                self._keep(self._task, host, included_record(self._task.start.action))
+            for host in event.hosts:
+                self._keep(event, self._task, host, included_record(self._task.start.action))
 
-    def _keep(self, task: _Task, host: str, record: Mapping[str, Any]) -> None:
+    def _keep(self, event: Event, task: _Task, host: str, record: Mapping[str, Any]) -> None:
         task.hosts[host] = document(record, indent=self._indent)
-        task.duration["end"] = self._plays[-1].duration["end"] = utc_now()
+        task.duration["end"] = self._plays[-1].duration["end"] = utc_text(event.time)
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the document."""
-        records = {**custom_records(custom, shown=self._custom_stats), "stats": stats_record(stats)}
+        records = {**custom_records(event.custom, shown=self._custom_stats), "stats": stats_record(event.stats)}
         entries = {key: [document(value, indent=self._indent)] for key, value in records.items()}
         for piece in self._object([*entries.items(), ("plays", self._array(map(self._play, self._plays)))]):
             self.output.out(self.output.mask(piece))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.clock import utc_now
+from pyplay.report.clock import utc_text
 from pyplay.report.dump import document
 from pyplay.report.quiet import QuietReporter
 from pyplay.report.records import (
@@ -18,11 +18,10 @@ from pyplay.report.records import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Mapping
 
-    from pyplay.report.events import HostStats, PlayStart, TaskStart
+    from pyplay.report.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 class JsonLinesReporter(QuietReporter):
@@ -40,50 +39,54 @@ class JsonLinesReporter(QuietReporter):
         """Write that a play begins."""
         self._plays += 1
         self._tasks.clear()
-        record = play_record(play, self._plays, {"start": utc_now()})
-        self._write("v2_playbook_on_play_start", {"play": record, "tasks": []})
+        record = play_record(play, self._plays, {"start": utc_text(play.time)})
+        self._write(play, "v2_playbook_on_play_start", {"play": record, "tasks": []})
 
     def task_started(self, task: TaskStart) -> None:
         """Write that a task begins."""
         super().task_started(task)
-        started = utc_now()
+        started = utc_text(task.time)
         self._tasks[task.id], self._task_id = (task, started), task.id
         name = "handler_task" if task.handler else "task"
-        self._write(f"v2_playbook_on_{name}_start", {"task": task_record(task, {"start": started}), "hosts": {}})
+        self._write(task, f"v2_playbook_on_{name}_start", {"task": task_record(task, {"start": started}), "hosts": {}})
 
-    def item_ended(self, item: ItemResult, *, action: str) -> None:
+    def item_ended(self, event: ItemEnd) -> None:
         """Keep the item's label."""
-        super().item_ended(item, action=action)
-        self._labels.take(item)
+        super().item_ended(event)
+        self._labels.take(event.item)
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Write how the task ended on a host."""
-        super().host_ended(result, action=action)
+        result = event.result
+        super().host_ended(event)
         word = "unreachable" if result.unreachable else "failed" if result.failed else "skipped"
         word = word if result.unreachable or result.failed or result.skipped else "ok"
         task, started = self._tasks.get(result.task_id) or self._tasks[self._task_id]
         labels = self._labels.of(result.host)
         record = result_record(result, task.action, labels, verbosity=self.output.verbosity)
-        self._result(word, task, started, result.host, record)
+        self._result(event, word, (task, started), result.host, record)
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
+    def included(self, event: Include) -> None:
         """Write that the task was done on the hosts for which it included a file."""
-        del path, label
         task, started = self._tasks[self._task_id]
-        for host in hosts:
-            self._result("ok", task, started, host, included_record(task.action))
+        for host in event.hosts:
+            self._result(event, "ok", (task, started), host, included_record(task.action))
 
-    def _result(self, word: str, task: TaskStart, started: str, host: str, record: Mapping[str, Any]) -> None:
-        ended = task_record(task, {"start": started, "end": utc_now()})
-        self._write(f"v2_runner_on_{word}", {"hosts": {host: record}, "task": ended})
+    def _result(
+        self, event: Event, word: str, begun: tuple[TaskStart, str], host: str, record: Mapping[str, Any]
+    ) -> None:
+        task, started = begun
+        ended = task_record(task, {"start": started, "end": utc_text(event.time)})
+        self._write(event, f"v2_runner_on_{word}", {"hosts": {host: record}, "task": ended})
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the figures."""
         self._write(
+            event,
             "v2_playbook_on_stats",
-            {**custom_records(custom, shown=self._custom_stats), "stats": stats_record(stats)},
+            {**custom_records(event.custom, shown=self._custom_stats), "stats": stats_record(event.stats)},
         )
 
-    def _write(self, event: str, values: Mapping[str, Any]) -> None:
-        line = {"_event": event, "_timestamp": utc_now(), **values}
+    def _write(self, event: Event, name: str, values: Mapping[str, Any]) -> None:
+        line = {"_event": name, "_timestamp": utc_text(event.time), **values}
         self.output.line(document(line, separators=(",", ":")))

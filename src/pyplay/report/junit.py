@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import time
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 from xml.sax.saxutils import escape, quoteattr
 
 from pyplay.diagnostics.model import Diagnostic, Severity
@@ -12,16 +12,16 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.report.arguments import arguments_text
 from pyplay.report.blame import why
 from pyplay.report.dump import dump
-from pyplay.report.events import Reporter, TaskStart
+from pyplay.report.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
 from pyplay.report.places import line_of
 from pyplay.report.shown import CENSORED, censored, clean, printable
 from pyplay.report.whole_files import write_whole
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Sequence
 
-    from pyplay.report.events import HostStats, PlayStart
+    from pyplay.report.events import PlayStart
     from pyplay.report.output import Output
     from pyplay.workers.contract.messages import TaskResult
 
@@ -63,10 +63,10 @@ class JunitReporter(Reporter):
         self._tasks: dict[int, tuple[TaskStart, float]] = {}
         self._cases: list[_Case] = []
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Take the name of the playbook: the suite has it."""
-        if playbooks:
-            self._suite = os.path.splitext(os.path.basename(playbooks[0]))[0]  # noqa: PTH119, PTH122  # plain text
+        if event.playbooks:
+            self._suite = os.path.splitext(os.path.basename(event.playbooks[0]))[0]  # noqa: PTH119, PTH122  # plain text
 
     def play_started(self, play: PlayStart) -> None:
         """Take the play's name: those of its tests begin with it."""
@@ -78,20 +78,21 @@ class JunitReporter(Reporter):
         self._task, self._began = task, time.monotonic()
         self._tasks.setdefault(task.id, (task, self._began))
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
+    def included(self, event: Include) -> None:
         """Keep a case for the inclusion on each host, and one that names the file."""
-        del label
+        path, hosts = event.path, event.hosts
         for host in hosts:
             self._keep(self._task, self._began, host, "ok", _output_element(dump({"changed": False})))
         text = f"{path}: [{', '.join(hosts)}]"
         self._keep(self._task, self._began, "include", "ok", _output_element(text))
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Keep a case for the task on the host."""
-        if traits_of(action).shown == "facts" and not self._options.facts:
+        result = event.result
+        if traits_of(event.action).shown == "facts" and not self._options.facts:
             return
         task, began = self._tasks.get(result.task_id, (self._task, self._began))
-        outcome, body = self._outcome(result, action)
+        outcome, body = self._outcome(result, event.action)
         self._keep(task, began, result.host, outcome, body)
 
     def _outcome(self, result: TaskResult, action: str) -> tuple[str, str]:
@@ -123,9 +124,9 @@ class JunitReporter(Reporter):
                 path = options.out_of_tree + os.path.basename(path)  # noqa: PTH119  # plain text
         return os.path.splitext(path.rpartition(":")[0])[0] if options.task_class else path  # noqa: PTH122  # plain text
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the file: its name is the playbook's with the time."""
-        del stats, custom
+        del event
         directory = os.path.expanduser(self._options.directory)  # noqa: PTH111  # plain text
         path = os.path.join(directory, f"{self._suite}-{time.time()}.xml")  # noqa: PTH118  # plain text
         try:

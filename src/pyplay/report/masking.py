@@ -6,11 +6,14 @@ is not found any more. So values are masked first, once for all reporters.
 
 from __future__ import annotations
 
+from dataclasses import fields
+from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.report.events import PlayStart, TaskStart
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.report.events import Event, Subject
 from pyplay.startup.dataclass import replace
-from pyplay.workers.contract.messages import ItemResult, TaskResult
+from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -20,15 +23,53 @@ if TYPE_CHECKING:
 _LONG = 4096  # bits; Python refuses to write longer numbers in decimal
 
 
+_STRUCTURE = frozenset(
+    {
+        "time",
+        "id",
+        "task_id",
+        "run",
+        "play",
+        "task",
+        "host",
+        "hosts",
+        "stats",
+        "action",
+        "code",
+        "severity",
+        "origin",
+        "length",
+    }
+)
+"""Fields that reporters count, match or look things up by. All others are masked, so a new field is, too."""
+
+_PARTS = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
+_FOR_THE_ENGINE: dict[str, Any] = {
+    "store": {},
+    "projected": None,
+    "includes": (),
+    "add_hosts": (),
+    "add_groups": (),
+    "stats": (),
+}
+
+
 def masked_event(event: Any, mask: Mask) -> Any:
-    """Return an argument of an event with all text in it masked; the engine's own value stays as it is."""
-    if isinstance(event, TaskResult | ItemResult):
-        return replace(event, result=masked(event.result, mask), label=masked(event.label, mask))
-    if isinstance(event, TaskStart):
-        return replace(event, name=mask(event.name), args=masked(event.args, mask))
-    if isinstance(event, PlayStart):
-        return replace(event, name=mask(event.name))
-    return masked(event, mask)
+    """Return a copy of an event or a warning in which no secret can be read; the engine's own values stay intact."""
+    if isinstance(event, tuple):
+        return tuple(masked(event, mask))
+    if not isinstance(event, _PARTS):
+        return masked(event, mask)
+    changes = dict(_FOR_THE_ENGINE) if isinstance(event, TaskResult) else {}
+    for name in _maskable(type(event)):
+        if name not in changes and (value := getattr(event, name)):
+            changes[name] = masked_event(value, mask)
+    return replace(event, **changes)
+
+
+@cache
+def _maskable(kind: Any) -> tuple[str, ...]:
+    return tuple(field.name for field in fields(kind) if field.name not in _STRUCTURE)
 
 
 def masked(value: Any, mask: Mask) -> Any:

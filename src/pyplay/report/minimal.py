@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.blame import Blame
-from pyplay.report.events import Reporter
+from pyplay.report.events import HostEnd, Reporter
 from pyplay.report.look import Look
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censored
@@ -38,8 +38,9 @@ class MinimalReporter(Reporter):
         """Write a warning to standard error, once per message and place."""
         self._warner.warn(diagnostic)
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Write the host's entry."""
+        result, action = event.result, event.action
         self._warner.of_result(result.result, self._path, private=result.private)
         if result.diff and not result.private:
             text = self._output.diff(result.result.get("diff"))

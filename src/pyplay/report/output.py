@@ -7,14 +7,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.report.colour import PALETTE, paint
 from pyplay.report.diffs import diff_text
-from pyplay.report.events import Reporter
+from pyplay.report.events import Reporter, RunEnd
 from pyplay.report.shown import exact, printable
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
-
-    from pyplay.report.events import HostStats
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,9 +81,9 @@ class Flusher(Reporter):
         """Let out what was told before what comes next is waited for."""
         self._flush()
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Let out the rest."""
-        del stats, custom
+        del event
         self._flush()
 
 

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.report.events import Reporter
+from pyplay.report.events import Reporter, RunEnd, RunStart
 from pyplay.report.stopwatch import Stopwatch, ranked_line, time_line
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.report.events import HostStats, TaskStart
+    from pyplay.report.events import TaskStart
     from pyplay.report.output import Output
 
 
@@ -21,9 +19,9 @@ class ProfileRolesReporter(Reporter):
         self._output, self._summary_only = output, summary_only
         self._watch = watch or Stopwatch()
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Take the time."""
-        del playbooks
+        del event
         self._watch.restart()
 
     def task_started(self, task: TaskStart) -> None:
@@ -32,9 +30,9 @@ class ProfileRolesReporter(Reporter):
         if not self._summary_only:
             self._output.line(time_line(*passed, width=self._output.width))
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the list, longest first."""
-        del stats, custom
+        del event
         passed, width = self._watch.lap(None), self._output.width
         self._output.banner("ROLES RECAP")
         self._output.line(time_line(*passed, width=width))

@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.report.events import Reporter
+from pyplay.report.events import Reporter, RunEnd, RunStart
 from pyplay.report.places import line_of
 from pyplay.report.stopwatch import Stopwatch, ranked_line, time_line
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.report.events import HostStats, TaskStart
+    from pyplay.report.events import TaskStart
     from pyplay.report.output import Output
 
 
@@ -34,9 +32,9 @@ class ProfileTasksReporter(Reporter):
         self._watch = watch or Stopwatch()
         self._names: dict[str, str] = {}
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Take the time."""
-        del playbooks
+        del event
         self._watch.restart()
 
     def task_started(self, task: TaskStart) -> None:
@@ -46,9 +44,9 @@ class ProfileTasksReporter(Reporter):
         self._names[key] = self._output.safe(shown)
         self._tell(*self._watch.lap(key), early=True)
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the list."""
-        del stats, custom
+        del event
         passed = self._watch.lap(None)
         self._output.banner("TASKS RECAP")
         self._tell(*passed, early=False)

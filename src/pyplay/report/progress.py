@@ -7,16 +7,15 @@ import sys
 import time
 import unicodedata
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, TextIO
+from typing import TYPE_CHECKING, TextIO
 
-from pyplay.report.events import Reporter
+from pyplay.report.events import HostEnd, HostStart, Reporter, RunEnd, RunStart
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
+    from collections.abc import Callable, Generator, Sequence
 
-    from pyplay.report.events import HostStats, PlayStart, TaskStart
-    from pyplay.workers.contract.messages import TaskResult
+    from pyplay.report.events import PlayStart, TaskStart
 
 BEAT = 1.0
 """Seconds between two drawings while nothing happens: the time goes on."""
@@ -74,9 +73,9 @@ class LiveLine(Reporter):
         self._erase()
         self._stream.flush()
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Begin to show the line."""
-        del playbooks
+        del event
         self._active = True
 
     def play_started(self, play: PlayStart) -> None:
@@ -92,13 +91,13 @@ class LiveLine(Reporter):
             self._hosts.pop(host, None)
         self._out.clear()
 
-    def host_started(self, host: str) -> None:
+    def host_started(self, event: HostStart) -> None:
         """Count the host among those waited for."""
-        self._running[host] = None
+        self._running[event.host] = None
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Count the host as done."""
-        del action
+        result = event.result
         self._running.pop(result.host, None)
         self._done += 1
         if (result.failed or result.unreachable) and not result.ignored:
@@ -116,9 +115,9 @@ class LiveLine(Reporter):
             self._drawn = text
         self._stream.flush()
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Take the line away."""
-        del stats, custom
+        del event
         self.close()
 
     def _erase(self) -> None:

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.report.events import Reporter
+from pyplay.report.events import HostEnd, Reporter
 from pyplay.report.warner import Warner
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.report.events import TaskStart
     from pyplay.report.output import Output
-    from pyplay.workers.contract.messages import TaskResult
 
 
 class QuietReporter(Reporter):
@@ -26,10 +25,9 @@ class QuietReporter(Reporter):
         """Take where the task stands, for its warnings."""
         self._path = task.path
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Write the warnings that came with the result."""
-        del action
-        self._warner.of_result(result.result, self._path, private=result.private)
+        self._warner.of_result(event.result.result, self._path, private=event.result.private)
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Write a warning to standard error, once per message and place."""

@@ -6,7 +6,19 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.report.arguments import arguments_text
 from pyplay.report.blame import Blame
-from pyplay.report.events import Reporter, TaskStart
+from pyplay.report.events import (
+    Event,
+    HostEnd,
+    HostStart,
+    Include,
+    ItemEnd,
+    JobPoll,
+    MetaAction,
+    Reporter,
+    RunEnd,
+    RunStart,
+    TaskStart,
+)
 from pyplay.report.lines import has_failed_items, host_and_delegate, item_label, without_item
 from pyplay.report.look import Look
 from pyplay.report.meta_lines import meta_lines
@@ -19,12 +31,12 @@ from pyplay.report.warner import Warner
 from pyplay.workers.contract.messages import JobState
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Mapping
 
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.report.events import HostStats, PlayStart
+    from pyplay.report.events import PlayStart
     from pyplay.report.output import Output
-    from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
+    from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 
 class TextReporter(Reporter):
@@ -40,12 +52,12 @@ class TextReporter(Reporter):
 
     # -- the run -------------------------------------------------------------------------------------------------
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Name the playbooks at -vv."""
         if self._look.dry_run:
             self._line(f"\n{banner('DRY RUN', self._output.width)}")
         if self._output.verbosity >= 2:
-            for playbook in playbooks:
+            for playbook in event.playbooks:
                 self._line(f"\n{banner(self._output.safe(f'PLAYBOOK: {playbook}'), self._output.width)}")
 
     def play_started(self, play: PlayStart) -> None:
@@ -54,12 +66,14 @@ class TextReporter(Reporter):
         title = self._output.safe(f"PLAY [{play.name}]") if play.name else "PLAY"
         self._line(f"\n{banner(title + self._marker(play), self._output.width)}")
 
-    def no_hosts_matched(self) -> None:
+    def no_hosts_matched(self, event: Event) -> None:
         """Say that the play is skipped."""
+        del event
         self._line("skipping: no hosts matched", "skip")
 
-    def no_hosts_remaining(self) -> None:
+    def no_hosts_remaining(self, event: Event) -> None:
         """Say that no host is left."""
+        del event
         self._line(f"\n{banner('NO MORE HOSTS LEFT', self._output.width)}")
 
     def task_started(self, task: TaskStart) -> None:
@@ -77,34 +91,36 @@ class TextReporter(Reporter):
         if self._look.skipped and self._look.ok:
             self._flush_banner()
 
-    def host_started(self, host: str) -> None:
+    def host_started(self, event: HostStart) -> None:
         """Name the host, where that is wanted."""
+        host = event.host
         if self._look.host_start:
             kind = "HANDLER" if self._task.handler else "TASK"
             self._line(self._output.safe(f" [started {kind}: {self._task.name} on {host}]"))
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
+    def included(self, event: Include) -> None:
         """Name the included file and its hosts."""
+        path, hosts, label = event.path, event.hosts, event.label
         if self._look.included:
             text = self._output.safe(f"included: {path} for {', '.join(hosts)}")
             self._line(f"{text} => (item={self._output.safe(str(label))})" if label is not None else text, "skip")
 
-    def meta_acted(self, action: str, hosts: Sequence[str]) -> None:
+    def meta_acted(self, event: MetaAction) -> None:
         """Write what a meta action did, from -vv on."""
         if self._output.verbosity >= 2:
-            for line in meta_lines(action, hosts):
+            for line in meta_lines(event.action, event.hosts):
                 self._line(self._output.safe(line), "verbose")
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the recap, one line per host in order of name."""
         self._pending = ""
         self._line(f"\n{banner('PLAY RECAP', self._output.width)}")
-        for host in sorted(stats):
-            self._line(recap_line(host, stats[host], self._output))
+        for host in sorted(event.stats):
+            self._line(recap_line(host, event.stats[host], self._output))
         self._line("")
-        if custom and self._look.custom_stats:
+        if event.custom and self._look.custom_stats:
             self._line(f"{banner('CUSTOM STATS:', self._output.width)}")
-            for line in custom_lines(custom, self._output.safe):
+            for line in custom_lines(event.custom, self._output.safe):
                 self._line(line)
             self._line("")
         if self._look.dry_run:
@@ -112,8 +128,9 @@ class TextReporter(Reporter):
 
     # -- results -------------------------------------------------------------------------------------------------
 
-    def item_ended(self, item: ItemResult, *, action: str) -> None:
+    def item_ended(self, event: ItemEnd) -> None:
         """Write the line of a loop item, or of an `until` attempt that failed."""
+        item, action = event.item, event.action
         host = host_and_delegate(item, self._output.safe)
         result = item.result
         if item.retry:
@@ -148,15 +165,17 @@ class TextReporter(Reporter):
         result = censored(result, private=item.private)
         return f"Result was: {self._values(result, '', pretty=True)}"
 
-    def job_asked(self, report: JobReport) -> None:
+    def job_asked(self, event: JobPoll) -> None:
         """Write how a task in the background stands."""
+        report = event.report
         line = f"ASYNC {report.state.name} on {self._output.safe(report.host)}: jid={self._output.safe(report.job)}"
         if report.state is JobState.POLL:
             line += f" started={report.started} finished={report.finished}"
         self._line(line, "verbose" if report.state is not JobState.FAILED else "error")
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Write the line of a host's result; of a loop only what its items did not say."""
+        result, action = event.result, event.action
         host = host_and_delegate(result, self._output.safe)
         shown = censored(result.result, private=result.private, looped=result.looped)
         items_said_it = result.looped and result.host in self._items_shown

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import time
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
-from pyplay.report.events import Reporter
+from pyplay.report.events import Reporter, RunEnd, RunStart
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable
 
-    from pyplay.report.events import HostStats
     from pyplay.report.output import Output
 
 
@@ -21,14 +20,14 @@ class TimerReporter(Reporter):
         self._output, self._clock = output, clock
         self._began = clock()
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Take the time."""
-        del playbooks
+        del event
         self._began = self._clock()
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write how much of it has passed."""
-        del stats, custom
+        del event
         minutes, seconds = divmod(int(self._clock() - self._began), 60)
         hours, minutes = divmod(minutes, 60)
         days, hours = divmod(hours, 24)

@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.report.dump import dump
-from pyplay.report.events import Reporter
+from pyplay.report.events import HostEnd, Reporter, RunEnd
 from pyplay.report.shown import censored, clean
 from pyplay.report.whole_files import write_whole
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable
 
-    from pyplay.report.events import HostStats
     from pyplay.report.output import Output
-    from pyplay.workers.contract.messages import TaskResult
 
 
 class TreeReporter(Reporter):
@@ -29,14 +27,15 @@ class TreeReporter(Reporter):
         self._output, self._directory, self._warn = output, Path(directory).expanduser(), warn
         self._last: dict[str, str] = {}
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Keep the result of a host."""
-        shown = clean(censored(result.result, private=result.private, looped=result.looped), action=action)
+        result = event.result
+        shown = clean(censored(result.result, private=result.private, looped=result.looped), action=event.action)
         self._last[result.host] = dump(shown)
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write what is kept."""
-        del stats, custom
+        del event
         try:
             self._directory.mkdir(parents=True, exist_ok=True)
             for host, text in self._last.items():

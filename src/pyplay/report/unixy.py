@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.report.blame import Blame
 from pyplay.report.dump import dump
@@ -13,9 +13,7 @@ from pyplay.report.recap import recap_line
 from pyplay.report.shown import CENSORED_ITEM, clean, is_verbose
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-    from pyplay.report.events import HostStats, PlayStart, TaskStart
+    from pyplay.report.events import Event, HostEnd, Include, PlayStart, RunEnd, RunStart, TaskStart
     from pyplay.report.output import Output
     from pyplay.workers.contract.messages import TaskResult
 
@@ -29,9 +27,9 @@ class UnixyReporter(QuietReporter):
         super().__init__(output)
         self._look, self._blame = look, Blame(output.safe)
 
-    def run_started(self, playbooks: Sequence[str]) -> None:
+    def run_started(self, event: RunStart) -> None:
         """Name the playbooks."""
-        for playbook in playbooks:
+        for playbook in event.playbooks:
             self.output.line(self.output.safe(f"Executing playbook {os.path.basename(playbook)}"))  # noqa: PTH119  # plain text
 
     def play_started(self, play: PlayStart) -> None:
@@ -39,8 +37,9 @@ class UnixyReporter(QuietReporter):
         hosts = ", ".join(play.hosts) if len(play.hosts) <= _NAMED else f"{len(play.hosts)} of them"
         self.output.line(self.output.safe(f"\n- {play.name} on hosts: {hosts} -"))
 
-    def no_hosts_matched(self) -> None:
+    def no_hosts_matched(self, event: Event) -> None:
         """Say that the play is skipped."""
+        del event
         self.output.line("  no hosts matched", "skip")
 
     def task_started(self, task: TaskStart) -> None:
@@ -51,15 +50,16 @@ class UnixyReporter(QuietReporter):
         mode = " (check mode)" if task.check_mode and self._look.check_mode_markers else ""
         self.output.line(self.output.safe(f"{task.name.rpartition(' : ')[2]}{via}{mode}..."))
 
-    def included(self, path: str, hosts: Sequence[str], label: Any) -> None:
+    def included(self, event: Include) -> None:
         """Name the included file and its hosts."""
-        del label
+        path, hosts = event.path, event.hosts
         if self._look.included:
             self.output.line(self.output.safe(f"included: {path} for {', '.join(hosts)}"), "skip")
 
-    def host_ended(self, result: TaskResult, *, action: str) -> None:
+    def host_ended(self, event: HostEnd) -> None:
         """Write the host's line."""
-        super().host_ended(result, action=action)
+        result = event.result
+        super().host_ended(event)
         where = ""
         if result.failed or result.unreachable:
             where = self._blame.place(result.result, private=result.private)
@@ -71,7 +71,7 @@ class UnixyReporter(QuietReporter):
             self.output.out(self.output.mask(self.output.diff(result.result.get("diff"))))
         word, colour = _word(result)
         if word != "ok" or self._look.ok:
-            self._line(result.host, word, self._details(result, action), colour)
+            self._line(result.host, word, self._details(result, event.action), colour)
         if where:
             self.output.line(where, "error")
 
@@ -86,9 +86,9 @@ class UnixyReporter(QuietReporter):
         names = ("msg", "stdout", "stderr") if result.failed or result.unreachable else ("stdout", "stderr")
         return "".join(f" | {name}: {result.result[name]}" for name in names if result.result.get(name))
 
-    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+    def run_ended(self, event: RunEnd) -> None:
         """Write the recap."""
-        del custom
+        stats = event.stats
         self.output.line("\n- Play recap -")
         for host in sorted(stats):
             self.output.line(f"  {recap_line(host, stats[host], self.output)}")

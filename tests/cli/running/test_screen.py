@@ -7,6 +7,7 @@ import sys
 from typing import TYPE_CHECKING
 
 from pyplay.cli.running.screen import Screen
+from pyplay.engine.announcer import Announcer
 from pyplay.report.events import PlayStart
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import Settings
@@ -27,7 +28,7 @@ class Stream(io.StringIO):
 
 def test_what_reporters_write_is_let_out_when_all_is_told(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "stdout", stream := Stream())
-    reporter = Screen(Settings(), RunOptions(), SecretTexts()).reporter
+    reporter = Announcer(Screen(Settings(), RunOptions(), SecretTexts()).reporter)
     reporter.play_started(PlayStart(name="one"))
     reporter.play_started(PlayStart(name="two"))
     assert stream.seen == ""

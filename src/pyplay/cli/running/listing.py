@@ -32,4 +32,4 @@ def _lines(session: Session, given: Mapping[str, Any], plays: Sequence[Loaded]) 
         yield f"\nplaybook: {playbook}\n"
         if any(what.values()):
             for listed in list_plays(each, session.inventory, variables, session.options):
-                yield "\n" + as_text(listed, **what)
+                yield "\n" + as_text(listed, **what, addresses=session.options.verbosity > 0)

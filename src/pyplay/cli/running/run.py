@@ -75,6 +75,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
     from pyplay.cli.running.checks import check_plays  # noqa: PLC0415  # as said above
     from pyplay.cli.running.retry_files import RetryFiles  # noqa: PLC0415
     from pyplay.cli.running.signals import reporting_before_the_end  # noqa: PLC0415
+    from pyplay.engine.announcer import Announcer  # noqa: PLC0415
     from pyplay.engine.changes import InventoryChanges  # noqa: PLC0415
     from pyplay.engine.context import RunContext  # noqa: PLC0415
     from pyplay.engine.record import Recorder  # noqa: PLC0415
@@ -98,7 +99,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
         is_foretold=pool.foretells,
         recorder=recorder,
         changes=InventoryChanges(recorder, session.inventory),
-        reporter=session.screen.reporter,
+        reporter=Announcer(session.screen.reporter, loader.tasks),
         terminal=terminal,
         stepper=Stepper(terminal, active=session.options.step),
         reload_inventory=session.load_inventory,

@@ -13,7 +13,6 @@ from pyplay.engine.outcome import author_failure
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
-from pyplay.report.events import TaskStart
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -88,9 +87,9 @@ class Walk:
 
     def announce(self, task: Task, host: str) -> None:
         """Tell the reporter that `task` begins; names are rendered with the values of `host`."""
-        begun = TaskStart(
+        self.context.reporter.task_started(
+            task.id,
             name=self.batch.renderer.name(task, host),
-            id=task.id,
             action=task.action,
             role=task.role.fqcn if task.role else "",
             handler=task.kind is TaskKind.HANDLER or self.batch.iterator.state(host).in_handlers,
@@ -99,7 +98,6 @@ class Walk:
             args=task.args,
             private=self.batch.renderer.may_be_set(task, "no_log", host, default=self.context.settings.no_log),
         )
-        self.context.reporter.task_started(begun)
 
     def act(self, task: Task, hosts: Sequence[str]) -> None:
         """Do what a meta task says, for hosts that come to it together: it is announced."""

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 MOST_TASKS, MOST_BYTES = 4000, 1_500_000
 """Above these a pickle takes longer than loading anew what workers are made of, some 70 ms."""
 
-_SENT = tuple(name for name in Task.__slots__ if name != "arg_origins")
+_SENT = tuple(name for name in Task.__slots__ if name not in ("arg_origins", "address"))
 _sent_values = attrgetter(*_SENT)
 
 

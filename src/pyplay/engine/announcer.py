@@ -1,0 +1,116 @@
+"""Turns what happens in the engine into events: each gets its time, and says which run, play and task it is about."""
+
+from __future__ import annotations
+
+import os
+from time import time
+from typing import TYPE_CHECKING, Any
+
+from pyplay.report.events import (
+    Event,
+    HostEnd,
+    HostStart,
+    HostStats,
+    Include,
+    ItemEnd,
+    JobPoll,
+    MetaAction,
+    PlayEnd,
+    PlayOutcome,
+    PlayStart,
+    Reporter,
+    RunEnd,
+    RunStart,
+    Subject,
+    TaskStart,
+)
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.playbook.model import Task
+    from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
+
+
+class Announcer:
+    """Hands the events of one run to `reporter`. `tasks` are the run's tasks by id, those read later included."""
+
+    def __init__(self, reporter: Reporter, tasks: Mapping[int, Task] | None = None) -> None:
+        self._reporter = reporter
+        self._tasks: Mapping[int, Task] = {} if tasks is None else tasks
+        self._run = self._play = self._task = Subject(os.urandom(8).hex())
+
+    def run_started(self, playbooks: Sequence[str]) -> None:
+        """Announce that the run begins."""
+        self._reporter.run_started(RunStart(time=time(), subject=self._run, playbooks=tuple(playbooks)))
+
+    def play_started(self, play: PlayStart, play_id: int = 0) -> None:
+        """Announce that a play, or its next batch, begins."""
+        self._play = self._task = Subject(self._run.run, play_id)
+        self._reporter.play_started(replace(play, time=time(), subject=self._play))
+
+    def no_hosts_matched(self) -> None:
+        """Announce that the play's pattern matched no host."""
+        self._reporter.no_hosts_matched(Event(time=time(), subject=self._play))
+
+    def no_hosts_remaining(self) -> None:
+        """Announce that every host of the play has failed."""
+        self._reporter.no_hosts_remaining(Event(time=time(), subject=self._play))
+
+    def task_started(self, task_id: int = 0, **fields: Any) -> None:
+        """Announce that a task begins; `fields` are those of `TaskStart`."""
+        self._reporter.task_started(TaskStart(time=time(), subject=self._about(task_id), id=task_id, **fields))
+
+    def host_started(self, host: str, task_id: int = 0) -> None:
+        """Announce that a host has begun a task."""
+        self._reporter.host_started(HostStart(time=time(), subject=self._about(task_id), host=host))
+
+    def item_ended(self, item: ItemResult, *, action: str) -> None:
+        """Announce the result of a loop item or of an `until` attempt."""
+        self._reporter.item_ended(ItemEnd(time=time(), subject=self._about(item.task_id), item=item, action=action))
+
+    def host_ended(self, result: TaskResult, *, action: str) -> None:
+        """Announce the result of a task on a host."""
+        self._reporter.host_ended(
+            HostEnd(time=time(), subject=self._about(result.task_id), result=result, action=action)
+        )
+
+    def job_asked(self, report: JobReport) -> None:
+        """Announce how a task in the background stands."""
+        self._reporter.job_asked(JobPoll(time=time(), subject=self._about(report.task_id), report=report))
+
+    def included(self, path: str, hosts: Sequence[str], label: Any, task_id: int = 0) -> None:
+        """Announce what a task included."""
+        self._reporter.included(
+            Include(time=time(), subject=self._about(task_id), path=path, hosts=tuple(hosts), label=label)
+        )
+
+    def meta_acted(self, action: str, hosts: Sequence[str], task_id: int = 0) -> None:
+        """Announce a meta action."""
+        self._reporter.meta_acted(
+            MetaAction(time=time(), subject=self._about(task_id), action=action, hosts=tuple(hosts))
+        )
+
+    def play_ended(self, outcome: PlayOutcome) -> None:
+        """Announce how the play ended."""
+        self._reporter.play_ended(PlayEnd(time=time(), subject=self._play, outcome=outcome))
+
+    def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+        """Announce the recap."""
+        self._reporter.run_ended(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom))
+
+    def warn(self, diagnostic: Diagnostic) -> None:
+        """Pass a warning on."""
+        self._reporter.warn(diagnostic)
+
+    def caught_up(self) -> None:
+        """Let reporters show what they held back."""
+        self._reporter.caught_up()
+
+    def _about(self, task_id: int) -> Subject:
+        if task_id != self._task.task:
+            task = self._tasks.get(task_id)
+            self._task = Subject(self._run.run, self._play.play, task_id, "" if task is None else task.address)
+        return self._task

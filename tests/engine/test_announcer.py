@@ -1,0 +1,66 @@
+"""Events are frozen, timed, say what they are about, and reach reporters without secrets."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import FrozenInstanceError
+from typing import Any
+
+import pytest
+
+from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.engine.announcer import Announcer
+from pyplay.playbook.model import Task
+from pyplay.report.events import EVENTS, Fanout, PlayOutcome, PlayStart, Reporter
+from pyplay.report.masking import masked_event
+from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
+
+
+def every_event(text: str) -> dict[str, Any]:
+    """Return what a reporter gets, by method, if every text of a run is `text` and "hunter2" is a secret."""
+    events: dict[str, Any] = {}
+    methods = {name: lambda _, event, name=name: events.update({name: event}) for name in EVENTS}
+    fanout = Fanout(
+        [type("Keeps", (Reporter,), methods)()],
+        lambda event: masked_event(event, lambda s: s.replace("hunter2", "***")),
+    )
+    task = Task(id=7, play_id=3, action="ping", resolved_action="ping", origin=Origin("x"), address=text)
+    announcer, values = Announcer(fanout, {7: task}), {"item": text, "ansible_loop_var": "item"}
+    result = TaskResult(
+        host="h", task_id=7, result=values, name=text, notify=(text,), store={"facts": {"h": values}}, projected=values,
+        add_hosts=(values,), stats=(values,), includes=(IncludeCall(args=values),), delegate_address=text,
+    )  # fmt: skip
+    announcer.run_started([text])
+    announcer.play_started(PlayStart(name=text), 3)
+    announcer.no_hosts_matched()
+    announcer.task_started(7, name=text, args=values)
+    announcer.host_started("h", 7)
+    announcer.item_ended(ItemResult(host="h", task_id=7, result=values, label=text), action="ping")
+    announcer.job_asked(JobReport(host="h", task_id=7, state=JobState.OK, job=text))
+    announcer.host_ended(result, action="ping")
+    announcer.included(text, ["h"], values, 7)
+    announcer.meta_acted("noop", ["h"], 7)
+    announcer.no_hosts_remaining()
+    announcer.warn(Diagnostic("code", text, help=text, notes=(text,)))
+    announcer.play_ended(PlayOutcome(goes_on=True, failed=frozenset(), unreachable=frozenset()))
+    announcer.run_ended({}, values)
+    assert events.keys() == set(EVENTS) - {"caught_up"}
+    return events
+
+
+def test_events_are_frozen_and_timed_and_name_their_subject() -> None:
+    began, events = time.time(), every_event("a")
+    del events["warn"]
+    assert len({event.subject.run for event in events.values()} - {""}) == 1
+    for name, event in events.items():
+        expected = {"run": (0, 0, ""), "play": (3, 0, ""), "no": (3, 0, "")}.get(name.split("_")[0], (3, 7, "a"))
+        assert (event.subject.play, event.subject.task, event.subject.address) == expected, name
+        assert began <= event.time <= time.time()
+        with pytest.raises(FrozenInstanceError):
+            event.time = 0
+    assert events["item_ended"].address == "a[a]"
+
+
+def test_no_event_holds_a_secret() -> None:
+    assert "hunter3" in repr(every_event("hunter3"))
+    assert "hunter2" not in repr(every_event("hunter2"))

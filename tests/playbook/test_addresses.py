@@ -1,0 +1,65 @@
+"""Addresses are unique, the same in every run, and survive edits that do not concern the task."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyplay.playbook.addresses import AddressScope
+
+FILES = {
+    "more.yml": "- {name: inner, ping: }",
+    "roles/web/tasks/main.yml": "- import_tasks: setup.yml",
+    "roles/web/tasks/setup.yml": "- {name: install, ping: }",
+}
+
+
+def addresses(project: Any, text: str) -> list[str]:
+    return [task.address.removeprefix("site.yml > all > ") for task in project.tasks(text, FILES) if not task.implicit]
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("- {name: 'a {{ x }}', ping: }", ["a {{ x }}"]),
+        ("- {name: a, ping: }\n- block: [{name: a, ping: }]", ["a", "a#2"]),
+        ("- ping:\n- ansible.builtin.ping:", ["(ping)", "(ping)#2"]),
+        ("- {name: a, id: one, ping: }\n- {name: a, vars: {pyplay_id: two}, ping: }", ["id:one", "id:two"]),
+        ("- import_tasks: more.yml\n- import_tasks: ./more.yml", ["more.yml > inner", "more.yml#2 > inner"]),
+        ("- import_role: {name: web}", ["role:web > tasks/setup.yml > install"]),
+    ],
+)
+def test_the_form(project: Any, text: str, expected: list[str]) -> None:
+    assert addresses(project, text) == expected
+
+
+@pytest.mark.parametrize("use", ["import_tasks: more.yml", "include_tasks: more.yml", "import_role: {name: web}"])
+def test_uses_with_other_arguments_may_be_reordered(project: Any, use: str) -> None:
+    before = addresses(project, f"- {{{use}, vars: {{a: 1, b: [x]}}}}\n- {{{use}, vars: {{a: 2}}}}")
+    after = addresses(project, f"- ping:\n- {{{use}, vars: {{a: 2}}}}\n- {{{use}, vars: {{b: [x], a: 1}}}}")
+    assert before == [after[2], after[1]]
+    assert before[0] != before[1]
+
+
+@pytest.mark.parametrize(("more", "key"), [("", "[x]"), (", no_log: true", "")])
+def test_a_dynamic_include_gives_the_same_addresses_each_time(project: Any, more: str, key: str) -> None:
+    (include,) = project.tasks(f"- {{id: each, include_tasks: more.yml, loop: [x]{more}}}", FILES)
+    for path in ("more.yml", str(project.root / "more.yml")):
+        blocks = project.loader.load_tasks(path, include, params={"ansible_loop_var": "item", "item": "x"})
+        assert [task.address for task in project.flat(blocks)] == [f"site.yml > all > id:each{key} > more.yml > inner"]
+
+
+def test_an_id_stands_once(project: Any) -> None:
+    text = "- hosts: all\n  tasks:\n  - {id: a, ping: }\n  - {id: a, ping: }"
+    assert project.faults(text) == [("duplicate-id", 4)]
+
+
+@given(st.lists(st.lists(st.sampled_from(["a", "#2", " > ", "'"]), min_size=1, max_size=4).map("".join), max_size=12))
+def test_no_names_make_two_addresses_equal(names: list[str]) -> None:
+    scope = AddressScope("top")
+    outer = [scope.add(name) for name in names]
+    everything = outer + [AddressScope(address).add("a") for address in outer]
+    assert len(set(everything)) == len(everything)
