@@ -7,14 +7,16 @@ BIN = $(VENV)/bin
 DEMO = .demo
 PYTEST = $(BIN)/python -m pytest
 OF_LAB = -o cache_dir=.pytest_cache/lab
+UNIT_TESTS = $(addprefix tests/,diagnostics engine inventory playbook report templating variables workers/task \
+	workers/processes/test_handover.py workers/processes/test_pool.py)
 AGAIN = --last-failed --last-failed-no-failures none
 
-.PHONY: demo test lint unit bench bench-full wheel clean
+.PHONY: demo test lint unit plain-start bench bench-full wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
 
-test: lint unit
+test: lint unit plain-start
 
 lint: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
@@ -27,6 +29,10 @@ unit: $(VENV)/.installed-dev
 	@$(PYTEST) -m lab $(OF_LAB) > $(VENV)/lab.log 2>&1 & lab=$$!; \
 	$(PYTEST) -m 'not lab' -n auto --dist worksteal; others=$$?; wait $$lab; lab=$$?; cat $(VENV)/lab.log; \
 	{ [ $$lab = 0 ] || $(PYTEST) -m lab $(OF_LAB) $(AGAIN); } && { [ $$others = 0 ] || $(PYTEST) -m 'not lab' $(AGAIN); }
+
+plain-start: $(VENV)/.installed-dev
+	# The unit tests once more, without the start-up tricks.
+	PYPLAY_PLAIN_START=all $(PYTEST) -q -m 'not lab and not parity' -n auto -p no:cacheprovider $(UNIT_TESTS)
 
 bench: $(VENV)/.installed-bench
 	$(BIN)/python benchmarks/run.py
@@ -55,7 +61,11 @@ $(VENV)/.installed-dev: $(VENV)/.created pyproject.toml
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[dev]'
 	touch $@ $(VENV)/.installed
 
-$(VENV)/.installed-bench: $(VENV)/.installed
+$(VENV)/.installed-plain-start: $(VENV)/.installed-dev
+	# The unit tests once more, without the start-up tricks.
+	PYPLAY_PLAIN_START=all $(PYTEST) -q -m 'not lab and not parity' -n auto -p no:cacheprovider $(UNIT_TESTS)
+
+bench: $(VENV)/.installed
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[bench]'
 	touch $@
 

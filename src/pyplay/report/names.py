@@ -20,7 +20,15 @@ SHOWING = frozenset(
     }
 )
 """Reporters that show the whole run: one of them has standard output."""
-BESIDE = frozenset({"timer", "profile_tasks", "profile_roles", "junit", "tree"})
+BESIDE = frozenset(
+    {
+        "junit",
+        "profile_roles",
+        "profile_tasks",
+        "timer",
+        "tree",
+    }
+)
 """Reporters that go with another one."""
 
 LIVE = frozenset({"default", "yaml", "debug", "skippy", "actionable", "default_without_diff"})
