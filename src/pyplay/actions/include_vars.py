@@ -6,7 +6,7 @@ import os
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import HIDES, ActionFailed
 from pyplay.actions.files import search
@@ -15,6 +15,7 @@ from pyplay.actions.spec import names_in, options_in
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.suggest import nearest
+from pyplay.source.reserved import reserved_variables
 from pyplay.source.text import origin_of
 from pyplay.source.yaml import load_text, read_text
 from pyplay.startup.dataclass import dataclass
@@ -206,6 +207,7 @@ def _load(call: ActionCall, path: str, read: _Read) -> Mapping[str, Any]:
         return {}
     if not isinstance(values, Mapping):
         raise _failed(f"{path} must hold a mapping (dictionary) of variables, this is {type_name(values)}")
+    call.templar.notices.extend(reserved_variables(cast("Mapping[Any, Any]", values)))
     return values  # pyright: ignore[reportUnknownVariableType]  # variables
 
 

@@ -6,6 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.detect import host_fact
 from pyplay.actions.options import text
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.source.text import Trusted
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -32,6 +34,12 @@ async def run(call: ActionCall) -> dict[str, Any]:
     given = text(call.args, "use") or "auto"
     manager = given if given != "auto" else await host_fact(call, "service_mgr") or "service"
     args = {option: value for option, value in call.args.items() if option != "use"}
+    if given not in ("auto", "service", *_MODULES) and isinstance(call.args["use"], Trusted):  # never a host's word
+        try:
+            return await call.remote.module(given, {**call.defaults(given), **args}, main=True)
+        except PlaybookError as error:
+            if error.diagnostics[0].code != "unknown-module":
+                raise
     name = "sysvinit" if given == "sysvinit" else _MODULES.get(manager, "service")
     unused: list[str] = []
     if name == "systemd_service":

@@ -8,9 +8,10 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.engine.freeze import frozen
 from pyplay.engine.outcome import author_failure
-from pyplay.engine.selection import select
+from pyplay.engine.selection import select, walk
 from pyplay.playbook.compile import role_handlers
 from pyplay.playbook.model import Block, TaskKind
+from pyplay.playbook.unused_plugins import unused_plugins
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
@@ -154,6 +155,9 @@ class Includes:
             if rescuable and all(diagnostic.code in _OF_HOSTS for diagnostic in error.diagnostics):
                 raise MissingIncludeError(error.diagnostics) from error
             raise
+        paths = dict.fromkeys(block.role.path for block in blocks if block.role)
+        for warning in unused_plugins(paths, (), walk(blocks)):
+            self._batch.context.reporter.warn(warning)
         roles = self._batch.play.roles
         if role.public or all(other.public or other.name != role.name for other in roles):
             roles.append(role)  # all later tasks of the play see its name, and its variables if it is public

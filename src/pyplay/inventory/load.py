@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
 
-_VARS_DIRS = ("group_vars", "host_vars")
+_VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")
 _YAML_STARTS = ("{", "---", "all:")
 """How an inventory without extension begins if it is more likely YAML (or JSON) than INI."""
 
@@ -70,6 +70,7 @@ def load_inventory(
     loader = _Loader(context, basedir)
     for source in sources:
         loader.add(source)
+    inventory.settle_adopted()
     loader.finish()
     return inventory
 

@@ -70,6 +70,7 @@ class Inventory:
         self._implicit: dict[str, Host] = {}
         self._cache_version = -1
         self._cache: dict[Any, Any] = {}
+        self._adopted: dict[str, None] = {}  # children of `all` only for want of another parent
         self._link("all", "ungrouped")
 
     def __getstate__(self) -> dict[str, Any]:
@@ -306,6 +307,8 @@ class Inventory:
         `child` is an ancestor of `parent`.
         """
         known = self.groups.get(child)
+        if parent == "all":
+            self._adopted.pop(child, None)
         if known is not None and parent in known.parents:
             return False
         path = [parent] if parent == child else self._path(child, parent) if known and known.children else []
@@ -341,6 +344,15 @@ class Inventory:
         for name in names:
             if not self.groups[name].parents and name != "all":
                 self._link("all", name)
+                self._adopted[name] = None
+
+    def settle_adopted(self) -> None:
+        """Take groups out of `all` that got another parent after `adopt_orphans`; call when all sources are read."""
+        top = self.groups["all"].children
+        self.undo_groups(
+            (), [("all", name) for name in self._adopted if name in top and len(self.groups[name].parents) > 1]
+        )
+        self._adopted.clear()
 
     def set_group_vars(self, name: str, variables: Mapping[str, Any], *, origin: Origin | None = None) -> None:
         """Merge `variables` into those of the group `name`; `ansible_group_priority` sets its priority instead.

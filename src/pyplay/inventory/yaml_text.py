@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import yaml
 
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.source.text import SourceList, SourceMap, Trusted
+from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
 
 if TYPE_CHECKING:
@@ -56,6 +56,7 @@ def _revealed(dumper: Any, value: float) -> yaml.Node:
 
 for _kind in (_Dumper, _RevealingDumper):
     _kind.add_representer(Trusted, _text)
+    _kind.add_representer(TemplateKey, _text)
     _kind.add_representer(Secret, _secret if _kind is _Dumper else _text)
     _kind.add_representer(VaultText, _vault)
     for _number in SECRET_NUMBERS:

@@ -134,7 +134,10 @@ def key_mend(value: Any) -> str:
     return f"write: {match[1]}: {match[2] or match[3]}" if match else ""
 
 
-NAMES = "names start with a letter or underscore and hold letters, digits and underscores"
+NAMES = (
+    "names start with a letter or underscore and hold letters, digits and underscores of ASCII; "
+    "true, false, none and not are reserved"
+)
 
 
 def invalid_name(name: Any) -> str:

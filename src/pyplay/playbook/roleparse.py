@@ -173,7 +173,7 @@ class RoleParser:
             id=self.space.new_id(), name=home.name, fqcn=fqcn, path=path,
             entry=use.tasks_from, identity=_identity(path, use), params=use.params, parents=parents,
             public=use.public, origin=use.origin,
-            allow_duplicates=self._duplicates(use, meta), collections=_collections(meta, fqcn),
+            allow_duplicates=self._duplicates(use, meta, context), collections=_collections(meta, fqcn),
             imported=use.imported, entry_vars={} if resolved else use.variables,
             defaults=self._variables(home, "defaults", use.defaults_from, use),
             vars=self._variables(home, "vars", use.vars_from, use),
@@ -213,11 +213,11 @@ class RoleParser:
         )  # fmt: skip
         return True
 
-    @staticmethod
-    def _duplicates(use: RoleUse, meta: Mapping[str, Any]) -> bool:
+    def _duplicates(self, use: RoleUse, meta: Mapping[str, Any], context: Context) -> bool:
         if use.allow_duplicates is not None:
             return use.allow_duplicates
-        return _truth(meta.get("allow_duplicates"), default=False)
+        written = meta.get("allow_duplicates")
+        return _truth(self._name(written, context) if isinstance(written, str) else written, default=False)
 
     def _meta(self, path: str) -> Mapping[str, Any]:
         if path not in self._metas:
@@ -318,7 +318,9 @@ class RoleParser:
         specs = meta.get("argument_specs")
         if not is_map(specs):
             return []
-        entry = use.tasks_from  # as written: `x.yml` is no entry point `x` (observed with ansible-core 2.21)
+        entry = use.tasks_from
+        if entry not in specs and entry.endswith((".yml", ".yaml", ".json")):  # ansible-core checks nothing here
+            entry = entry.rpartition(".")[0]
         spec: Any = specs.get(entry)
         if not is_map(spec):
             return []

@@ -43,8 +43,18 @@ def _placed(text: str, *place: Any) -> Trusted:
     return self
 
 
+class TemplateKey(Trusted):
+    """A mapping key that a user wrote as a template. It is rendered only once it is a value, such as a loop's item."""
+
+    __slots__ = ()
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Keep the type over the pipe to workers."""
+        return TemplateKey, (_text(self), self.origin)
+
+
 class SourceMap(dict[str, Any]):
-    """A mapping a user wrote. Keys are exact `str` (or what YAML gave); `key_origins` tells where each stands."""
+    """A mapping a user wrote. Text keys are exact `str` or `TemplateKey`; `key_origins` tells where each stands."""
 
     __slots__ = ("key_origins", "origin")
     origin: Origin | None

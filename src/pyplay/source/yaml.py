@@ -15,7 +15,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import scalars
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceList, SourceMap, Trusted
+from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, VaultText, as_secret, is_vault_text
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.yaml_library import yaml
@@ -359,7 +359,9 @@ class _Builder:
                 key = known.get(key_event.value, _UNSEEN)
             if key is _UNSEEN or key_event.anchor:
                 key = self._key(key_event)
-                if kind is yaml.ScalarEvent and key_event.implicit[0]:
+                if type(key) is str and ("{{" in key or "{%" in key):
+                    key = key if plain or kind is yaml.AliasEvent or key_event.tag else self._template_key(key_event)
+                elif kind is yaml.ScalarEvent and key_event.implicit[0]:
                     known[key_event.value] = key
             if key in origins:
                 self._duplicate(key, key_event, origins[key])
@@ -372,8 +374,13 @@ class _Builder:
                 result[key] = value(item, plain=plain)
         if merges:
             self._merge(result, merges)
+        if plain:
+            origins.clear()  # templates trust the keys that have an origin
         self.open_anchors.discard(anchor)
         return result
+
+    def _template_key(self, event: Any) -> TemplateKey:
+        return TemplateKey(event.value, self._origin(event))
 
     def _key(self, event: Any) -> Any:
         key = self._value(event, plain=True)

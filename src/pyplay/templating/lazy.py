@@ -10,10 +10,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, SupportsIndex, overload
 
+from pyplay.source.text import SourceMap, Trusted
 from pyplay.templating.atoms import ATOMS
 
 if TYPE_CHECKING:
-    from _collections_abc import dict_items, dict_values
+    from _collections_abc import dict_items, dict_keys, dict_values
     from collections.abc import Callable, Iterable, Iterator, Mapping
 
     Render = Callable[[Any], Any]
@@ -26,12 +27,13 @@ RAW_LIST: type[list[Any]] = list
 class LazyMap(dict[Any, Any]):
     """A dict whose values are rendered on access."""
 
-    __slots__ = ("_render",)
+    __slots__ = ("_key_origins", "_render")
     _render: Render
 
     def __init__(self, render: Render, raw: Mapping[Any, Any]) -> None:
         super().__init__(raw)
         self._render = render
+        self._key_origins = raw.key_origins if type(raw) is SourceMap else None
 
     def _forced(self) -> dict[Any, Any]:
         """Render all values in place and give the dict itself."""
@@ -57,7 +59,15 @@ class LazyMap(dict[Any, Any]):
         return self[key]
 
     def __iter__(self) -> Iterator[Any]:
-        return RAW_MAP.__iter__(self)  # its presence makes dict() and ** use keys and items instead of our storage
+        # The presence of this method makes dict() and ** use keys and items instead of our storage.
+        keys, origins = RAW_MAP.__iter__(self), self._key_origins
+        if not origins:
+            return keys
+        return (Trusted(k, origins[k]) if type(k) is str and k in origins and "{" not in k else k for k in keys)
+
+    def keys(self) -> dict_keys[Any, Any]:
+        """Return the keys; those that a user wrote are trusted."""
+        return dict.fromkeys(iter(self)).keys() if self._key_origins else RAW_MAP.keys(self)
 
     def items(self) -> dict_items[Any, Any]:
         """Give keys and rendered values."""

@@ -28,8 +28,8 @@ class Opened(str):
         return self
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Be plain text wherever it is copied or sent to."""
-        return str, (str.__str__(self),)
+        """Keep the ciphertext between the processes of a run: a value of set_fact stays `vault_encrypted`."""
+        return Opened, (str.__str__(self), self.sealed)
 
 
 class Sealed:

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, cast
 import jinja2
 from markupsafe import Markup
 
-from pyplay.source.text import Trusted
+from pyplay.source.text import TemplateKey, Trusted
 from pyplay.templating.atoms import ATOMS, AtomList
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
@@ -59,12 +59,12 @@ def plain(value: Any, done: Done | None = None) -> Any:
 def trust_kept(value: Any, done: Done | None = None) -> Any:
     """Return `value` as `plain` does, but with text that a user wrote still trusted, for functions that only rearrange.
 
-    Text with a template in it loses its trust: it must not be rendered twice. Keys are exact strings, as everywhere.
+    Text with a template in it loses its trust: it must not be rendered twice. A `TemplateKey` was not rendered yet.
     """
     if value.__class__ in ATOMS or (value.__class__ is Trusted and not has_template(value)):
         return value
     if isinstance(value, str):
-        return plain(value)
+        return value if value.__class__ is TemplateKey else plain(value)
     return _plain_container(value, trust_kept, done)
 
 
@@ -74,6 +74,9 @@ def _plain_container(value: Any, make: Make, done: Done | None) -> Any:
     if isinstance(value, dict):
         done = {} if done is None else done
         found = _pairs(cast("dict[Any, Any]", value), make, done)
+        if make is trust_kept:
+            keys = cast("Iterable[Any]", value)
+            return {trust_kept(key): member for key, (_, member) in zip(keys, found, strict=True)}
         return {plain(key): member for key, member in found}
     if kind is AtomList:
         return list(value)
@@ -143,7 +146,7 @@ def finish(value: Any, done: Done | None = None) -> Any:
     if kind in ATOMS:
         return value
     if isinstance(value, str):
-        return str.__str__(value) if isinstance(value, (Markup, Opened)) else value
+        return str.__str__(value) if isinstance(value, Markup) else value
     if isinstance(value, dict):
         return _without_omitted(_pairs(cast("dict[Any, Any]", value), finish, {} if done is None else done))
     if kind is AtomList:
@@ -171,7 +174,7 @@ def _without_omitted(pairs: Iterable[tuple[Any, Any]]) -> dict[Any, Any]:
 
 def _finish_key(key: Any) -> Any:
     if isinstance(key, str):
-        return str.__str__(key)
+        return key if key.__class__ is TemplateKey else str.__str__(key)
     if isinstance(key, tuple):
         return tuple(finish(part) for part in cast("tuple[Any, ...]", key))
     return finish(key)

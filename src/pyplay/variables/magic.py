@@ -10,6 +10,7 @@ import os
 import sys
 from typing import TYPE_CHECKING, Any
 
+from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.source.text import Trusted, as_written, origin_of
 from pyplay.templating.atoms import AtomList
@@ -19,7 +20,7 @@ from pyplay.templating.syntax import has_template
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.playbook.model import Role
+    from pyplay.playbook.model import Play, Role
     from pyplay.variables.place import Place
 
     Magic = Callable[[Place], Any]
@@ -36,9 +37,18 @@ def _play_hosts(name: str) -> Magic:
         if scope.play is None:
             return MISSING
         found: list[str] | Missing = scope.manager.store.play_value(name, MISSING)
-        return AtomList(found) if isinstance(found, list) else found
+        return AtomList(found) if isinstance(found, list) else _matched_hosts(scope, scope.play)
 
     return value
+
+
+def _matched_hosts(scope: Place, play: Play) -> AtomList:
+    """Return the hosts of a play that has not started: those of its pattern, all where that is a template."""
+    pattern = ",".join(play.hosts or ())
+    manager = scope.manager
+    return AtomList(
+        select_names(manager.inventory, "all" if has_template(pattern) else pattern, limit=manager.options.limit)
+    )
 
 
 def _playbook_dir(scope: Place) -> Any:

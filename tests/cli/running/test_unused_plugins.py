@@ -18,6 +18,8 @@ if TYPE_CHECKING:
         ("vars_plugins/site_vars.py", True),
         ("callback_plugins/chatty.py", True),
         ("roles/r/vars_plugins/of_a_role.py", True),
+        ("roles/late/vars_plugins/of_an_included_role.py", True),
+        ("configured/by_setting.py", True),
         ("action_plugins/debug.py", True),
         ("action_plugins/unused.py", False),
         ("connection_plugins/local.py", True),
@@ -32,17 +34,19 @@ def test_what_a_run_would_use_is_told(pyplay: CommandLine, path: str, told: bool
     pyplay.write({
         path: "class FilterModule:\n    def filters(self):\n        return {}\n",
         "roles/r/tasks/main.yml": "- debug: {msg: in the role}\n",
+        "roles/late/tasks/main.yml": "- debug:\n",
         "site.yml": """\
             - hosts: localhost
               gather_facts: false
               strategy: linear
               roles: [r]
               tasks:
+                - include_role: {name: late}
                 - debug: {msg: done}
                   connection: local
         """,
     })  # fmt: skip
-    done = pyplay("site.yml")
+    done = pyplay("site.yml", ANSIBLE_VARS_PLUGINS="configured")
     assert done.code == 0
     assert ("warning[unused-plugin]" in done.err) == told, done.err
     assert (path in done.err) == told

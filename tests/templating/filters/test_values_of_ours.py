@@ -76,7 +76,8 @@ def test_vault_there_and_back() -> None:
 
 
 @pytest.mark.parametrize(("value", "expected"), [
-    (SEALED, True), (Secret("x"), True), (str(SEALED), False), ("x", False), (None, False),
+    (SEALED, True), (Secret("x", literal=True), True), (Secret("of a whole file"), False),
+    (str(SEALED), False), ("x", False), (None, False),
 ])  # fmt: skip
 def test_vault_encrypted(value: Any, *, expected: bool) -> None:
     assert vault_encrypted(value) is expected

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.checks.plays import EarlyCheck
 from pyplay.actions.tables import OptionTables
-from pyplay.cli.running.unused_plugins import unused_plugins
 from pyplay.cli.running.variables import LateVariables
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
@@ -15,6 +14,7 @@ from pyplay.diagnostics.model import Severity
 from pyplay.engine.render import Renderer, flattened
 from pyplay.inventory.patterns import select
 from pyplay.playbook.places import search_path
+from pyplay.playbook.unused_plugins import unused_plugins
 from pyplay.source.shapes import is_list, is_map
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
@@ -42,7 +42,9 @@ def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *
     """
     if run:
         places = [*session.directories, *(role.path for role in session.loader.roles.values())]
-        for warning in unused_plugins(dict.fromkeys(places), plays, session.loader.tasks.values()):
+        for warning in unused_plugins(
+            dict.fromkeys(places), plays, session.loader.tasks.values(), session.settings.vars_plugins
+        ):
             session.warn(warning)
     faults = _faults(session, plays, variables, run=run)
     errors = [fault for fault in faults if fault.severity is Severity.ERROR]

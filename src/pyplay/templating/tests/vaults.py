@@ -18,7 +18,7 @@ def vault_encrypted(value: Any) -> bool:
 
     if isinstance(value, Undefined):
         raise_undefined(value)
-    return isinstance(value, (VaultText, Secret, Sealed, Opened))
+    return isinstance(value, (VaultText, Sealed, Opened)) or (isinstance(value, Secret) and value.literal)
 
 
 @reads_disk

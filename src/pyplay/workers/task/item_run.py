@@ -41,7 +41,7 @@ from pyplay.workers.task.keywords import (
     without_omitted,
 )
 from pyplay.workers.task.predictions import unsure
-from pyplay.workers.task.projections import TASK
+from pyplay.workers.task.projections import TASK, task_variable
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -94,6 +94,7 @@ class Session:
     overlay: dict[str, Any] = field(default_factory=dict[str, Any])
     store: FactStore = field(default_factory=FactStore)
     lost: dict[str, HostUnreachable] = field(default_factory=dict[str, HostUnreachable])  # by the host that is away
+    item_results: list[dict[str, Any]] | None = None  # of a loop whose task reads `_task`
 
 
 class ItemRun:
@@ -269,6 +270,8 @@ class ItemRun:
         task, evaluate = self._task, self._context.evaluator.run
         if not (task.changed_when or task.failed_when or task.until):
             return not result["failed"]
+        if any(isinstance(condition, str) for condition in (*task.changed_when, *task.failed_when, *task.until)):
+            self._session.overlay.setdefault(TASK, {})  # a variable that a condition names may read it
         self._remember(result)
         if not result.get("skipped"):
             if task.changed_when and not await evaluate(self._verdict, result, task.changed_when, "changed_when"):
@@ -299,7 +302,8 @@ class ItemRun:
         if self._register:
             self._session.overlay[self._register] = outcome.public(result)
         if TASK in self._session.overlay:
-            self._session.overlay[TASK] = {"result": outcome.public(result)}
+            earlier = self._session.item_results
+            self._session.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
     async def _once(self) -> tuple[dict[str, Any], bool]:
         """Run the action once. Gives a complete result, and whether it is final whatever `until` says."""

@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
 from pyplay.source.prefixes import short_name
-from pyplay.source.text import origin_of
+from pyplay.source.text import TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.lazy import LazyMap
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
 from pyplay.workers.contract.values import number, resolve_keyword, truth
@@ -78,7 +79,7 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     """Give the loop of `task`. Raises PlaybookError and what rendering raises."""
     warnings: list[str] = []
     items_of = _loop_items if task.loop_with is None else _lookup_items
-    items = items_of(task, templar, warnings)
+    items = [_with_rendered_keys(item, templar) for item in items_of(task, templar, warnings)]
     control = task.loop_control
     if control is None:
         return Loop(items, warnings=warnings + _shadowing("item", templar))
@@ -92,6 +93,19 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
         allitems=truth(resolve_keyword(templar, control.extended_allitems, "extended_allitems"), "extended_allitems"),
         warnings=warnings + _shadowing(loop_var, templar),
     )
+
+
+def _with_rendered_keys(item: Any, templar: Templar) -> Any:
+    """Return `item` rendered if it is a mapping's key with a template, or an entry of `dict2items` with such a key."""
+    key: Any = item.get("key") if item.__class__ is dict else item
+    return templar.resolve(item) if key.__class__ is TemplateKey else item
+
+
+def _mapping_terms(raw: Any, templar: Templar) -> Any:
+    """Return the terms of `with_dict` rendered; keys that a user wrote stay trusted."""
+    lazy = templar.render(raw)
+    terms = templar.resolve(lazy)
+    return {key: terms[key] for key in lazy if key in terms} if isinstance(lazy, LazyMap) else terms
 
 
 def _name(control: LoopControl, templar: Templar, raw: Any, keyword: str) -> str:
@@ -113,7 +127,7 @@ def _shadowing(loop_var: str, templar: Templar) -> list[str]:
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     given, resolve = task.loop, templar.resolve_defined if _passes_over(str(task.loop_with)) else templar.resolve
-    terms = resolve(given)
+    terms = _mapping_terms(given, templar) if task.loop_with == "dict" else resolve(given)
     if isinstance(given, list) and isinstance(terms, list):
         raws, values = cast("list[Any]", given), cast("list[Any]", terms)
         if len(raws) != len(values):

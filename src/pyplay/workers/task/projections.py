@@ -1,16 +1,20 @@
 """`register` as a mapping: variables that are made of a task's result by expressions, and `_task`, which they read.
 
 `_task.result` is the result as it is so far, in conditions too, in a loop that of the last item; `_task.loop_result` is
-what comes of the whole loop. Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
+what has come of the loop so far; `_task.polymorphic_result` is what a plain `register` would hold at that moment.
+Source: the Ansible documentation (2.21), and observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, origin_of
+from pyplay.startup.patterns import late_pattern
+from pyplay.workers.contract import outcome
 from pyplay.workers.contract.values import explain
 
 if TYPE_CHECKING:
@@ -18,15 +22,34 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 TASK = "_task"
+_TASK_WORD = late_pattern(r"\b_task\b")
 
 
 def reads_own_result(task: Task) -> bool:
-    """Whether a condition of `task` asks for `_task`."""
+    """Whether a condition of `task`, or in a loop one of its arguments or variables, asks for `_task`."""
     conditions = (*task.when, *task.until, *task.changed_when, *task.failed_when)
     control = task.loop_control
     if control is not None:
         conditions = (*conditions, *control.break_when, control.label)
-    return any(isinstance(condition, str) and TASK in condition for condition in conditions)
+    if task.loop is not None:
+        conditions = (*conditions, task.args, task.vars)
+    return any(map(_names_task, conditions))
+
+
+def _names_task(raw: Any) -> bool:
+    if isinstance(raw, str):
+        return TASK in raw and _TASK_WORD.search(raw) is not None
+    return any(map(_names_task, raw.values() if is_map(raw) else raw if is_list(raw) else ()))
+
+
+def task_variable(result: dict[str, Any] | None, items: Sequence[dict[str, Any]] | None) -> dict[str, Any]:
+    """Return `_task` while a task runs, from its newest `result` and, in a loop, the results of its `items` so far."""
+    variable: dict[str, Any] = {}
+    if result is not None:
+        variable["result"] = variable["polymorphic_result"] = outcome.public(result)
+    if items is not None:
+        variable["loop_result"] = outcome.combined(items)
+    return variable
 
 
 def projections(task: Task) -> dict[str, Any]:

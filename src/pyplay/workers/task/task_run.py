@@ -13,12 +13,13 @@ from pyplay.templating.syntax import is_template
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
+from pyplay.workers.gate import Gate
 from pyplay.workers.task.evaluate import BlockingLookup
 from pyplay.workers.task.gate import Gate
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun, Session, joined
 from pyplay.workers.task.keywords import first_false, flag, lenient_flag
 from pyplay.workers.task.loops import Loop, evaluate_loop, has_loop
-from pyplay.workers.task.projections import TASK, project, projections, reads_own_result
+from pyplay.workers.task.projections import TASK, project, projections, reads_own_result, task_variable
 
 if TYPE_CHECKING:
     from collections.abc import AsyncGenerator, Iterator
@@ -162,6 +163,10 @@ class TaskRun:
         if not loop.items:
             return outcome.empty_loop()
         results: list[dict[str, Any]] = []
+        reads_results = TASK in self._session.overlay
+        if reads_results:
+            self._session.item_results = results
+            self._session.overlay[TASK] = task_variable(None, results)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
             async for item_vars, found in outcomes:
                 self._outcomes.append(found)
@@ -171,6 +176,8 @@ class TaskRun:
                 label = await self._label(found, item_vars, item_vars[loop.loop_var])
                 stop = await self._breaks(found, item_vars)
                 results.append(found.result)
+                if reads_results:
+                    self._session.overlay[TASK] = task_variable(found.result, results)
                 if found.include is None:
                     self._emit(found, label)
                 if stop:
@@ -304,7 +311,7 @@ class TaskRun:
         """Return the result with the variables of `register`; one that cannot be made fails the task."""
         result = finished.result
         own = self._outcomes[-1].result if self._outcomes else result
-        read: dict[str, Any] = {"result": outcome.public(own)}
+        read: dict[str, Any] = {"result": outcome.public(own), "polymorphic_result": outcome.public(result)}
         if finished.looped:
             read["loop_result"] = outcome.public(result)
         templar = self._base.with_vars({**self._session.overlay, TASK: read})

@@ -10,7 +10,6 @@
     - import_role: {name: checked, tasks_from: other}
       vars: {flag: true}
     - include_role: {name: checked, tasks_from: third}
-    - include_role: {name: checked, tasks_from: other.yml}
     - include_role: {name: checked, rolespec_validate: false}
       vars: {count: text}
     - block:

@@ -1,4 +1,4 @@
-"""Plugins of kinds that pyplay does not run: where a run would use one, that is told before any host is touched."""
+"""Plugins of kinds that pyplay does not run: where a run would use one, that is a warning."""
 
 from __future__ import annotations
 
@@ -28,9 +28,15 @@ _MENDS = {
 }
 
 
-def unused_plugins(directories: Iterable[str], plays: Iterable[Play], tasks: Iterable[Task]) -> Iterator[Diagnostic]:
-    """Warn of the plugins in `directories` (of playbooks and roles) that these plays would use, one for each file."""
-    found = [each for directory in directories for each in _files(directory)]
+def unused_plugins(
+    directories: Iterable[str], plays: Iterable[Play], tasks: Iterable[Task], vars_folders: Iterable[str] = ()
+) -> Iterator[Diagnostic]:
+    """Warn of the plugins in `directories` (of playbooks and roles) that these plays would use, one for each file.
+
+    `vars_folders` are the directories that the setting `vars_plugins` names.
+    """
+    folders = [(kind, f"{directory}/{kind}_plugins") for directory in directories for kind in (*ALWAYS, *ASKED)]
+    found = list(_files([*folders, *(("vars", folder) for folder in vars_folders)]))
     if not found:
         return
     named = _named(plays, tasks)
@@ -41,9 +47,8 @@ def unused_plugins(directories: Iterable[str], plays: Iterable[Play], tasks: Ite
             yield Diagnostic("unused-plugin", message, Origin(path), help=_MENDS[kind], severity=Severity.WARNING)
 
 
-def _files(directory: str) -> Iterator[tuple[str, str]]:
-    for kind in (*ALWAYS, *ASKED):
-        folder = f"{directory}/{kind}_plugins"
+def _files(folders: Iterable[tuple[str, str]]) -> Iterator[tuple[str, str]]:
+    for kind, folder in folders:
         if os.path.isdir(folder):  # noqa: PTH112  # plain text
             for name in sorted(os.listdir(folder)):  # noqa: PTH208  # plain text
                 if name.endswith(".py") and not name.startswith("_"):
