@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from pyplay.connection.login.config import SshConfig, SshConfigs
     from pyplay.connection.login.host_key_texts import HostKeyQuestion
     from pyplay.connection.login.texts import AskPassphrase
+    from pyplay.connection.login_trace import LoginTrace
     from pyplay.connection.openssh.transport import OpensshTransport
     from pyplay.connection.ssh.transport import SshTransport
 
@@ -39,7 +40,7 @@ class Connector:
     Equal options give the same connection as long as it lives. Configuration files, known hosts, keys, the agent and
     jump hosts are read or connected once. `ask_host_key` is asked about unknown host keys (a terminal's user); without
     it they are refused. `ask_passphrase` is asked for those of keys. `tell` is given what a user may want to know:
-    unknown words, and which hosts the system's ssh reaches, and why.
+    unknown words, and which hosts the system's ssh reaches, and why. `trace` shows the steps of logins.
     """
 
     def __init__(
@@ -48,8 +49,10 @@ class Connector:
         ask_host_key: Callable[[HostKeyQuestion], Awaitable[bool]] | None = None,
         ask_passphrase: AskPassphrase | None = None,
         tell: Callable[[Diagnostic], None] = lambda _: None,
+        trace: LoginTrace | None = None,
     ) -> None:
         self._ask, self._ask_passphrase, self._tell = ask_host_key, ask_passphrase, tell
+        self._trace = trace
         self._configs: SshConfigs | None = None
         self._ssh: SshTransport | None = None
         self._openssh: OpensshTransport | None = None
@@ -113,7 +116,11 @@ class Connector:
     def _own_ssh(self) -> SshTransport:
         if self._ssh is None:
             own = load_ssh().SshTransport(
-                ask=self._ask, ask_passphrase=self._ask_passphrase, config=self._config, warn=self._warn
+                ask=self._ask,
+                ask_passphrase=self._ask_passphrase,
+                config=self._config,
+                warn=self._warn,
+                trace=self._trace,
             )
             self._ssh = cast("SshTransport", own)
         return self._ssh
@@ -123,7 +130,7 @@ class Connector:
             from pyplay.connection.openssh.transport import OpensshTransport  # noqa: PLC0415  # as above
 
             self._openssh = OpensshTransport(
-                self._config, ask=self._ask, ask_passphrase=self._ask_passphrase, warn=self._warn
+                self._config, ask=self._ask, ask_passphrase=self._ask_passphrase, warn=self._warn, trace=self._trace
             )
         return self._openssh
 

@@ -43,7 +43,8 @@ class Warner:
         key = (what, "" if diagnostic.code in ONCE else str(diagnostic.origin or ""))
         if key in self._warned or not self._output.muted.isdisjoint((diagnostic.code, diagnostic.severity.value)):
             return
-        self._warned.add(key)
+        if diagnostic.code != "ssh":  # the steps of logins repeat
+            self._warned.add(key)
         colour = _COLOURS.get(diagnostic.severity, "warn")
         text = warning_text(diagnostic, core_form=self._output.core_form)
         self._output.error(self._output.safe_error(text), colour)

@@ -16,8 +16,8 @@ if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions
     from pyplay.connection.login.target import Plan
 
-# Ours in any case: no master stays behind (an open one is used), the log tells faults from the program's own end.
-_ALWAYS = ("LogLevel=VERBOSE", "ControlMaster=no", "ControlPersist=no", "EscapeChar=none")
+# Ours in any case: no master stays behind (an open one is used).
+_ALWAYS = ("ControlMaster=no", "ControlPersist=no", "EscapeChar=none")
 # Ours where the user's words or files know the keyword: older releases do not, and refuse it.
 _WHERE_KNOWN = {
     "remotecommand": "RemoteCommand=none",
@@ -29,13 +29,20 @@ _WHERE_KNOWN = {
 
 
 def ssh_command(
-    options: ConnectionOptions, plan: Plan, log: Path, command: str, *, pty: bool, asks: bool = False
+    options: ConnectionOptions,
+    plan: Plan,
+    log: Path,
+    command: str,
+    *,
+    pty: bool,
+    asks: bool = False,
+    level: str = "VERBOSE",
 ) -> list[str]:
     """Give the words that run the shell line `command` on the host, with ssh's own messages in `log`.
 
-    `asks`: somebody can be asked for passphrases.
+    `asks`: somebody can be asked for passphrases. `level` is that of the log, which tells faults from an exit.
     """
-    settings = [*_ALWAYS, *_prompts(options, asks=asks), f"RequestTTY={'force' if pty else 'no'}"]
+    settings = [f"LogLevel={level}", *_ALWAYS, *_prompts(options, asks=asks), f"RequestTTY={'force' if pty else 'no'}"]
     known = plan.answers.places
     settings += [ours for keyword, ours in _WHERE_KNOWN.items() if keyword in known]
     if options.pkcs11_provider:

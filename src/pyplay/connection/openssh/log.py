@@ -8,6 +8,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
 KEPT = 64  # lines
@@ -18,7 +19,8 @@ AUTHENTICATED = "Authenticated to "
 class SshLog(asyncio.Protocol):
     """Reads the log while ssh runs. `lines` are the last ones, `authenticated` is set when a login has succeeded."""
 
-    def __init__(self, path: Path) -> None:
+    def __init__(self, path: Path, trace: Callable[..., None] | None = None) -> None:
+        self._trace = trace
         self.path = path
         self.lines: list[str] = []
         self.authenticated = asyncio.Event()
@@ -37,11 +39,16 @@ class SshLog(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         """Take lines."""
-        *whole, self._rest = (self._rest + data).split(b"\n")
+        # ssh ends its records with CR LF; a debug record may hold a command of several lines.
+        *whole, self._rest = (self._rest + data).split(b"\r\n" if self._trace else b"\n")
         found = [line.decode("utf-8", "replace").rstrip("\r") for line in whole]
-        self.lines = [*self.lines, *found][-KEPT:]
-        if any(line.startswith(AUTHENTICATED) for line in found):
-            self.authenticated.set()
+        for record in found:
+            if self._trace:
+                self._trace(record, logged_in=self.authenticated.is_set())
+            if record.startswith(AUTHENTICATED):
+                self.authenticated.set()
+        kept = [line for record in found if not record.startswith("debug") for line in record.split("\n")]
+        self.lines = [*self.lines, *kept][-KEPT:]
 
     def connection_lost(self, exc: Exception | None) -> None:  # noqa: ARG002  # an end like any other
         """Take that nothing more will come."""

@@ -38,6 +38,7 @@ if TYPE_CHECKING:
     from pyplay.connection.login.host_key_texts import HostKeyQuestion
     from pyplay.connection.login.target import Plan
     from pyplay.connection.login.texts import AskPassphrase
+    from pyplay.connection.login_trace import LoginTrace
 
 LOGINS = 20  # at once per worker
 LOGIN_TIMEOUT = 60.0  # beyond the time for connecting
@@ -57,9 +58,11 @@ class OpensshTransport:
         ask: Callable[[HostKeyQuestion], Awaitable[bool]] | None = None,
         ask_passphrase: AskPassphrase | None = None,
         warn: Callable[[str], None] = lambda _: None,
+        trace: LoginTrace | None = None,
     ) -> None:
         self._config, self._warn = config, warn
         self.ask, self.ask_passphrase = ask, ask_passphrase
+        self.trace = trace
         self.slots = asyncio.Semaphore(LOGINS)
         self.doors = Doors()
         self._directory: Path | None = None
@@ -183,13 +186,15 @@ class _Login:
 
     async def run(self, command: str, *, pty: bool) -> OpensshProcess | Fault:
         """Give the program once ssh has logged in, else why it did not."""
-        log = SshLog(self._transport.place("log"))
+        trace = self._transport.trace
+        level = "VERBOSE" if trace is None else "DEBUG3" if trace.protocol else "DEBUG1"
+        log = SshLog(self._transport.place("log"), partial(trace.openssh_record, self._options) if trace else None)
         askpass = Askpass(self._transport.place("ask"), self._answers)
         await log.open()
         await askpass.open()
         try:
             asks = self._answers.ask_passphrase is not None
-            argv = ssh_command(self._options, self._plan, log.path, command, pty=pty, asks=asks)
+            argv = ssh_command(self._options, self._plan, log.path, command, pty=pty, asks=asks, level=level)
             environment = askpass.environment(self._transport.directory() / "askpass")
             local = await spawn(argv, environment, pty=pty)
             return await self._logged_in(local, log)

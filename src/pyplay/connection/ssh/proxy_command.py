@@ -3,11 +3,19 @@
 from __future__ import annotations
 
 import asyncio
+import re
+import shutil
 import socket
 import subprocess
 from contextlib import suppress
 
 PATIENCE = 1.0
+
+
+def missing_program(command: str) -> str | None:
+    """Return the program that the shell line `command` starts if it is not installed; None if it is, or may be."""
+    word = re.match(r"\s*([\w./][\w./+-]*)(?:\s|$)", command)
+    return word[1] if word and shutil.which(word[1]) is None else None
 
 
 class ProxyCommands:

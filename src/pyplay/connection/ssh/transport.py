@@ -30,7 +30,7 @@ from pyplay.connection.ssh.host_keys import KnownHosts, KnownKeys
 from pyplay.connection.ssh.jumps import JumpPool
 from pyplay.connection.ssh.keys import KeyStore
 from pyplay.connection.ssh.options import make_options_here
-from pyplay.connection.ssh.proxy_command import ProxyCommands
+from pyplay.connection.ssh.proxy_command import ProxyCommands, missing_program
 from pyplay.connection.ssh.tcp import connect_socket
 from pyplay.connection.ssh.tickets import has_gssapi, may_have_tickets
 from pyplay.connection.ssh.time_limits import LOGIN_TIMEOUT, SlowLogin, in_time
@@ -42,6 +42,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.login.target import Jump
     from pyplay.connection.login.texts import AskPassphrase
+    from pyplay.connection.login_trace import LoginTrace
     from pyplay.connection.ssh.jumps import Ride
     from pyplay.connection.ssh.keys import Offered
 
@@ -65,8 +66,9 @@ class SshTransport:
         ask_passphrase: AskPassphrase | None = None,
         config: Callable[[str | None], SshConfig] | None = None,
         warn: Callable[[str], None] = lambda _: None,
+        trace: LoginTrace | None = None,
     ) -> None:
-        self._ask, self._warn = ask, warn
+        self._ask, self._warn, self._trace = ask, warn, trace
         self._config = config or SshConfigs().get
         self._known: dict[tuple[str, ...], KnownHosts] = {}
         self._keys = KeyStore(ask_passphrase)
@@ -75,7 +77,11 @@ class SshTransport:
         self._doors = Doors()
         self._asking = asyncio.Lock()
         # What goes wrong is told by the exceptions; asyncssh's log of it would be a second voice.
-        logging.getLogger("asyncssh").setLevel(logging.CRITICAL)
+        logging.getLogger("asyncssh").setLevel(logging.DEBUG if trace else logging.CRITICAL)
+        if trace:
+            asyncssh.set_debug_level(2 if trace.protocol else 1)  # level 3 would log passwords
+            logging.getLogger("asyncssh").addHandler(trace)
+            logging.getLogger("asyncssh").propagate = False
         sign_at_once()
         make_options_here()
 
@@ -85,6 +91,8 @@ class SshTransport:
 
     async def close(self) -> None:
         """Close jump hosts and agents."""
+        if self._trace:
+            logging.getLogger("asyncssh").removeHandler(self._trace)
         self._jumps.close()
         await self._keys.close()
         await self._proxies.close()
@@ -96,7 +104,8 @@ class SshTransport:
         attempts = max(1, target.attempts, options.retries + 1)
         for attempt in range(attempts):
             try:
-                return await self._doors.enter(door_of(target), lambda: self._attempt(options, target))
+                with self._trace.login(options, target) if self._trace else nullcontext():
+                    return await self._doors.enter(door_of(target), lambda: self._attempt(options, target))
             except HostUnreachable as error:
                 _try_ssh(error, target)
                 if attempt + 1 == attempts or not isinstance(error.__cause__, _TRANSIENT):
@@ -141,6 +150,9 @@ class SshTransport:
             )
         known.drop_small(target.rsa_size)
         offered = await self._keys.offer(target, options)
+        if self._trace:
+            self._trace.step(options, f"Known keys of the host: {', '.join(map(shown_key, known.trusted)) or 'none'}")
+            self._trace.step(options, f"Keys to offer: {', '.join(offered.tried) or 'none'}")
         keys_first = begins_with_keys(target, offered, options)
         ride = await self._ride(options, target)
         arrived: list[_Client] = []
@@ -181,6 +193,12 @@ class SshTransport:
         if ride is not None:
             more["tunnel"] = ride.connection
         elif target.proxy_command:
+            program = missing_program(target.proxy_command)
+            if program:
+                reason = (
+                    f"there is no program `{program}` here, which ProxyCommand names; install it, or put it on the PATH"
+                )
+                raise HostUnreachable(options.host, target.address, reason)
             more["sock"] = self._proxies.start(target.proxy_command)
         else:
             more["sock"] = await connect_socket(target)

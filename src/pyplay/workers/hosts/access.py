@@ -51,10 +51,16 @@ class Reach:
         from pyplay.workers.hosts.host_keys import host_key_asker  # noqa: PLC0415
         from pyplay.workers.hosts.passphrases import passphrase_asker  # noqa: PLC0415
 
+        trace, verbosity = None, self._setup.options.verbosity
+        if verbosity >= 3:
+            from pyplay.connection.login_trace import LoginTrace  # noqa: PLC0415
+
+            trace = LoginTrace(self._tell, protocol=verbosity >= 4)
         connector = Connector(
             ask_host_key=host_key_asker(self._prompter),
             ask_passphrase=passphrase_asker(self._prompter),
             tell=self._tell,
+            trace=trace,
         )
         return Connections(connector, partial(start_runner, share=self._settings.share_process))
 
