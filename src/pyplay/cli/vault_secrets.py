@@ -34,7 +34,7 @@ def vault_secrets(
     """Give the vault passwords of a command whose options are the attributes of `words`.
 
     Those of the settings count, too: their ids first, their password file last. With `ask` one is asked for if neither
-    names any; `to_encrypt`: none may be missing. Raises AuthorError.
+    names any; `to_encrypt`: only files of the settings' identity list may be missing. Raises AuthorError.
     """
     files = [
         *(words.vault_password_file or ()),
@@ -51,4 +51,5 @@ def vault_secrets(
         match=settings.vault_id_match,
         on_warning=on_warning,
         to_encrypt=to_encrypt,
+        optional=[each for each in settings.vault_identity_list if each not in (words.vault_id or ())],
     )

@@ -31,6 +31,7 @@ def load_vault_secrets(
     match: bool = False,
     on_warning: Callable[[Diagnostic], None] | None = None,
     to_encrypt: bool = False,
+    optional: Sequence[str] = (),
 ) -> VaultSecrets:
     """Give the passwords that the options and settings name, in the order in which they are to be tried.
 
@@ -38,20 +39,24 @@ def load_vault_secrets(
     sources without a label; `ask` asks for one more. `prompt` takes the text to show and gives what was typed.
     A password file may be a vault itself, which a password before it opens. A source that gives no password is warned
     about if another one gives one; but not where they are wanted `to_encrypt`: what was meant for one password must not
-    be encrypted with another. Raises OptionsError if no source gives one.
+    be encrypted with another. Even then the files among the ids `optional` may be missing: a team lists more
+    identities than each member has. Raises OptionsError if no source gives one.
     """
     sources = [split_id(text, default_label) for text in ids]
     sources += [(default_label, path) for path in password_files]
     if ask:
         sources.append((default_label, "prompt"))
+    dispensable = [split_id(text, default_label) for text in optional]
     secrets: list[VaultSecret] = []
     failures: list[AuthorError] = []
     for label, source in sources:
         try:
             secrets.append(_load(label, source, prompt, secrets))
         except AuthorError as error:
+            if to_encrypt and (source in PROMPTS or (label, source) not in dispensable):
+                raise
             failures.append(error)
-    if failures and (to_encrypt or not secrets):
+    if failures and not secrets:
         raise failures[-1]
     for diagnostic in (each for failure in failures for each in failure.diagnostics):
         if on_warning:

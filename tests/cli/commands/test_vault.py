@@ -227,3 +227,10 @@ def test_a_source_that_gives_no_password_is_not_replaced_when_something_is_encry
     done = vault("vault", "encrypt", "--vault-id", f"x@{source}", "--vault-password-file", "one", "plain")
     assert done.code != 0
     assert (vault.root / "plain").read_text() == "text\n"
+
+
+@pytest.mark.parametrize(("label", "code"), [("dev", 0), ("prod", 1)])
+def test_listed_identities_that_are_missing_leave_the_others_usable(vault: CommandLine, label: str, code: int) -> None:
+    words = ("vault", "encrypt_string", "text", "--encrypt-vault-id", label)
+    done = vault(*words, ANSIBLE_VAULT_IDENTITY_LIST="prod@missing,dev@one")
+    assert (bool(done.code), "AES256;dev" in done.out) == (bool(code), not code)
