@@ -9,7 +9,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.foreign_settings import FOREIGN, read_foreign
-from pyplay.source.plugin_settings import PLUGIN_ONLY, PLUGIN_OPTIONS, PluginOption, read_plugin_rows
+from pyplay.source.plugin_settings import PLUGIN_ONLY, PLUGIN_OPTIONS, PLUGIN_ROWS, PluginOption, read_plugin_rows
 from pyplay.source.prefixes import short_name
 from pyplay.source.setting import Kind, Setting
 from pyplay.source.setting_names import ansible_name
@@ -18,7 +18,7 @@ from pyplay.source.settings_load import read_settings
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.source.settings import Settings
 
@@ -76,10 +76,10 @@ class Catalogue:
         row = find_row(name)
         return self._entry(name, row) if row else None
 
-    def plugins(self, type_: str) -> dict[str, list[Entry]]:
+    def plugins(self, type_: str, options: Sequence[PluginOption] = PLUGIN_OPTIONS) -> dict[str, list[Entry]]:
         """Give the options of the plugins of a type, by plugin; both by name."""
         found: dict[str, list[Entry]] = {}
-        for option in sorted(PLUGIN_OPTIONS, key=lambda option: (option.plugin, option.name)):
+        for option in sorted(options, key=lambda option: (option.plugin, option.name)):
             if option.type == type_:
                 found.setdefault(option.plugin, []).append(self._option(option))
         return found
@@ -132,6 +132,8 @@ class Catalogue:
             value, source = getattr(self._settings, row.name), self._settings.origins.get(row.name)
         else:
             found = self._foreign if row.ansible else self._plugin_rows
+            if not row.ansible and row not in PLUGIN_ROWS:  # of a plugin of users or collections
+                found = read_settings([row], self._environ, self._cwd, whole=False)
             value, source = found.values[row.name], found.origins.get(row.name)
         return Entry(name, row, value, self._origin(source))
 

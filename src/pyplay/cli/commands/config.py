@@ -14,12 +14,11 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.render import render_text
-from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source.prefixes import BUILTIN_PREFIX
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.source.plugin_settings import PluginOption
     from pyplay.source.settings import Settings
 
 HELP = {"help_option_names": ["-h", "--help"]}
@@ -140,20 +139,16 @@ def validate(**given: Any) -> int:
     return 1 if faults else 0
 
 
-def _plugins(given: Mapping[str, Any]) -> Sequence[str]:
-    """Give the plugins that the command names. Raises OptionsError for one that has no settings, or has no type."""
-    from pyplay.source.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # the tables of settings are long
+def _plugins(given: Mapping[str, Any]) -> Sequence[PluginOption]:
+    """Return the options of the plugins that the command names, else of the built-in ones. Raises OptionsError."""
+    from pyplay.cli.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.source.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
+    from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
 
-    kind, named = given["kind"], [name.removeprefix(BUILTIN_PREFIX) for name in given["plugins"]]
-    if kind in ("base", "all"):
-        return ()
-    known = {option.plugin for option in PLUGIN_OPTIONS if option.type == kind}
-    for name in named:
-        if name not in known:
-            raise OptionsError.of(
-                "unknown-plugin", f"no settings of a {kind} plugin '{name}' are known", help=did_you_mean(name, known)
-            )
-    return named
+    if given["kind"] in ("base", "all") or not given["plugins"]:
+        return PLUGIN_OPTIONS
+    here = str(Path.cwd())
+    return plugin_options(given["kind"], given["plugins"], load_settings(_environ(given), here), here)
 
 
 def _environ(given: Mapping[str, Any]) -> dict[str, str]:

@@ -14,7 +14,7 @@ from pyplay.cli.about import version_option
 from pyplay.cli.names import Program
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source.prefixes import BUILTIN_COLLECTION, short_name
+from pyplay.source.prefixes import BUILTIN_COLLECTION, POSIX_PREFIX, short_name
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
@@ -140,7 +140,7 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
     paths = files.paths(kind)
     found: dict[str, Entry] = {}
     for written in names:
-        name = written if written in paths else short_name(written)
+        name = written if written in paths else short_name(written).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
         if path is None and name not in own:
             raise OptionsError.of("no-doc", f"there is no {kind} '{name}'", help=_mend(name, kind, {**own, **paths}))
@@ -199,12 +199,12 @@ def _functions(kind: str) -> Mapping[str, Any]:
 def _modules() -> list[str]:
     """Give the short names of the modules, actions and statements that describe themselves."""
     from pyplay.actions.registry import ACTIONS  # noqa: PLC0415  # --help needs none of it
-    from pyplay.playbook.builtin import BUILTIN  # noqa: PLC0415  # as above
+    from pyplay.playbook.action_table import SHORT_NAMES  # noqa: PLC0415  # as above
     from pyplay.playbook.statements import STATEMENTS  # noqa: PLC0415  # as above
     from pyplay.shipping.search import builtin_directory  # noqa: PLC0415  # as above
 
     shipped = {path.stem for path in builtin_directory().glob("*.py")}
-    return sorted(BUILTIN & (shipped | ACTIONS.keys() | STATEMENTS.keys()))
+    return sorted(SHORT_NAMES.keys() & (shipped | ACTIONS.keys() | STATEMENTS.keys()))
 
 
 def _module(name: str) -> Entry:
@@ -214,7 +214,10 @@ def _module(name: str) -> Entry:
     from pyplay.actions.registry import ACTIONS  # noqa: PLC0415  # as above
     from pyplay.actions.spec import options_in  # noqa: PLC0415  # as above
     from pyplay.actions.tables import action_table, read_table  # noqa: PLC0415  # as above
-    from pyplay.cli.tools.doc_text import module_entry  # noqa: PLC0415  # as above
+    from pyplay.cli.tools.doc_text import (  # noqa: PLC0415  # as above
+        builtin_example,
+        module_entry,  # as above
+    )
     from pyplay.shipping.search import builtin_directory  # noqa: PLC0415  # as above
 
     own = action_table(name) or {}
@@ -224,15 +227,16 @@ def _module(name: str) -> Entry:
     described = builtin_directory() / f"{name}.py"
     if name in ACTIONS and not described.exists():
         described = Path(pyplay.actions.__path__[0]) / f"{ACTIONS[name]}.py"
-    return module_entry(name, described, merged, options_in(merged))
+    return module_entry(name, described, merged, options_in(merged), builtin_example(name))
 
 
 def _schema() -> dict[str, Any]:
+    from pyplay.playbook.builtin import resolve_action  # noqa: PLC0415  # --help needs none of it
     from pyplay.playbook.schema import playbook_schema  # noqa: PLC0415  # --help needs none of it
 
     modules: dict[str, Any] = {}
     for name, entry in _entries("module").items():
         if name == "import_playbook":  # takes the place of a play, not of a task
             continue
-        modules[name] = modules[f"ansible.builtin.{name}"] = entry.options
+        modules[name] = modules[resolve_action(name)] = entry.options
     return playbook_schema(modules)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.source.catalogue import BASE, all_rows, plain
-from pyplay.source.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES
+from pyplay.source.plugin_settings import PLUGIN_TYPES
 from pyplay.source.setting import Kind
 from pyplay.source.setting_names import ansible_name
 from pyplay.source.settings_load import OWN_SECTION
@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from pyplay.source.catalogue import Catalogue, Entry
+    from pyplay.source.plugin_settings import PluginOption
     from pyplay.source.setting import Setting
 
 ALL = "all"
@@ -41,12 +42,12 @@ def _types(type_: str) -> tuple[str, ...]:
 # -- what there is -----------------------------------------------------------------------------------------------------
 
 
-def described(type_: str, plugins: Sequence[str] = ()) -> dict[str, Any]:
+def described(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
     """Give every setting of a type with its kind, default, description and the names that it is set by."""
     found = {ansible_name(row): _described(row) for row in BASE} if type_ in (BASE_TYPE, ALL) else {}
     options: dict[str, Any] = {}
-    for option in PLUGIN_OPTIONS:
-        if option.type in _types(type_) and (not plugins or option.plugin in plugins):
+    for option in plugins:
+        if option.type in _types(type_):
             entry = _described(option.rows[-1])
             if option.variables:
                 entry["vars"] = [{"name": name} for name in option.variables]
@@ -80,7 +81,7 @@ def _described(row: Setting) -> dict[str, Any]:
 
 
 def dumped(
-    catalogue: Catalogue, type_: str, plugins: Sequence[str] = (), *, config_file: str | None, only_changed: bool
+    catalogue: Catalogue, type_: str, plugins: Sequence[PluginOption], *, config_file: str | None, only_changed: bool
 ) -> list[Any]:
     """Give name, value and origin of every setting of a type; with `only_changed` of those that are no default."""
     found: list[Any] = []
@@ -93,8 +94,7 @@ def dumped(
     for each in _types(type_):
         of_type: list[Any] = [
             {plugin: _entries(options, only_changed=only_changed)}
-            for plugin, options in catalogue.plugins(each).items()
-            if not plugins or plugin in plugins
+            for plugin, options in catalogue.plugins(each, plugins).items()
         ]
         if only_changed:
             of_type = [entry for entry in of_type if any(entry.values())]
@@ -156,7 +156,7 @@ def _line(entry: Any) -> str:
 # -- a first configuration ---------------------------------------------------------------------------------------------
 
 
-def initial(form: str, type_: str, plugins: Sequence[str] = (), *, disabled: bool) -> str:
+def initial(form: str, type_: str, plugins: Sequence[PluginOption], *, disabled: bool) -> str:
     """Give every setting at its default: as an ini file, as variables of the environment, or as YAML."""
     rows = _rows(type_, plugins)
     if form == "ini":
@@ -164,21 +164,21 @@ def initial(form: str, type_: str, plugins: Sequence[str] = (), *, disabled: boo
     sign = "#" if disabled else ""
     lines: list[str] = []
     for row in rows:
+        comment = f"# {row.name}({TYPES[row.kind]}): {row.doc}"
         if form == "env" and row.env:
-            lines += [f"# {row.doc}", f"{sign}{row.env[-1]}={_text(row)}", ""]
+            lines += [comment, f"{sign}{row.env[-1]}={_text(row)}", ""]
         elif form == "vars" and (row.own or row.variables):
-            lines += [f"# {row.doc}", f"{sign}{(row.variables or (row.name,))[-1]}: {_yaml(row)}", ""]
+            lines += [comment, f"{sign}{(row.variables or (row.name,))[-1]}: {_yaml(row)}", ""]
     return "\n".join(lines)
 
 
-def _rows(type_: str, plugins: Sequence[str]) -> list[Setting]:
+def _rows(type_: str, plugins: Sequence[PluginOption]) -> list[Setting]:
     if type_ == ALL:
         return list(all_rows())
     if type_ == BASE_TYPE:
         return list(BASE)
-    chosen = [option for option in PLUGIN_OPTIONS if option.type == type_]
-    chosen = [option for option in chosen if not plugins or option.plugin in plugins]
-    return list({row.name: row for option in chosen for row in option.rows}.values())
+    chosen = [option for option in plugins if option.type == type_]
+    return list({(row.name, row.env): row for option in chosen for row in option.rows}.values())
 
 
 def _ini(rows: Sequence[Setting], *, disabled: bool) -> str:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.spec import options_in
 from pyplay.actions.tables import read_table
-from pyplay.cli.tools.doc_foreign import DOCUMENTS, describes_itself, foreign_entry, role_entries
+from pyplay.cli.tools.doc_foreign import DOCUMENTS, declared_options, describes_itself, foreign_entry, role_entries
 from pyplay.cli.tools.doc_text import module_entry
 from pyplay.shipping.search import USERS_MODULES
 from pyplay.source.collections import Collections
@@ -61,6 +61,10 @@ class DocFiles:
         if table is not None:
             return module_entry(name, path, table, options_in(table))
         return foreign_entry(name, kind, path, self._fragment)
+
+    def options(self, path: Path) -> dict[str, dict[str, Any]]:
+        """Return the options that the plugin in the file `path` declares."""
+        return declared_options(path, self._fragment)
 
     def _users(self, kind: str) -> Iterator[tuple[str, Path]]:
         if kind == "role":

@@ -6,10 +6,9 @@ Source: the Ansible documentation, "Module format and documentation", "Role argu
 from __future__ import annotations
 
 import ast
-import re
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.cli.tools.doc_text import Entry
+from pyplay.cli.tools.doc_text import Entry, plain_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -20,8 +19,6 @@ if TYPE_CHECKING:
 DOCUMENTS = (".yml", ".yaml")
 _KEPT = ("type", "elements", "required", "default", "choices", "aliases")
 _PARTS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
-_LINK = re.compile(r"\b(?:L|R)\(([^,()]*),[^()]*\)")
-_MARK = re.compile(r"\b[A-Z]\(([^()]*)\)")
 
 
 def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment) -> Entry:
@@ -31,6 +28,30 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
     """
     found = _parts(path)
     doc = _mapping(found.get("DOCUMENTATION"))
+    options, missing = _with_fragments(doc, find_fragment)
+    facts = {"file": str(path)}
+    if missing:
+        facts["more options"] = f"those of {', '.join(missing)}, which is not there"
+    return Entry(
+        name,
+        kind,
+        plain_text(doc.get("short_description")),
+        "\n".join(plain_text(line) for line in _lines(doc.get("description"))),
+        facts,
+        _options(options),
+        examples=str(found.get("EXAMPLES") or "").strip("\n"),
+        returns=_mapping(found.get("RETURN")),
+    )
+
+
+def declared_options(path: Path, find_fragment: FindFragment) -> dict[str, dict[str, Any]]:
+    """Return the options of the plugin in the file `path` as it declares them, those of its fragments included."""
+    options, _ = _with_fragments(_mapping(_parts(path).get("DOCUMENTATION")), find_fragment)
+    return {str(name): _mapping(option) for name, option in options.items()}
+
+
+def _with_fragments(doc: Mapping[str, Any], find_fragment: FindFragment) -> tuple[dict[str, Any], list[str]]:
+    """Return the options of `doc` and of its fragments, and the names of fragments that are missing."""
     options: dict[str, Any] = {}
     missing: list[str] = []
     for fragment in _words(doc.get("extends_documentation_fragment")):
@@ -40,19 +61,7 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
         else:
             options |= _mapping(_mapping(_load(_fragment(*place))).get("options"))
     options |= _mapping(doc.get("options"))
-    facts = {"file": str(path)}
-    if missing:
-        facts["more options"] = f"those of {', '.join(missing)}, which is not there"
-    return Entry(
-        name,
-        kind,
-        _plain(doc.get("short_description")),
-        "\n".join(_plain(line) for line in _lines(doc.get("description"))),
-        facts,
-        _options(options),
-        examples=str(found.get("EXAMPLES") or "").strip("\n"),
-        returns=_mapping(found.get("RETURN")),
-    )
+    return options, missing
 
 
 def role_entries(name: str, file: Path) -> dict[str, Entry]:
@@ -61,9 +70,9 @@ def role_entries(name: str, file: Path) -> dict[str, Entry]:
     entries: dict[str, Entry] = {}
     for point, spec in specs.items():
         told = _mapping(spec)
-        text = "\n".join(_plain(line) for line in _lines(told.get("description")))
+        text = "\n".join(plain_text(line) for line in _lines(told.get("description")))
         facts = {"entry point": str(point), "file": str(file)}
-        summary = _plain(told.get("short_description"))
+        summary = plain_text(told.get("short_description"))
         entries[str(point)] = Entry(name, "role", summary, text, facts, _options(_mapping(told.get("options"))))
     return entries
 
@@ -118,16 +127,11 @@ def _options(options: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     found: dict[str, dict[str, Any]] = {}
     for name, option in options.items():
         told = dict(_mapping(option))
-        text = " ".join(_plain(line) for line in _lines(told.pop("description", None)))
+        text = " ".join(plain_text(line) for line in _lines(told.pop("description", None)))
         inner = _options(_mapping(told.pop("suboptions", None) or told.pop("options", None)))
         kept = {key: told[key] for key in _KEPT if key in told}
         found[str(name)] = {**kept, **({"doc": text} if text else {}), **({"options": inner} if inner else {})}
     return found
-
-
-def _plain(text: object) -> str:
-    """Give text without the marks of Ansible's documentation, such as C(x) and L(x,url)."""
-    return _MARK.sub(r"\1", _LINK.sub(r"\1", str(text or ""))).strip()
 
 
 def _lines(value: Any) -> list[Any]:

@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import ast
 import inspect
+import re
 from dataclasses import asdict, field
+from importlib.resources import files
 from textwrap import fill, indent, shorten
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook import keywords
+from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -18,6 +21,8 @@ if TYPE_CHECKING:
     from pyplay.playbook.keywords import Keyword
 
 WIDTH = 100
+_LINK = re.compile(r"\b(?:L|R)\(([^,()]*),[^()]*\)")
+_MARK = re.compile(r"\b(?:RV|[A-Z])\(([^()]*)\)")
 _HIDDEN = "_"  # options that begin so pass between the halves of a module
 
 
@@ -111,7 +116,9 @@ def _parameter(parameter: inspect.Parameter) -> str:
     return parameter.name if default is inspect.Parameter.empty else f"{parameter.name}={default!r}"
 
 
-def module_entry(name: str, path: Path, table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> Entry:
+def module_entry(
+    name: str, path: Path, table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]], examples: str = ""
+) -> Entry:
     """Describe a module by its `table`, whose options are `options`, and its `doc`, else the docstring of the file."""
     summary, _, text = (table.get("doc") or _docstring(path)).removeprefix(f"{name}: ").partition("\n")
     facts = {
@@ -119,6 +126,7 @@ def module_entry(name: str, path: Path, table: Mapping[str, Any], options: Mappi
         "shows differences": "yes" if table.get("diff") else "no",
         "platforms": str(table.get("platforms", "")),
     }
+    returns = table.get("returns")
     shown = {key: option for key, option in options.items() if not key.startswith(_HIDDEN)}
     return Entry(
         name,
@@ -127,7 +135,15 @@ def module_entry(name: str, path: Path, table: Mapping[str, Any], options: Mappi
         text.strip(),
         {key: fact for key, fact in facts.items() if fact},
         shown,
+        examples=examples,
+        returns={key: {"description": text} for key, text in returns.items()} if is_map(returns) else {},
     )
+
+
+def builtin_example(name: str) -> str:
+    """Return the tasks in `module_examples.yml` that call the built-in module `name`."""
+    tasks = files("pyplay.cli").joinpath("module_examples.yml").read_text(encoding="utf-8").split("\n\n")
+    return "\n\n".join(task.strip() for task in tasks if f"\n  {name}:" in task)
 
 
 def _docstring(path: Path) -> str:
@@ -149,7 +165,28 @@ def rendered(entry: Entry) -> str:
         parts += ["", "OPTIONS (= is required)", *_options(entry.options, "  ")]
     if entry.examples:
         parts += ["", "EXAMPLES", indent(entry.examples, "  ")]
+    if entry.returns:
+        parts += ["", "RETURN", *_returns(entry.returns, "  ")]
     return "\n".join(parts) + "\n"
+
+
+def _returns(values: Mapping[str, Any], lead: str) -> Iterable[str]:
+    for name, value in values.items():
+        fields: Mapping[str, Any] = value if is_map(value) else {"description": value}
+        yield f"{lead}- {name}" + (f": {_type(fields)}" if "type" in fields else "")
+        text = fields.get("description")
+        if text:
+            yield _wrapped(plain_text(" ".join(map(str, text)) if is_list(text) else text), lead + "    ")
+        for key in ("returned", "sample"):
+            if key in fields:
+                yield _wrapped(f"{key}: {plain_text(str(fields[key]))}", lead + "    ")
+        if is_map(members := fields.get("contains")):
+            yield from _returns(members, lead + "    ")
+
+
+def plain_text(text: object) -> str:
+    """Return text without the marks of Ansible's documentation, such as C(x) and L(x,url)."""
+    return _MARK.sub(r"\1", _LINK.sub(r"\1", str(text or ""))).strip()
 
 
 def snippet(entry: Entry) -> str:

@@ -100,7 +100,10 @@ def _option(name: str, definitions: Mapping[str, Any], call: LookupCall) -> tupl
     options = PluginOptions(
         definitions, lambda: read_ini(getattr(call.settings, "config_file", None)), variables=call.variables
     )
-    return options.get(name)
+    value, origin = options.get(name)
+    if value is None and definitions[name].get("required"):
+        raise LookupFailed(f"lookup 'config': the option {name} is required, and nothing sets it")
+    return value, origin
 
 
 def _check_plugin(type_: str, plugin: str) -> None:

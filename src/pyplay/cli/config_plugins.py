@@ -1,0 +1,65 @@
+"""Settings of plugins of users and collections for `pyplay config`, read from their DOCUMENTATION."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.tools.doc_files import DocFiles
+from pyplay.cli.tools.doc_text import plain_text
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source.plugin_settings import PLUGIN_OPTIONS, PluginOption
+from pyplay.source.prefixes import short_name
+from pyplay.source.setting import Kind, Setting
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.source.settings import Settings
+
+_KINDS = {
+    "bool": Kind.BOOL, "boolean": Kind.BOOL, "int": Kind.INT, "integer": Kind.INT, "float": Kind.FLOAT,
+    "list": Kind.LIST, "path": Kind.PATH, "pathspec": Kind.PATHS, "pathlist": Kind.PATH_LIST,
+}  # fmt: skip
+_SECRET_WORDS = ("pass", "secret", "token", "key", "jwt")
+
+
+def plugin_options(kind: str, names: Sequence[str], settings: Settings, directory: str) -> Sequence[PluginOption]:
+    """Return the options of the plugins `names` of `kind`. Raises OptionsError for one that does not exist."""
+    files = DocFiles(settings, directory)
+    builtin = [option for option in PLUGIN_OPTIONS if option.type == kind]
+    paths = files.paths(kind)
+    options: list[PluginOption] = []
+    for name in names:
+        if own := [option for option in builtin if option.plugin == short_name(name)]:
+            options += own
+        elif name in paths:
+            rows = [_setting(key, declared) for key, declared in files.options(paths[name]).items()]
+            options += [PluginOption(kind, name, row.name, (row,), row.variables) for row in rows]
+        else:
+            mend = did_you_mean(name, {*paths, *(option.plugin for option in builtin)})
+            raise OptionsError.of("unknown-plugin", f"no settings of a {kind} plugin '{name}' are known", help=mend)
+    return options
+
+
+def _setting(name: str, declared: Mapping[str, Any]) -> Setting:
+    kind, default = _KINDS.get(str(declared.get("type")), Kind.TEXT), declared.get("default")
+    if kind in (Kind.LIST, Kind.PATHS, Kind.PATH_LIST) and default is not None:
+        default = tuple(default) if is_list(default) else (default,)
+    text = declared.get("description")
+    return Setting(
+        name,
+        kind,
+        default,
+        " ".join(plain_text(" ".join(map(str, text)) if is_list(text) else text).split()),
+        env=_fields(declared.get("env"), "name"),
+        ini=tuple(zip(_fields(declared.get("ini"), "section"), _fields(declared.get("ini"), "key"), strict=True)),
+        variables=_fields(declared.get("vars"), "name"),
+        own=False,
+        secret=any(word in name for word in _SECRET_WORDS),
+    )
+
+
+def _fields(entries: Any, key: str) -> tuple[str, ...]:
+    return tuple(str(entry.get(key)) for entry in entries if is_map(entry)) if is_list(entries) else ()
