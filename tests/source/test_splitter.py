@@ -116,3 +116,16 @@ def test_any_text_is_split_or_refused(text: str) -> None:
 def test_escapes_of_values_are_those_of_core(text: str, value: str) -> None:
     """No octal numbers, and white space around a value is none of it, escaped or not: observed in ansible-core 2.21."""
     assert parse_kv(text) == {"k": value}
+
+
+@pytest.mark.parametrize(("text", "expected"), [
+    ("k=a\tb", {"k": "a\tb"}), ("k=a\xa0b", {"k": "a\xa0b"}), (r"k=\{{ x }}", {"k": r"\{{ x }}"}),
+    ("k=a\\ m=b", {"k": "a\\", "m": "b"}), ("k=a \\\nm=b", {"k": "a", "m": "b"}), (r'k=\\"', {"k": r'\"'}),
+])  # fmt: skip
+def test_words_end_where_they_do_in_core(text: str, expected: dict[str, str]) -> None:
+    assert parse_kv(text) == expected
+
+
+@pytest.mark.parametrize("line", [r"sed s/a=\=/b/", r"echo \N{nothing} \N{é} \Uffffffff", r'echo "a\\"'])
+def test_backslashes_of_command_lines_stay(line: str) -> None:
+    assert parse_kv(line, raw_options=RAW) == {"_raw_params": line}

@@ -1,6 +1,7 @@
 """Free-form arguments: `key=value` words as users write them behind a module's name.
 
-Words end at white space outside of quotes and of Jinja's braces. Source: observed with ansible-core 2.21.
+Words end at blanks and line feeds (not at tabs) outside of quotes and of Jinja's braces.
+Source: observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -18,10 +19,9 @@ if TYPE_CHECKING:
 
 _CLOSERS = {"{{": "}}", "{%": "%}", "{#": "#}"}
 _SPECIAL = late_pattern(r"[{'\"\\]")
-_WORD = late_pattern(r"\S+")
-_KEY_VALUE = late_pattern(r"((?:[^=\\]|\\.)*?)=(.*)", re.DOTALL)
+_WORD = late_pattern(r"[^ \n]+")
+_KEY_VALUE = late_pattern(r"(.+?)(?<!\\)=(.*)", re.DOTALL)
 _ESCAPE = late_pattern(r"\\(?:U[0-9A-Fa-f]{8}|u[0-9A-Fa-f]{4}|x[0-9A-Fa-f]{2}|N\{[^}]+\}|[\\'\"abfnrtv])")
-_CONTINUATIONS = ("\\\n", "\\ ", "\\\t")
 
 
 class UnbalancedError(ValueError):
@@ -34,10 +34,13 @@ class UnbalancedError(ValueError):
 
 def split_spans(text: str) -> list[tuple[int, int]]:
     """Give start and end of every word in `text`. Raises UnbalancedError for an open quote, or open braces."""
-    return list(_spans(text))
+    try:
+        return list(_spans(text, ("\\'", '\\"')))
+    except UnbalancedError:  # ansible-core refuses "a\\", since a backslash stands before the quote
+        return list(_spans(text, ("\\'", '\\"', "\\\\")))
 
 
-def _spans(text: str) -> Iterator[tuple[int, int]]:
+def _spans(text: str, escapes: tuple[str, ...]) -> Iterator[tuple[int, int]]:
     if not _SPECIAL.search(text):
         yield from (word.span() for word in _WORD.finditer(text))
         return
@@ -47,7 +50,7 @@ def _spans(text: str) -> Iterator[tuple[int, int]]:
     i, end = 0, len(text)
     while i < end:
         c = text[i]
-        if c.isspace() and not quote:
+        if c in " \n" and not quote:
             if start >= 0:
                 yield start, i
                 start = -1
@@ -57,7 +60,7 @@ def _spans(text: str) -> Iterator[tuple[int, int]]:
         if c == "{" and text[i : i + 2] in _CLOSERS:
             i = _after_template(text, i)
             continue
-        if c == "\\":
+        if c == "\\" and text.startswith(escapes, i):
             i += 1
         elif quote:
             quote = "" if c == quote else quote
@@ -86,7 +89,7 @@ def _after_template(text: str, start: int) -> int:
 
 def split_args(text: str) -> list[str]:
     """Give the words of `text`, quotes and escapes kept. Raises UnbalancedError (a ValueError)."""
-    return [text[start:end] for start, end in _spans(text)]
+    return [text[start:end] for start, end in split_spans(text)]
 
 
 def is_one_template(text: str) -> bool:
@@ -127,7 +130,14 @@ def decode_escapes(text: str) -> str:
     r"""Return `text` with escapes such as `\n`, `\x41`, `\u00e9` replaced; others stay, those by octal numbers, too."""
     if "\\" not in text:
         return text
-    return _ESCAPE.sub(lambda match: match.group().encode("ascii").decode("unicode_escape"), text)
+    return _ESCAPE.sub(_decoded, text)
+
+
+def _decoded(escape: re.Match[str]) -> str:
+    try:
+        return escape[0].encode("ascii").decode("unicode_escape")
+    except UnicodeError:  # names no character
+        return escape[0]
 
 
 def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> SourceMap:
@@ -151,12 +161,11 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
                 result.key_origins["_raw_params"] = origin
         return result
     rest: list[tuple[int, int]] = []
-    spans = _balanced_spans(plain, text)
-    if raw_options is not None:
-        spans = list(_without_continuations(plain, spans))
+    spans = [(start, end) for start, end in _balanced_spans(plain, text) if plain[start:end] != "\\"]  # joins lines
     for start, end in spans:
         match = _KEY_VALUE.fullmatch(decode_escapes(plain[start:end]))  # white space that an escape gives is no value
-        key = match.group(1).strip() if match else ""
+        key = match.group(1) if match else ""
+        key = key.strip() if raw_options is None else key
         if not match or not key or (raw_options is not None and key not in raw_options):
             rest.append((start, end))
             continue
@@ -164,7 +173,7 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
         if origin:
             result.key_origins[key] = origin
     if rest:
-        result["_raw_params"] = make(_raw(plain, spans, rest).replace("\\=", "="))
+        result["_raw_params"] = make(_raw(plain, spans, rest))
         if origin:
             result.key_origins["_raw_params"] = origin
     return result
@@ -214,14 +223,10 @@ def _closed(line: str, opened: int) -> str:
     return f"{before} {quote}{word}{line[opened:]}"
 
 
-def _without_continuations(text: str, spans: list[tuple[int, int]]) -> Iterator[tuple[int, int]]:
-    r"""Give `spans` without the backslashes that stand alone: `\` at the end of a line goes on with the next one."""
-    for begin, end in spans:
-        start = begin
-        while text.startswith(_CONTINUATIONS, start) and start < end:
-            start += 2
-        if start < end and text[start:end] != "\\":
-            yield start, end
+def _raw_word(word: str) -> str:
+    r"""Return a word that is no option as it is written, unless only `\=` keeps it from looking like one."""
+    decoded = decode_escapes(word)
+    return decoded.replace("\\=", "=") if "\\=" in decoded and not _KEY_VALUE.fullmatch(decoded) else word
 
 
 def _raw(text: str, words: list[tuple[int, int]], kept: list[tuple[int, int]]) -> str:
@@ -230,7 +235,7 @@ def _raw(text: str, words: list[tuple[int, int]], kept: list[tuple[int, int]]) -
     pieces = [before if kept[0] == words[0] and "\\" not in before else ""]
     last = kept[0][0]
     for start, end in kept:
-        pieces += [_gap(text[last:start]), text[start:end]]
+        pieces += [_gap(text[last:start]), _raw_word(text[start:end])]
         last = end
     pieces.append(after if kept[-1] == words[-1] and "\\" not in after else "")
     return "".join(pieces)
