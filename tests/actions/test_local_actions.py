@@ -57,7 +57,7 @@ ROWS = [
      {**OK, "ansible_stats": {"data": {"a": 1}, "per_host": True, "aggregate": False}}),
     ("set_stats: {data: {'n_{{ 1 + 1 }}': 1}, aggregate: neither}",
      {**OK, "ansible_stats": {"data": {"n_2": 1}, "per_host": False, "aggregate": False}}),
-    ("set_stats: {data: {a b: 1}}", {**FAILED, "msg": "Invalid variable name 'a b': names start with a letter or underscore and hold letters, digits and underscores"}),
+    ("set_stats: {data: {a b: 1}}", {**FAILED, "msg": "Invalid variable name 'a b': names start with a letter or underscore and hold letters, digits and underscores of ASCII; true, false, none and not are reserved"}),
     ("set_stats: {data: text}", {**FAILED, "msg": "The 'data' option needs to be a dictionary/hash"}),
     ("group_by: {key: os y}", {"changed": True, "failed": False, "add_group": "os-y", "parent_groups": ["all"]}),
     ("group_by: {key: k, parents: [p q]}", {"changed": True, "failed": False, "add_group": "k", "parent_groups": ["p-q"]}),

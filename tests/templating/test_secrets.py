@@ -93,7 +93,7 @@ def test_longer_secrets_go_first_and_short_ones_are_left() -> None:
 
 
 @pytest.mark.parametrize("expression", ["v", "m.a", "[v] | first", "{'k': v}.k"])
-def test_a_value_knows_that_it_was_encrypted_until_it_leaves_the_template(
+def test_a_value_knows_that_it_was_encrypted_until_new_text_is_made_of_it(
     make_templar: Callable[..., Templar], expression: str
 ) -> None:
     one = make_templar(v=sealed("open"), m={"a": sealed("open")})
@@ -105,7 +105,8 @@ def test_a_value_knows_that_it_was_encrypted_until_it_leaves_the_template(
         one.resolve(Trusted(dumped.replace("WORD", "fail")))
     with pytest.raises(TemplateError, match="vault_behavior must be one of"):
         one.resolve(Trusted(dumped.replace("WORD", "other")))
-    assert type(one.resolve(Trusted(f"{{{{ {expression} }}}}"))) is str
+    stored = one.with_vars({"stored": one.resolve(Trusted(f"{{{{ {expression} }}}}"))})
+    assert stored.resolve(Trusted("{{ [stored, stored is vault_encrypted] }}")) == ["open", True]
     assert one.resolve(Trusted(f"{{{{ {expression} is vault_encrypted }}}}")) is True
     assert one.resolve(Trusted(f"{{{{ ({expression} ~ '') is vault_encrypted }}}}")) is False
 

@@ -141,7 +141,7 @@ def validate(**given: Any) -> int:
 
 def _plugins(given: Mapping[str, Any]) -> Sequence[PluginOption]:
     """Return the options of the plugins that the command names, else of the built-in ones. Raises OptionsError."""
-    from pyplay.cli.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
+    from pyplay.cli.tools.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
     from pyplay.source.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
 

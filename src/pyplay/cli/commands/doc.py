@@ -214,10 +214,7 @@ def _module(name: str) -> Entry:
     from pyplay.actions.registry import ACTIONS  # noqa: PLC0415  # as above
     from pyplay.actions.spec import options_in  # noqa: PLC0415  # as above
     from pyplay.actions.tables import action_table, read_table  # noqa: PLC0415  # as above
-    from pyplay.cli.tools.doc_text import (  # noqa: PLC0415  # as above
-        builtin_example,
-        module_entry,  # as above
-    )
+    from pyplay.cli.tools.doc_text import builtin_example, module_entry  # noqa: PLC0415  # as above
     from pyplay.shipping.search import builtin_directory  # noqa: PLC0415  # as above
 
     own = action_table(name) or {}

@@ -23,8 +23,14 @@ class Reach:
     """Connections, Runners and built modules of one worker. `tell` takes what is found out about connections."""
 
     def __init__(
-        self, search: ModuleSearch, settings: Settings, prompter: Prompter, tell: Callable[[Diagnostic], None]
+        self,
+        search: ModuleSearch,
+        settings: Settings,
+        prompter: Prompter,
+        tell: Callable[[Diagnostic], None],
+        verbosity: int,
     ) -> None:
+        self._verbosity = verbosity
         self._search, self._settings, self._prompter, self._tell = search, settings, prompter, tell
         self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None
@@ -51,11 +57,11 @@ class Reach:
         from pyplay.workers.hosts.host_keys import host_key_asker  # noqa: PLC0415
         from pyplay.workers.hosts.passphrases import passphrase_asker  # noqa: PLC0415
 
-        trace, verbosity = None, self._setup.options.verbosity
-        if verbosity >= 3:
+        trace = None
+        if self._verbosity >= 3:
             from pyplay.connection.login_trace import LoginTrace  # noqa: PLC0415
 
-            trace = LoginTrace(self._tell, protocol=verbosity >= 4)
+            trace = LoginTrace(self._tell, protocol=self._verbosity >= 4)
         connector = Connector(
             ask_host_key=host_key_asker(self._prompter),
             ask_passphrase=passphrase_asker(self._prompter),

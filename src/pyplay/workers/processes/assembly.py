@@ -41,7 +41,7 @@ def assemble(
             loop.call_soon_threadsafe(tell, diagnostic)
 
     setup.notices.listen(tell_from_anywhere)
-    reach = Reach(setup.search, setup.settings, prompter, tell)
+    reach = Reach(setup.search, setup.settings, prompter, tell, setup.options.verbosity)
 
     def remote(request: RemoteRequest) -> Remote:
         return TaskRemote(request, context, reach)

@@ -13,7 +13,6 @@ from pyplay.templating.syntax import is_template
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
-from pyplay.workers.gate import Gate
 from pyplay.workers.task.evaluate import BlockingLookup
 from pyplay.workers.task.gate import Gate
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun, Session, joined
