@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import graphlib
 from functools import cache
+from importlib.util import resolve_name
 from pathlib import Path
 
 import pytest
@@ -37,8 +38,10 @@ def imports_of(path: Path) -> set[str]:
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             found.update(alias.name for alias in node.names)
-        elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
-            found.update({node.module} | {f"{node.module}.{alias.name}" for alias in node.names})
+        elif isinstance(node, ast.ImportFrom):
+            package = ".".join(path.parent.relative_to(SOURCE.parent).parts)
+            module = resolve_name("." * node.level + (node.module or ""), package)
+            found.update({module} | {f"{module}.{alias.name}" for alias in node.names})
     return {name.removeprefix("pyplay.") for name in found if name.startswith("pyplay.")} & MODULES
 
 

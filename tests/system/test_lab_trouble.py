@@ -44,6 +44,31 @@ def test_a_killed_host_is_unreachable_and_the_others_finish(lab) -> None:
     assert "unreachable=1" in out
 
 
+def test_a_host_restarts_while_another_holds_the_barrier(lab) -> None:
+    site = lab.write(
+        "barrier.yml",
+        """
+- hosts: h1, h3
+  gather_facts: false
+  tasks:
+    - shell: test {{ inventory_hostname }} = h3 || until test -e /run/barrier; do sleep 0.1; done
+      timeout: 120
+    - command: echo on
+""",
+    )
+    process = lab.start("-i", lab.inventory(), str(site), quiet=False)
+    try:
+        assert any("changed: [h3]" in line for line in process.stdout)
+        lab("kill", "h3")
+    finally:
+        lab("up", "3")
+        lab.exec("h1", "touch /run/barrier")
+        out, _ = process.communicate(timeout=120)
+        lab.exec("h1", "rm /run/barrier")
+    assert process.returncode == 0, out
+    assert out.count(": ok=2 ") == 2
+
+
 def test_a_failure_is_rescued_on_one_host(lab) -> None:
     run = lab.play("""
 - hosts: all

@@ -39,7 +39,7 @@ class Server:
 def test_all_get_in_and_few_knock_twice() -> None:
     async def go() -> None:
         doors, server = Doors(), Server(room=1)
-        found = await asyncio.gather(*(doors.enter("door", server.login) for _ in range(20)))
+        found = await asyncio.gather(*(doors.enter("door", server.login, 60) for _ in range(20)))
         assert found == ["in"] * 20
         assert server.turned < 60  # without turns it would be 190
 
@@ -56,10 +56,21 @@ def test_other_faults_are_not_tried_again() -> None:
 
     async def go() -> None:
         with pytest.raises(HostUnreachable, match="refused"):
-            await Doors().enter("door", refuse)
+            await Doors().enter("door", refuse, 60)
 
     drive(go())
     assert calls == 1
+
+
+def test_logins_do_not_time_out_one_after_another_at_a_server_that_fell_silent() -> None:
+    async def go() -> None:
+        doors, server = Doors(), Server(room=1)
+        await asyncio.gather(*(doors.enter("door", server.login, 60) for _ in range(2)))  # there is a queue now
+        together = asyncio.Barrier(20)  # no login ends before all have begun
+        async with asyncio.timeout(30):
+            await asyncio.gather(*(doors.enter("door", together.wait, 0.01) for _ in range(20)))
+
+    drive(go())
 
 
 def target_of(**options: str) -> object:
@@ -75,7 +86,9 @@ def test_a_jump_host_is_a_door_of_its_own() -> None:
 
     async def go() -> None:
         doors, server = Doors(), Server(room=1)
-        await asyncio.gather(*(doors.enter(door, server.login) for door in (near, near, far, far)))  # all narrow now
-        assert await doors.enter(far, lambda: doors.enter(near, server.login)) == "in"
+        await asyncio.gather(
+            *(doors.enter(door, server.login, 60) for door in (near, near, far, far))
+        )  # all narrow now
+        assert await doors.enter(far, lambda: doors.enter(near, server.login, 60), 60) == "in"
 
     drive(go())

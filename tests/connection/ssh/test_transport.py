@@ -9,6 +9,7 @@ import ipaddress
 import os
 import shlex
 import shutil
+import socket
 import struct
 import subprocess
 from pathlib import Path
@@ -386,6 +387,17 @@ def test_hosts_behind_a_jump_host(tmp_path: Path, how: str) -> None:
     drive(go())
 
 
+def test_the_connect_timeout_holds_behind_a_jump_host(tmp_path: Path) -> None:
+    async def go(port: int) -> None:
+        async with embedded(tmp_path, 3) as (fleet, connector):
+            words = jump_words(fleet, tmp_path, "-J")
+            with pytest.raises(HostUnreachable, match="within 1 s"):
+                await connector.open(ssh_options(fleet, fleet.hosts[2], ssh_common_args=words, port=port, timeout=1))
+
+    with socket.create_server(("127.0.0.1", 0)) as silent:
+        drive(go(silent.getsockname()[1]))
+
+
 def test_a_jump_host_is_shared_whatever_else_differs(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path, 6) as (fleet, connector):
@@ -436,6 +448,26 @@ def test_a_server_with_few_sessions_gets_more_connections(tmp_path: Path) -> Non
                 process.write(b"x")
                 assert await process.read(1) == b"x"
             assert fleet.hosts[0].logins == 3
+
+    drive(go())
+
+
+def test_those_who_wait_for_a_further_login_share_its_failure(tmp_path: Path) -> None:
+    attempts: list[int] = []
+
+    async def silent() -> None:
+        attempts.append(1)
+        await asyncio.sleep(0)
+        raise HostUnreachable("h", "h", "no answer")
+
+    async def go() -> None:
+        async with embedded(tmp_path) as (fleet, connector):
+            connection: Any = await connector.open(ssh_options(fleet, fleet.hosts[0]))
+            connection._login = silent
+            for expected in (1, 2):  # who comes later tries again
+                errors = await asyncio.gather(*(connection._grow(1) for _ in range(5)), return_exceptions=True)
+                assert [str(error) for error in errors] == ["h: no answer"] * 5
+                assert len(attempts) == expected
 
     drive(go())
 

@@ -92,6 +92,22 @@ def test_dead_hosts_do_not_hold_up_others(monkeypatch: pytest.MonkeyPatch) -> No
     asyncio.run(go())
 
 
+def test_a_host_that_is_silent_alone_does_not_slow_down_the_others(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name, seconds in (("PATIENCE", 0.001), ("QUICK", -1), ("LONG", -1)):
+        monkeypatch.setattr(pace, name, seconds)
+
+    async def go() -> None:
+        hosts, together = Hosts(), asyncio.Barrier(UNCOUNTED)
+        for _ in range(2):  # the first pair is taken for a sign of load, the second shows that it was none
+            async with hosts.pace.turn() as one, hosts.pace.turn() as other:
+                one.note_silence()
+                other.note_silence()
+        async with asyncio.timeout(30):
+            await asyncio.gather(*(hosts.ready(together.wait) for _ in range(UNCOUNTED)))
+
+    asyncio.run(go())
+
+
 def test_who_is_stopped_gives_the_place_to_the_next() -> None:
     async def go() -> None:
         hosts, never, done = Hosts(), asyncio.Event(), asyncio.Event()

@@ -128,7 +128,7 @@ class OpensshConnection:
         command = shlex.join(argv)
         for attempt in range(self._options.retries + 1):
             found = await self._transport.doors.enter(
-                door_of(self._plan.target), partial(self._log_in, command, pty=pty)
+                door_of(self._plan.target), partial(self._log_in, command, pty=pty), self._plan.target.connect_timeout
             )
             if isinstance(found, OpensshProcess):
                 self._running = {process for process in self._running if not process.ended}

@@ -37,6 +37,7 @@ class SshConnection:
         self._connections = [first]
         self._login = login
         self._growing = asyncio.Lock()
+        self._failure: HostUnreachable | None = None  # of the latest further login that failed
         self._closed = False
 
     @property
@@ -54,13 +55,23 @@ class SshConnection:
                 if process is not None:
                     return process
                 tried += 1
-            async with self._growing:
-                if tried == MAX_CONNECTIONS:
-                    raise self._lost(
-                        None, "the server opens no session (MaxSessions, or no process left for the user?)"
-                    )
-                if tried == len(self._connections):
-                    self._connections.append(await self._login())
+            await self._grow(tried)
+
+    async def _grow(self, tried: int) -> None:
+        """Log in once more unless another task has. Those who wait for a login share its failure."""
+        earlier = self._failure
+        async with self._growing:
+            if tried == MAX_CONNECTIONS:
+                raise self._lost(None, "the server opens no session (MaxSessions, or no process left for the user?)")
+            if tried < len(self._connections):
+                return
+            if self._failure is not None and self._failure is not earlier:
+                raise self._failure
+            try:
+                self._connections.append(await self._login())
+            except HostUnreachable as error:
+                self._failure = error
+                raise
 
     @property
     def far(self) -> bool:

@@ -105,7 +105,9 @@ class SshTransport:
         for attempt in range(attempts):
             try:
                 with self._trace.login(options, target) if self._trace else nullcontext():
-                    return await self._doors.enter(door_of(target), lambda: self._attempt(options, target))
+                    return await self._doors.enter(
+                        door_of(target), lambda: self._attempt(options, target), target.connect_timeout
+                    )
             except HostUnreachable as error:
                 _try_ssh(error, target)
                 if attempt + 1 == attempts or not isinstance(error.__cause__, _TRANSIENT):
@@ -311,6 +313,7 @@ class _Client(asyncssh.SSHClient):
     def connection_made(self, conn: asyncssh.SSHClientConnection) -> None:
         """Put our collector before the transport, and listen to why we hang up; asyncssh has no hooks for them."""
         self._connection = conn
+        conn.set_extra_info(server_version="", send_cipher="")  # or asyncssh answers with those of the jump host
         transport: Any = getattr(conn, "_transport", None)
         if isinstance(transport, asyncio.Transport):
             acknowledge_at_once(conn)
@@ -370,7 +373,9 @@ def _ends_at_one_key(error: Exception, offered: Offered) -> bool:
 
 def _hung_up(error: BaseException) -> bool:
     """Tell whether the other side closed the connection; that nobody answered is another thing."""
-    return isinstance(error, ConnectionError) or (isinstance(error, asyncssh.ConnectionLost) and bool(str(error)))
+    return isinstance(error, ConnectionError) or (
+        isinstance(error, asyncssh.ConnectionLost) and str(error) not in ("", EXPIRED)
+    )
 
 
 def _host_key_algorithms(target: SshTarget, known: KnownKeys) -> Any:

@@ -242,8 +242,13 @@ class Connections:
                     turn.note_silence()
                 if not (turn.silent and turn.crowded):
                     raise
-        async with self._pace.turn():
-            return await ready()
+        async with self._pace.turn() as turn:
+            try:
+                return await ready()
+            except (HostUnreachable, RunnerError) as error:
+                if _fell_silent(error) and not turn.crowded:
+                    turn.note_silence()
+                raise
 
 
 def _fell_silent(error: Exception) -> bool:

@@ -93,6 +93,7 @@ class Pace:
         await self._begin()
         loop = asyncio.get_running_loop()
         turn, began, answered = Turn(self._under_way), loop.time(), False
+        quiet = not turn.crowded and not self._room.uncounted  # no crowd is there, and none is let in
         timer = loop.call_later(PATIENCE, self._outlast, turn)
         try:
             yield turn
@@ -101,6 +102,8 @@ class Pace:
             timer.cancel()
             self._late.discard(turn)
             self._room.learn(loop.time() - began, turn.beside, answered=answered or turn.silent)
+            if turn.silent and quiet:
+                self._room.uncounted = UNCOUNTED  # frozen, not busy: more such hosts must not time out two by two
             self._end()
 
     async def _begin(self) -> None:
