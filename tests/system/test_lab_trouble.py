@@ -59,9 +59,11 @@ def test_a_host_restarts_while_another_holds_the_barrier(lab) -> None:
     process = lab.start("-i", lab.inventory(), str(site), quiet=False)
     try:
         assert any("changed: [h3]" in line for line in process.stdout)
-        lab("kill", "h3")
+        boot = "systemctl -q is-active ssh && test ! -e /run/nologin && cat /proc/sys/kernel/random/boot_id"
+        before = lab.exec("h3", boot)
+        lab.exec("h3", "reboot")
+        assert wait_until(lambda: lab.exec("h3", boot) not in ("", before), 100)
     finally:
-        lab("up", "3")
         lab.exec("h1", "touch /run/barrier")
         out, _ = process.communicate(timeout=120)
         lab.exec("h1", "rm /run/barrier")
