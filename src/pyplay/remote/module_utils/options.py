@@ -420,10 +420,12 @@ class _Check:
         def spell(names: list, glue: str = ", ") -> str:
             return glue.join(where + name for name in names)
 
-        certain = [name for name, value in values.items() if not self.dynamic(value)]
         missing = rules.required(options, values)
         if missing:
             add("missing-option", missing, "missing required arguments: %s" % spell(missing))
+        if spec.keys().isdisjoint(rules.KEYS):
+            return
+        certain = [name for name, value in values.items() if not self.dynamic(value)]
         for _, clashing in rules.mutually_exclusive(spec.get("mutually_exclusive"), certain):
             add("exclusive-options", clashing, "parameters are mutually exclusive: %s" % spell(clashing, "|"))
         for group, missing in rules.required_together(spec.get("required_together"), values, certain):
