@@ -7,7 +7,7 @@ BIN = $(VENV)/bin
 DEMO = .demo
 PYTEST = $(BIN)/python -m pytest
 OF_LAB = -o cache_dir=.pytest_cache/lab
-UNIT_TESTS = $(addprefix tests/,diagnostics engine inventory playbook report templating variables workers/task \
+UNIT_TESTS = $(addprefix tests/,diagnostics engine inventory playbook report source templating variables workers/task \
 	workers/processes/test_handover.py workers/processes/test_pool.py)
 AGAIN = --last-failed --last-failed-no-failures none
 
@@ -61,11 +61,7 @@ $(VENV)/.installed-dev: $(VENV)/.created pyproject.toml
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[dev]'
 	touch $@ $(VENV)/.installed
 
-$(VENV)/.installed-plain-start: $(VENV)/.installed-dev
-	# The unit tests once more, without the start-up tricks.
-	PYPLAY_PLAIN_START=all $(PYTEST) -q -m 'not lab and not parity' -n auto -p no:cacheprovider $(UNIT_TESTS)
-
-bench: $(VENV)/.installed
+$(VENV)/.installed-bench: $(VENV)/.installed
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check -e '.[bench]'
 	touch $@
 

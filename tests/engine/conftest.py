@@ -318,7 +318,7 @@ class ScriptedLoader:
         return f"/play/{path}" if path in self.files else None
 
     def load_tasks(
-        self, path: str, parent: Task, *, handler: bool = False, params: Any = None, apply: Any = None
+        self, path: str, parent: Task, *, handler: bool = False, params: Any = None, apply: Any = None, key: str = ""
     ) -> list[Block]:
         self.loads.append(path)
         self.params.append(params)

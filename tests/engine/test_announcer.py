@@ -11,7 +11,7 @@ import pytest
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.engine.announcer import Announcer
 from pyplay.playbook.model import Task
-from pyplay.report.events import EVENTS, Fanout, PlayOutcome, PlayStart, Reporter
+from pyplay.report.events import EVENTS, Fanout, PlayOutcome, PlayStart, Reporter, TaskStart
 from pyplay.report.masking import masked_event
 from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
 
@@ -64,3 +64,19 @@ def test_events_are_frozen_and_timed_and_name_their_subject() -> None:
 def test_no_event_holds_a_secret() -> None:
     assert "hunter3" in repr(every_event("hunter3"))
     assert "hunter2" not in repr(every_event("hunter2"))
+
+
+def test_reporters_get_no_values_of_a_task_under_no_log() -> None:
+    events: list[Any] = []
+    announcer = Announcer(type("Keeps", (Reporter,), dict.fromkeys(EVENTS, staticmethod(events.append)))())
+    item = {"item": "hunter2", "failed": True, "changed": "hunter2", "warnings": ["hunter2"], "exception": "hunter2"}
+    common: dict[str, Any] = {"host": "h", "task_id": 1, "label": "hunter2", "private": True}
+    announcer.task_started(1, name="a", args=item, private=True)
+    announcer.item_ended(ItemResult(result=item, **common), action="ping")
+    announcer.host_ended(TaskResult(result={"results": [item]}, looped=True, projected=item, **common), action="ping")
+    assert "hunter2" not in repr(events)
+    assert events[2].result.result["results"][0]["failed"] is True
+
+
+def test_the_file_of_a_task_can_be_read_even_if_its_path_holds_a_secret() -> None:
+    assert masked_event(TaskStart(name="a", path="/a/site.yml:1:1"), lambda _: "***").path == "/a/site.yml:1:1"

@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.playbook.addresses import AddressScope
+from pyplay.playbook.addresses import AddressScope, loop_key
 
 FILES = {
     "more.yml": "- {name: inner, ping: }",
@@ -44,16 +44,28 @@ def test_uses_with_other_arguments_may_be_reordered(project: Any, use: str) -> N
     assert before[0] != before[1]
 
 
-@pytest.mark.parametrize(("more", "key"), [("", "[x]"), (", no_log: true", "")])
-def test_a_dynamic_include_gives_the_same_addresses_each_time(project: Any, more: str, key: str) -> None:
-    (include,) = project.tasks(f"- {{id: each, include_tasks: more.yml, loop: [x]{more}}}", FILES)
+@pytest.mark.parametrize(("item", "key"), [
+    ("x", "[x]"), (1, "[1]"), ({"name": "ann", "password": "s"}, "[ann]"), ({"item": "a", "start": "12:00"}, "[a]"),
+    ({"password": "s"}, "[]"), ("a] > b", "[]"), ("\x1b", "[]"), ("/project/tasks/a.yml", "[tasks/a.yml]"), (None, "[]"),
+])  # fmt: skip
+def test_keys_of_items(item: Any, key: str) -> None:
+    assert loop_key(item, "/project") == key
+
+
+@pytest.mark.parametrize("words", ["id: '{{ x }}'", "vars: {pyplay_id: [a]}"])
+def test_an_id_is_plain_text(project: Any, words: str) -> None:
+    assert project.faults(f"- hosts: all\n  tasks:\n  - {{{words}, ping: }}") == [("bad-value", 3)]
+
+
+def test_a_dynamic_include_gives_the_same_addresses_each_time(project: Any) -> None:
+    (include,) = project.tasks("- {id: each, include_tasks: more.yml, loop: [x]}", FILES)
     for path in ("more.yml", str(project.root / "more.yml")):
-        blocks = project.loader.load_tasks(path, include, params={"ansible_loop_var": "item", "item": "x"})
-        assert [task.address for task in project.flat(blocks)] == [f"site.yml > all > id:each{key} > more.yml > inner"]
+        blocks = project.loader.load_tasks(path, include, key="[x]")
+        assert [task.address for task in project.flat(blocks)] == ["site.yml > all > id:each[x] > more.yml > inner"]
 
 
 def test_an_id_stands_once(project: Any) -> None:
-    text = "- hosts: all\n  tasks:\n  - {id: a, ping: }\n  - {id: a, ping: }"
+    text = "- hosts: all\n  tasks:\n  - {id: 5, ping: }\n  - {id: 5, ping: }"
     assert project.faults(text) == [("duplicate-id", 4)]
 
 

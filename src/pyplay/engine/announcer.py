@@ -6,6 +6,7 @@ import os
 from time import time
 from typing import TYPE_CHECKING, Any
 
+from pyplay.engine.no_log import withheld_item, withheld_task
 from pyplay.report.events import (
     Event,
     HostEnd,
@@ -61,6 +62,8 @@ class Announcer:
 
     def task_started(self, task_id: int = 0, **fields: Any) -> None:
         """Announce that a task begins; `fields` are those of `TaskStart`."""
+        if fields.get("private"):
+            fields["args"] = {}
         self._reporter.task_started(TaskStart(time=time(), subject=self._about(task_id), id=task_id, **fields))
 
     def host_started(self, host: str, task_id: int = 0) -> None:
@@ -69,10 +72,14 @@ class Announcer:
 
     def item_ended(self, item: ItemResult, *, action: str) -> None:
         """Announce the result of a loop item or of an `until` attempt."""
+        if item.private:
+            item = withheld_item(item)
         self._reporter.item_ended(ItemEnd(time=time(), subject=self._about(item.task_id), item=item, action=action))
 
     def host_ended(self, result: TaskResult, *, action: str) -> None:
         """Announce the result of a task on a host."""
+        if result.private:
+            result = withheld_task(result)
         self._reporter.host_ended(
             HostEnd(time=time(), subject=self._about(result.task_id), result=result, action=action)
         )

@@ -61,6 +61,7 @@ class Loader(Protocol):
         handler: bool = False,
         params: Mapping[str, Any] | None = None,
         apply: Mapping[str, Any] | None = None,
+        key: str = "",
     ) -> list[Block]:
         """Give the blocks of the file that `parent` includes as `path`, seeing `params`. Raises PlaybookError."""
         ...
@@ -103,7 +104,7 @@ class RunContext:
     encrypt: Callable[[str, Mapping[str, Any]], str]
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]
-    is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `stretches` alone
+    is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `lookahead` alone
     beat: float | None = None
     roll: Roll = field(default_factory=Roll)
     stats: Stats = field(default_factory=Stats)

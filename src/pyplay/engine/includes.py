@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -9,6 +10,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.engine.freeze import frozen
 from pyplay.engine.outcome import author_failure
 from pyplay.engine.selection import select, walk
+from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.compile import role_handlers
 from pyplay.playbook.model import Block, TaskKind
 from pyplay.playbook.unused_plugins import unused_plugins
@@ -49,6 +51,8 @@ class _Group:
     """The hosts that made the same call, and what it brought."""
 
     call: IncludeCall
+    label: Any  # of the loop's item; None under no_log
+    key: str  # what the item adds to addresses
     hosts: list[str] = field(default_factory=list[str])
     block: Block | None = None
     path: str = ""
@@ -85,6 +89,7 @@ class Includes:
 
     def _grouped(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]]) -> dict[Hashable, _Group]:
         groups: dict[Hashable, _Group] = {}
+        keys: Counter[str] = Counter()
         for host, made in calls.items():
             before: dict[Hashable, int] = {}  # how often the host made a call: an item may come again in a loop
             for call in made:
@@ -93,12 +98,23 @@ class Includes:
                 before[same] = key[1] + 1
                 group = groups.get(key)
                 if group is None:
-                    group = groups[key] = _Group(call)
+                    group = groups[key] = self._new_group(task, host, call, keys)
                     known = self._shared.get((task.id, key))
                     if known is not None:
                         group.block, group.path = known.block, known.path
                 group.hosts.append(host)
         return groups
+
+    def _new_group(self, task: Task, host: str, call: IncludeCall, keys: Counter[str]) -> _Group:
+        """Return the group that `host` is the first of. `keys` counts the loop keys that the task has used."""
+        renderer = self._batch.renderer
+        private = renderer.may_be_set(task, "no_log", host, default=self._batch.context.settings.no_log)
+        label = None if private else renderer.label(task, host, call.item_vars)
+        if not call.item_vars:
+            return _Group(call, label, "")
+        key = loop_key(label, task.role.path if task.role else self._batch.play.basedir)
+        keys[key] += 1
+        return _Group(call, label, key if keys[key] == 1 else f"{key}#{keys[key]}")
 
     def _load(self, task: Task, groups: Mapping[Hashable, _Group]) -> None:
         missing: dict[str, list[Diagnostic]] = {}
@@ -136,7 +152,7 @@ class Includes:
             message = f"there is no file of tasks '{name}' to include; searched: {searched}"
             raise MissingIncludeError.of("missing-file", message, include_origin(task))
         try:
-            return loader.load_tasks(name, task, handler=handler, params=params, apply=call.apply)
+            return loader.load_tasks(name, task, handler=handler, params=params, apply=call.apply, key=group.key)
         except PlaybookError as error:
             if all(diagnostic.code in _OF_HOSTS or diagnostic.code == "not-a-list" for diagnostic in error.diagnostics):
                 raise MissingIncludeError(error.diagnostics) from error
@@ -148,7 +164,7 @@ class Includes:
         options = {key: args[key] for key in _ROLE_OPTIONS if key in args}
         try:
             role, blocks = self._batch.context.loader.load_role(
-                name, task, handler=handler, params=params, apply=group.call.apply, **options
+                name, task, handler=handler, params=params, apply=group.call.apply, key=group.key, **options
             )
         except PlaybookError as error:
             rescuable = read_boolean(args.get("rescuable")) is not False
@@ -173,10 +189,7 @@ class Includes:
 
     def _report(self, task: Task, group: _Group) -> None:
         context = self._batch.context
-        renderer, host = self._batch.renderer, group.hosts[0]
-        private = renderer.may_be_set(task, "no_log", host, default=context.settings.no_log)
-        label = None if private else renderer.label(task, host, group.call.item_vars)
-        context.reporter.included(group.path, group.hosts, label, task.id)
+        context.reporter.included(group.path, group.hosts, group.label, task.id)
         for host in group.hosts:
             context.stats.ok(host)
 

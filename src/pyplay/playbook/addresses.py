@@ -10,7 +10,7 @@ place gets `#2`. A loop's item adds `[key]`. Line numbers play no part.
 from __future__ import annotations
 
 import os
-from typing import Any
+from typing import Any, cast
 
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
@@ -50,9 +50,19 @@ def file_step(path: str, directory: str) -> str:
     return os.path.relpath(path, directory) if inside.startswith(os.sep) else inside
 
 
-def with_loop_key(address: str, item: Any) -> str:
-    """Return the address of one item of the loop at `address`: a text or number is its own key, others a digest."""
-    return f"{address}[{item if isinstance(item, str | int | float) else '@' + _digest(item, {})}]"
+def loop_key(label: Any, directory: str = "") -> str:
+    """Return what a loop's item adds to an address; `label` is its label, or the item itself if it has none.
+
+    The key is a plain text or number, or such a `name`, `key` or `item` of a mapping; other items have the empty key.
+    It is never a digest: items may hold time stamps, and secrets that could be guessed from one. A path within
+    `directory` is made relative.
+    """
+    if is_map(label):
+        label = next((label[name] for name in ("name", "key", "item") if name in label), None)
+    key = str(label) if isinstance(label, str | int | float) else ""
+    if directory:
+        key = key.removeprefix(directory + os.sep)
+    return f"[{key}]" if key.isprintable() and "]" not in key else "[]"
 
 
 def _digest(value: Any, known: dict[int, str]) -> str:
@@ -73,4 +83,6 @@ def _canonical(value: Any, known: dict[int, str]) -> str:
         return "map " + " ".join(sorted(f"{key}:{_digest(member, known)}" for key, member in value.items()))
     if is_list(value):
         return "list " + " ".join(_digest(member, known) for member in value)
+    if isinstance(value, set):
+        return "set " + " ".join(sorted(map(str, cast("set[Any]", value))))
     return f"{'text' if isinstance(value, str) else 'value'} {value}"

@@ -6,7 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import arrows, places
-from pyplay.playbook.addresses import AddressScope, with_loop_key
+from pyplay.playbook.addresses import AddressScope
 from pyplay.playbook.model import Block
 from pyplay.playbook.objects import read_keywords
 from pyplay.playbook.playparse import PlayParser
@@ -14,7 +14,6 @@ from pyplay.playbook.roleparse import RoleParser, compile_role
 from pyplay.playbook.search import find_tasks_file, missing_tasks_file, searched_for_tasks
 from pyplay.playbook.workspace import Workspace
 from pyplay.source import yaml
-from pyplay.source.booleans import may_be_true
 from pyplay.source.text import SourceMap
 from pyplay.startup.dataclass import replace
 
@@ -85,16 +84,17 @@ class PlaybookLoader:
         handler: bool = False,
         params: Mapping[str, Any] | None = None,
         apply: Mapping[str, Any] | None = None,
+        key: str = "",
     ) -> list[Block]:
         """Give the tasks of the file that the include `parent` names `path`.
 
         The tasks inherit what stands around the include and its `apply`, not its own keywords; its `vars` and `params`
         (rendered variables and those of the loop) are their `include_params`. `apply`, rendered, stands in for
-        `parent.apply`. Raises PlaybookError.
+        `parent.apply`. `key` is what the loop's item adds to their addresses. Raises PlaybookError.
         """
         space = self._space
         with space.collecting():
-            context = self._include_context(parent, handler=handler, params=params, apply=apply)
+            context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
             found = find_tasks_file(space, path, context, static=False)
             if found is None:
                 missing_tasks_file(space, path, context, parent.arg_origins.get("_raw_params") or parent.origin)
@@ -121,6 +121,7 @@ class PlaybookLoader:
         handler: bool = False,
         params: Mapping[str, Any] | None = None,
         apply: Mapping[str, Any] | None = None,
+        key: str = "",
         **options: Any,
     ) -> tuple[Role, list[Block]]:
         """Give the role that the include `parent` names `name`, and its blocks (dependencies first).
@@ -130,7 +131,7 @@ class PlaybookLoader:
         """
         made: list[tuple[Role, list[Block]]] = []
         with self._space.collecting():
-            context = self._include_context(parent, handler=handler, params=params, apply=apply)
+            context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
             variables = {**parent.vars, **(params or {})}
             use = self._roles.use_of(name, options, {}, variables, parent.origin, public=False)
             around = (context.role, *context.role.parents) if context.role else ()
@@ -160,8 +161,9 @@ class PlaybookLoader:
         handler: bool = False,
         params: Mapping[str, Any] | None = None,
         apply: Mapping[str, Any] | None = None,
+        key: str = "",
     ) -> Context:
-        context = self._tasks.contexts[parent.id].at(_inside(parent, params or {}))
+        context = self._tasks.contexts[parent.id].at(AddressScope(parent.address + key))
         raw = parent.apply
         if isinstance(raw, SourceMap):
             if apply is not None:
@@ -171,10 +173,3 @@ class PlaybookLoader:
         merging = self._space.settings.hash_behaviour == "merge"
         context = context.with_params(parent.vars, params or {}, merging=merging)
         return replace(context, handler=True) if handler else context
-
-
-def _inside(include: Task, loop_vars: Mapping[str, Any]) -> AddressScope:
-    """Return the place inside one item of a dynamic include. Under no_log the item is no part of it."""
-    if "ansible_loop_var" not in loop_vars or may_be_true(include.no_log):
-        return AddressScope(include.address)
-    return AddressScope(with_loop_key(include.address, loop_vars.get(loop_vars["ansible_loop_var"])))

@@ -13,6 +13,7 @@ from pyplay.playbook.arguments import RAW, VARIABLE, ActionUse, check_meta, chec
 from pyplay.playbook.imports import StaticImports
 from pyplay.playbook.model import Block, Task, TaskKind
 from pyplay.playbook.objects import as_items, check_keys, read_keywords, unknown_keyword
+from pyplay.playbook.workspace import is_template
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
 from pyplay.startup.late_modules import late_modules
@@ -234,23 +235,26 @@ class TaskParser:
             fields |= self._include(raw, use, context, of_role=kind is TaskKind.INCLUDE_ROLE)
             if fields.get("vars"):  # its own names and conditions see them as strong as the tasks inside will
                 fields["include_params"] = (*fields.get("include_params", ()), fields["vars"])
-        fields["address"] = self._address(fields, resolved, context)
+        fields["address"] = self._address(fields, resolved, context, raw.origin)
         task = self.space.tasks[number] = Task(
             id=number, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
             origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,
         )  # fmt: skip
         return task
 
-    def _address(self, fields: dict[str, Any], action: str, context: Context) -> str:
-        """Return the address of the task with these attributes. An `id` that is taken already is noted as a fault."""
+    def _address(self, fields: dict[str, Any], action: str, context: Context, origin: Origin | None) -> str:
+        """Return the address of the task with these attributes. A bad or repeated `id` is noted as a fault."""
         variables: Any = fields.get("vars")
         own_id = fields.get("own_id") or (variables and variables.get("pyplay_id"))
         if not own_id:
             arguments = (fields["args"], variables) if "apply" in fields else ()  # of a dynamic include
             return context.addresses.add(fields.get("name") or f"({short_name(action)})", *arguments)
-        if f"id:{own_id}" in context.addresses:
+        origin = origin_of(own_id) or origin
+        if not isinstance(own_id, str | int) or is_template(own_id):
+            self.space.fault("bad-value", "an id is plain text", origin, mend="write a word, without a template")
+        elif f"id:{own_id}" in context.addresses:
             self.space.fault(
-                "duplicate-id", f"an earlier task here has the id '{own_id}', too", origin_of(own_id),
+                "duplicate-id", f"an earlier task here has the id '{own_id}', too", origin,
                 length=len(str(own_id)), mend="give each task of a play or file its own id",
             )  # fmt: skip
         return context.addresses.add(f"id:{own_id}")

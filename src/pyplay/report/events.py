@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.playbook.addresses import with_loop_key
+from pyplay.playbook.addresses import loop_key
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -96,7 +96,7 @@ class TaskStart(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HostStart(Event):
-    """A host has begun the task."""
+    """A host has begun the task. It is sent only with a progress line, or with `show_per_host_start`."""
 
     host: str
 
@@ -111,10 +111,10 @@ class ItemEnd(Event):
     @property
     def address(self) -> str:
         """The task's address with the item's key; under no_log and outside of loops, the task's address alone."""
-        result = self.item.result
+        result, label = self.item.result, self.item.label
         if self.item.private or "ansible_loop_var" not in result:
             return self.subject.address
-        return with_loop_key(self.subject.address, result.get(result["ansible_loop_var"]))
+        return self.subject.address + loop_key(result.get(result["ansible_loop_var"]) if label is None else label)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -11,7 +11,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic
-from pyplay.report.events import Event, Subject
+from pyplay.report.events import Event, Subject, TaskStart
 from pyplay.startup.dataclass import replace
 from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
@@ -41,17 +41,9 @@ _STRUCTURE = frozenset(
         "length",
     }
 )
-"""Fields that reporters count, match or look things up by. All others are masked, so a new field is, too."""
+"""Fields that reporters count, match or look things up by. `Output` masks these when they are written."""
 
 _PARTS = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
-_FOR_THE_ENGINE: dict[str, Any] = {
-    "store": {},
-    "projected": None,
-    "includes": (),
-    "add_hosts": (),
-    "add_groups": (),
-    "stats": (),
-}
 
 
 def masked_event(event: Any, mask: Mask) -> Any:
@@ -60,16 +52,16 @@ def masked_event(event: Any, mask: Mask) -> Any:
         return tuple(masked(event, mask))
     if not isinstance(event, _PARTS):
         return masked(event, mask)
-    changes = dict(_FOR_THE_ENGINE) if isinstance(event, TaskResult) else {}
-    for name in _maskable(type(event)):
-        if name not in changes and (value := getattr(event, name)):
-            changes[name] = masked_event(value, mask)
+    if isinstance(event, TaskResult):
+        event = event.without_requests()
+    changes = {name: masked_event(value, mask) for name in _maskable(type(event)) if (value := getattr(event, name))}
     return replace(event, **changes)
 
 
 @cache
 def _maskable(kind: Any) -> tuple[str, ...]:
-    return tuple(field.name for field in fields(kind) if field.name not in _STRUCTURE)
+    kept = _STRUCTURE | {"path"} if kind is TaskStart else _STRUCTURE  # the task's line is read from that file
+    return tuple(field.name for field in fields(kind) if field.name not in kept)
 
 
 def masked(value: Any, mask: Mask) -> Any:

@@ -10,7 +10,7 @@ from dataclasses import field
 from enum import Enum
 from typing import Any
 
-from pyplay.startup.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass, replace
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,3 +111,7 @@ class TaskResult:
     label: Any = None
     diff: bool = False  # show result's diff
     action: str = ""  # full name of the module that ran; empty: the task's
+
+    def without_requests(self) -> TaskResult:
+        """Return a copy without the values that only the engine acts on."""
+        return replace(self, store={}, projected=None, includes=(), add_hosts=(), add_groups=(), stats=())

@@ -2,7 +2,7 @@
 
 A hundred items are then not a hundred round trips. The host still runs them one after another, in their order (a
 *lane* of the Runner), and results are taken in their order, so nothing is to be seen of it. It is done only where an
-item cannot depend on what an earlier one brought, which is checked twice: by the task (`ahead_rules`), and while the
+item cannot depend on what an earlier one brought, which is checked twice: by the task (`rules`), and while the
 item is evaluated, where `NotAhead` is raised as soon as it reads the registered variable, calls a lookup, or goes to
 another place than the items before it. Such an item, and all after it, run when their turn has come.
 """

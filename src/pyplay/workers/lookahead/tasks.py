@@ -66,6 +66,17 @@ class TaskLane:
         self.began = time.time_ns()
         self.names = set(UNSURE)  # what must not be read by the next task
 
+    def open_to(self, destination: Destination, *, fits: bool) -> None:
+        """Take where the head's call goes. Others follow only a call that `fits` a lane and leaves this machine."""
+        self.destination, self.near = destination, destination.connection.kind in LOCAL_KINDS
+        self.open = self.open and fits and not self.near
+
+    def go_by(self, way: RunnerSession, *, discovers: bool) -> None:
+        """Take the head's Runner. If the head `discovers` the host's Python, later tasks must not read that early."""
+        self.way = way
+        if discovers:
+            self.names |= SHOW_DISCOVERED
+
     def close(self) -> None:
         """Let nothing more be sent."""
         self.open = False
@@ -140,6 +151,10 @@ class TaskTurn(CallTurn, TaskGate):
         """Give the next item of its loop its turn."""
         return StretchItem(self)
 
+    def item_sent(self) -> None:
+        """Take note that an item is on its way."""
+        self.item_was_sent = True
+
     def items_sent(self, *, whole: bool) -> None:
         """Let the next task go once all items are on their way; none does where an item has to wait.
 
@@ -169,9 +184,7 @@ class TaskTurn(CallTurn, TaskGate):
         lane = self.of
         fits = module.ours and module.name == traits_of(self._task.resolved_action).ahead and not again
         if opens:
-            lane.near = destination.connection.kind in LOCAL_KINDS
-            lane.destination = destination
-            lane.open = lane.open and fits and not lane.near
+            lane.open_to(destination, fits=fits)
         elif not (fits and lane.open and destination == lane.destination):
             raise NotAhead
 
@@ -188,9 +201,7 @@ class TaskTurn(CallTurn, TaskGate):
     def goes(self, way: RunnerSession) -> bool:
         """Tell whether the call may be sent by `way`: only after the head's, by the same."""
         if not self._ahead:
-            self.of.way = way
-            if way.interpreter.discovered and not self._knows_interpreter():
-                self.of.names |= SHOW_DISCOVERED
+            self.of.go_by(way, discovers=way.interpreter.discovered and not self._knows_interpreter())
             return True
         return self.of.takes(way)
 
@@ -266,7 +277,7 @@ class StretchItem(ItemTurn):
 
     def sent(self) -> None:
         """Let the next item go."""
-        self._turn.item_was_sent = True
+        self._turn.item_sent()
         super().sent()
 
     async def due(self) -> None:

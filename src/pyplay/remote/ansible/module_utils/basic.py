@@ -183,7 +183,7 @@ def load_platform_subclass(cls, *args, **kwargs):  # an older signature has them
 
 def heuristic_log_sanitize(data, no_log_values=None):
     """Give text without the passwords of URLs (`user:password@`) and without these secrets."""
-    text = re.sub(r"(://[^/\s:@]*:)[^/\s@]+(@)", r"\g<1>********\2", to_text(data))
+    text = re.sub(r"(://[^/\s:@]*:)[^/\s@]+(@)", r"\g<1>%s\2" % MASK, to_text(data))
     return remove_values(text, no_log_values) if no_log_values else text
 
 
