@@ -25,7 +25,7 @@ HOST_TEXT = ("actions", "connection", "report", "shipping", "templating", "varia
 """Packages in which texts of hosts come by."""
 USERS_TEXT = {
     "actions/assemble.py": "the pattern is the user's",
-    "actions/include_vars.py": "names of files here, patterns of the user",
+    "actions/local/include_vars.py": "names of files here, patterns of the user",
     "connection/login/config.py": "ssh's configuration here",
     "connection/login/target.py": "ssh's configuration here",
     "shipping/imports.py": "modules' source",
@@ -34,7 +34,7 @@ USERS_TEXT = {
     "templating/conditional.py": "playbooks' conditions",
     "templating/faults.py": "faults of playbooks' templates",
     "templating/filters/regex.py": "the pattern is the user's",
-    "templating/lexer.py": "playbooks' templates",
+    "templating/compiler/lexer.py": "playbooks' templates",
     "templating/lookups/tables.py": "the pattern is the user's",
     "templating/lookups/variables.py": "the pattern is the user's",
     "templating/template_mends.py": "playbooks' templates",

@@ -11,10 +11,10 @@ import answers
 
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
-from pyplay.templating.plugins import standard_environment
+from pyplay.templating.plugins.standard import standard_environment
+from pyplay.templating.plugins.user_plugins import UserPlugins
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
-from pyplay.templating.user_plugins import UserPlugins
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -171,7 +171,7 @@ def test_what_both_halves_of_a_run_need_is_loaded_once(tmp_path: Path) -> None:
     times = Counter(loads("-i", "localhost,", str(path)))
     twice = {name for name, count in times.items() if count > 1}
     assert "jinja2.environment" in times
-    assert not twice & {"pickle", "pyplay.inventory.members", "pyplay.playbook.model", "pyplay.source.setting"}
+    assert not twice & {"pickle", "pyplay.inventory.members", "pyplay.playbook.model", "pyplay.source.config.setting"}
 
 
 def test_what_talks_to_hosts_is_loaded_for_plays_that_do(tmp_path: Path) -> None:

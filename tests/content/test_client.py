@@ -15,11 +15,11 @@ from hypothesis import given
 from hypothesis import strategies as st
 from tls_site import Answer, TlsSite, certificate, serving
 
-from pyplay.content.credentials import Credentials, read_credentials
 from pyplay.content.faults import ContentError, NotThereError
-from pyplay.content.patience import ATTEMPTS, LONGEST_WAIT
-from pyplay.content.urls import checked_url, host_key, shown
-from pyplay.content.web import MAX_JSON, HttpWeb
+from pyplay.content.network.credentials import Credentials, read_credentials
+from pyplay.content.network.patience import ATTEMPTS, LONGEST_WAIT
+from pyplay.content.network.urls import checked_url, host_key, shown
+from pyplay.content.network.web import MAX_JSON, HttpWeb
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.content.faults import ContentError
+from pyplay.content.network.web import HttpWeb
 from pyplay.content.signatures import Keys, check
-from pyplay.content.web import HttpWeb
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -16,9 +16,9 @@ from pyplay.engine.batch import Batch
 from pyplay.engine.changes import InventoryChanges
 from pyplay.engine.context import RunContext
 from pyplay.engine.handlers import Handlers
+from pyplay.engine.interactive.stepper import Stepper
 from pyplay.engine.record import Recorder
 from pyplay.engine.selection import select
-from pyplay.engine.stepper import Stepper
 from pyplay.engine.strategy.registry import STRATEGIES
 from pyplay.inventory.model import Inventory
 from pyplay.playbook.model import Block, Play, Role, Task, TaskKind

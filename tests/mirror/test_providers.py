@@ -16,10 +16,10 @@ from origin_registry import OriginRegistry, Signer
 from provider_zips import packed
 from tls_site import Answer, TlsSite, certificate, serving
 
-from pyplay.content.credentials import Credentials
 from pyplay.content.faults import ContentError, NotThereError
-from pyplay.content.watcher import Watcher
-from pyplay.content.web import HttpWeb
+from pyplay.content.network.credentials import Credentials
+from pyplay.content.network.watcher import Watcher
+from pyplay.content.network.web import HttpWeb
 from pyplay.mirror.address import read_address
 from pyplay.mirror.build import ProviderBuild
 from pyplay.mirror.constraints import Constraint

@@ -18,7 +18,7 @@ from tls_site import Answer, TlsSite, certificate, serving
 from tls_sites import NGINX, served, served_by_nginx
 
 from pyplay.content.faults import ContentError
-from pyplay.content.web import HttpWeb
+from pyplay.content.network.web import HttpWeb
 from pyplay.mirror.address import read_address
 from pyplay.mirror.hashes import archive_hashes
 from pyplay.mirror.layout import Layout, zips_of

@@ -17,7 +17,12 @@ MODULES = {path.stem for path in (ROOT / "modules").glob("*.py")}
 
 
 def test_every_module_action_and_statement_has_a_row() -> None:
-    files = {path.stem for path in (ROOT / "src/pyplay/actions").glob("*.py") if "\nasync def run(" in path.read_text()}
+    actions = ROOT / "src/pyplay/actions"
+    files = {
+        str(path.relative_to(actions).with_suffix(""))
+        for path in actions.rglob("*.py")
+        if "\nasync def run(" in path.read_text()
+    }
     assert SHORT_NAMES.keys() >= MODULES
     assert {row.file for row in action_table.TABLE} - {""} == files - {"normal"}
     assert {row.name for row in action_table.TABLE if row.statement} == STATEMENTS.keys()

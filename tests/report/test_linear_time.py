@@ -14,15 +14,15 @@ from hypothesis import strategies as st
 
 from pyplay.engine.announcer import Announcer
 from pyplay.report.events import PlayStart
-from pyplay.report.json_document import JsonReporter
-from pyplay.report.json_lines import JsonLinesReporter
-from pyplay.report.junit import JunitOptions, JunitReporter
 from pyplay.report.look import ResultFormat
 from pyplay.report.masking import masked_event
 from pyplay.report.output import Output
+from pyplay.report.reporters.json_document import JsonReporter
+from pyplay.report.reporters.json_lines import JsonLinesReporter
+from pyplay.report.reporters.junit import JunitOptions, JunitReporter
+from pyplay.report.reporters.tree import TreeReporter
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import exact, printable
-from pyplay.report.tree import TreeReporter
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.facts import may_be_injected

@@ -9,8 +9,8 @@ import pytest
 from pyplay.engine.announcer import Announcer
 from pyplay.report.events import TaskStart
 from pyplay.report.output import Output
-from pyplay.report.profile_roles import ProfileRolesReporter
-from pyplay.report.profile_tasks import ProfileOptions, ProfileTasksReporter
+from pyplay.report.reporters.profile_roles import ProfileRolesReporter
+from pyplay.report.reporters.profile_tasks import ProfileOptions, ProfileTasksReporter
 from pyplay.report.stopwatch import Stopwatch
 
 TASKS = [

@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 
 from pyplay.engine.announcer import Announcer
-from pyplay.report.dense import DenseReporter
 from pyplay.report.events import HostStats, PlayStart
 from pyplay.report.look import Look
 from pyplay.report.output import Output
-from pyplay.report.text import TextReporter
-from pyplay.report.unixy import UnixyReporter
+from pyplay.report.reporters.dense import DenseReporter
+from pyplay.report.reporters.text import TextReporter
+from pyplay.report.reporters.unixy import UnixyReporter
 from pyplay.workers.contract.messages import TaskResult
 
 

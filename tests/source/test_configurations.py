@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from pyplay.source.catalogue import BASE, Catalogue, plain
-from pyplay.source.plugin_settings import PLUGIN_OPTIONS
-from pyplay.source.setting_names import ansible_name
+from pyplay.source.config.catalogue import BASE, Catalogue, plain
+from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
+from pyplay.source.config.setting_names import ansible_name
 from pyplay.source.settings import load_settings
 
 FILES = sorted((Path(__file__).parent / "configurations").glob("*.cfg"))

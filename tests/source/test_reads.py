@@ -16,8 +16,8 @@ from pyplay.connection.engines.registry import ALL
 from pyplay.connection.kinds import BECOME_METHODS
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.source import reads
-from pyplay.source.foreign_settings import FOREIGN
-from pyplay.source.plugin_settings import PLUGIN_OPTIONS
+from pyplay.source.config.foreign_settings import FOREIGN
+from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.source.reads import By, check_words, is_data, set_by
 from pyplay.source.settings import SETTINGS
 from pyplay.source.text import SourceList, SourceMap, Trusted
@@ -36,8 +36,8 @@ WITH_READ = ("workers/hosts/become_options.py", "workers/hosts/connection_option
 """Where `read` and `_read` read variables."""
 
 GENERAL = {
-    "actions/include_vars.py": "merges with what users' variables hold",
-    "actions/validate_argument_spec.py": "the names of a role's own specification",
+    "actions/local/include_vars.py": "merges with what users' variables hold",
+    "actions/local/validate_argument_spec.py": "the names of a role's own specification",
     "cli/running/checks.py": "whether a role's argument is defined",
     "templating/context.py": "what templates name",
     "templating/shims/plugin_options.py": "options of users' plugins: facts do not count, see `option_variable`",

@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.source.setting import Kind, Setting
+from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.settings_load import read_settings
 from pyplay.source.settings import SETTINGS, Settings, load_settings
-from pyplay.source.settings_load import read_settings
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -11,7 +11,7 @@ from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.serialization import from_json
-from pyplay.templating.plugins import standard_environment
+from pyplay.templating.plugins.standard import standard_environment
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 

@@ -9,7 +9,7 @@ import pytest
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
-from pyplay.templating.plugins import standard_environment
+from pyplay.templating.plugins.standard import standard_environment
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 from pyplay.templating.watchful import templar_class

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from bench import make_task
 
-from pyplay.source.catalogue import find_row
+from pyplay.source.config.catalogue import find_row
+from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.source.options import RunOptions
-from pyplay.source.plugin_settings import PLUGIN_OPTIONS
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
 from pyplay.workers.hosts.connection_options import OptionReader

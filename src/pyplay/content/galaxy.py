@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode, urljoin
 
 from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.network.urls import origin_of_url, resolved, shown
 from pyplay.content.server import Release
-from pyplay.content.urls import origin_of_url, resolved, shown
 from pyplay.content.versions import newest_role
 from pyplay.source.shapes import is_list, is_map
 
@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.content.names import Address
+    from pyplay.content.network.web import Web
     from pyplay.content.server import Progress
-    from pyplay.content.web import Web
 
 _MAX_PAGES = 1000
 

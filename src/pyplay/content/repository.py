@@ -8,7 +8,7 @@ import subprocess
 from typing import TYPE_CHECKING
 
 from pyplay.content.faults import ContentError
-from pyplay.content.urls import shown
+from pyplay.content.network.urls import shown
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -17,7 +17,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.content.web import Web
+    from pyplay.content.network.web import Web
 
 _BAD = frozenset(
     {"EXPSIG", "EXPKEYSIG", "REVKEYSIG", "BADSIG", "ERRSIG", "NO_PUBKEY", "MISSING_PASSPHRASE", "BAD_PASSPHRASE",

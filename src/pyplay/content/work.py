@@ -14,9 +14,9 @@ from pyplay.content.faults import ContentError
 from pyplay.content.metadata import sha256_of
 from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import Origins
+from pyplay.content.network.urls import shown
 from pyplay.content.repository import clone
 from pyplay.content.signatures import Keys
-from pyplay.content.urls import shown
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -24,10 +24,10 @@ if TYPE_CHECKING:
 
     from pyplay.content.lock import Locked
     from pyplay.content.names import Address, Kind, Wanted
+    from pyplay.content.network.watcher import Watcher
+    from pyplay.content.network.web import Web
     from pyplay.content.server import Progress, Release, Server
     from pyplay.content.sources import Sources
-    from pyplay.content.watcher import Watcher
-    from pyplay.content.web import Web
 
 _Item = TypeVar("_Item")
 _Result = TypeVar("_Result")

@@ -14,8 +14,8 @@ if TYPE_CHECKING:
 
     from pyplay.engine.announcer import Announcer
     from pyplay.engine.changes import InventoryChanges
+    from pyplay.engine.interactive.stepper import Stepper
     from pyplay.engine.record import Recorder
-    from pyplay.engine.stepper import Stepper
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Block, Play, Role, Task
     from pyplay.source.options import RunOptions

@@ -25,8 +25,9 @@ from pyplay.startup.late_modules import late_modules
 from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 
-with late_modules("pyplay.engine.argspec", "pyplay.engine.prompts"):
-    from pyplay.engine import argspec, prompts
+with late_modules("pyplay.engine.argspec", "pyplay.engine.interactive.prompts"):
+    from pyplay.engine import argspec
+    from pyplay.engine.interactive import prompts
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, TypeAlias
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
+from pyplay.engine.interactive.stepper import QuitRun
 from pyplay.engine.play_run import PlayRun, StartAt
 from pyplay.engine.render import Renderer
-from pyplay.engine.stepper import QuitRun
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence

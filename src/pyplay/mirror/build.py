@@ -24,7 +24,7 @@ from pyplay.mirror.staging import alone, download_path, remove_downloads
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    from pyplay.content.watcher import Watcher
+    from pyplay.content.network.watcher import Watcher
     from pyplay.mirror.layout import Layout
     from pyplay.mirror.requirements import WantedProvider
 

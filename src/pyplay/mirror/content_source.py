@@ -14,8 +14,8 @@ from urllib.parse import quote, unquote, urljoin, urlsplit
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.metadata import sha256_of
 from pyplay.content.names import Kind
+from pyplay.content.network.urls import resolved, shown
 from pyplay.content.server import Release
-from pyplay.content.urls import resolved, shown
 from pyplay.content.versions import newest_role
 from pyplay.mirror.documents import read_index, read_packages
 from pyplay.mirror.layout import CONTENT
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.content.names import Address
+    from pyplay.content.network.web import Web
     from pyplay.content.server import Progress
-    from pyplay.content.web import Web
 
 PLATFORM = "any"
 _SCHEMES = ("h1:", "zh:")

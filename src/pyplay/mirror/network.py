@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from pyplay.content.faults import ContentError, NotThereError
-from pyplay.content.urls import checked_url, resolved, shown
+from pyplay.content.network.urls import checked_url, resolved, shown
 from pyplay.mirror.documents import Package, read_index, read_packages
 from pyplay.mirror.hashes import check_hashes, check_listed
 from pyplay.mirror.provider_source import no_platform
@@ -18,8 +18,8 @@ from pyplay.mirror.provider_source import no_platform
 if TYPE_CHECKING:
     from pathlib import Path
 
+    from pyplay.content.network.web import Web
     from pyplay.content.server import Progress
-    from pyplay.content.web import Web
     from pyplay.mirror.address import Address
 
 _HELP = "write https://HOST/PATH/"

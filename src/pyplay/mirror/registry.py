@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
 from pyplay.content.faults import ContentError, NotThereError
-from pyplay.content.urls import checked_url, resolved, shown
+from pyplay.content.network.urls import checked_url, resolved, shown
 from pyplay.content.versions import is_version
 from pyplay.mirror.address import is_platform
 from pyplay.mirror.provider_source import no_platform
@@ -23,8 +23,8 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
     from pathlib import Path
 
+    from pyplay.content.network.web import HttpWeb
     from pyplay.content.server import Progress
-    from pyplay.content.web import HttpWeb
     from pyplay.mirror.address import Address
 
 _SERVICE = "providers.v1"

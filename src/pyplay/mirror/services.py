@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.content.cli_config import cli_config_path, read_cli_config
-from pyplay.content.urls import checked_url
+from pyplay.content.network.cli_config import cli_config_path, read_cli_config
+from pyplay.content.network.urls import checked_url
 from pyplay.source.shapes import is_map
 
 if TYPE_CHECKING:

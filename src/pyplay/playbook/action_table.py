@@ -98,9 +98,9 @@ def _action(name: str, **columns: Any) -> ActionTraits:
     return _builtin(name, **columns)
 
 
-def _local(name: str, **columns: Any) -> ActionTraits:
+def _local(name: str, file: str = "", **columns: Any) -> ActionTraits:
     """Return the row of an action that talks to no host."""
-    return _action(name, talks=False, makes=(), **columns)
+    return _action(name, file=f"local/{file or name}", talks=False, makes=(), **columns)
 
 
 def _statement(name: str, **columns: Any) -> ActionTraits:

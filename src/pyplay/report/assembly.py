@@ -66,7 +66,7 @@ class Assembly:
         return getattr(self, f"_{name}")()
 
     def _default(self, **changes: Any) -> Reporter:
-        from pyplay.report.text import TextReporter  # noqa: PLC0415
+        from pyplay.report.reporters.text import TextReporter  # noqa: PLC0415
 
         return TextReporter(self.output, replace(self.look, **changes))
 
@@ -77,12 +77,12 @@ class Assembly:
         return self._default(format=replace(self.look.format, sections=True))
 
     def _unixy(self) -> Reporter:
-        from pyplay.report.unixy import UnixyReporter  # noqa: PLC0415
+        from pyplay.report.reporters.unixy import UnixyReporter  # noqa: PLC0415
 
         return UnixyReporter(self.output, self.look)
 
     def _dense(self) -> Reporter:
-        from pyplay.report.dense import DenseReporter  # noqa: PLC0415
+        from pyplay.report.reporters.dense import DenseReporter  # noqa: PLC0415
 
         return DenseReporter(self.output)
 
@@ -99,42 +99,42 @@ class Assembly:
         return self._default(diffs=False)
 
     def _minimal(self) -> Reporter:
-        from pyplay.report.minimal import MinimalReporter  # noqa: PLC0415
+        from pyplay.report.reporters.minimal import MinimalReporter  # noqa: PLC0415
 
         return MinimalReporter(self.output, self.look)
 
     def _oneline(self) -> Reporter:
-        from pyplay.report.oneline import OneLineReporter  # noqa: PLC0415
+        from pyplay.report.reporters.oneline import OneLineReporter  # noqa: PLC0415
 
         return OneLineReporter(self.output, self.look)
 
     def _null(self) -> Reporter:
-        from pyplay.report.quiet import QuietReporter  # noqa: PLC0415
+        from pyplay.report.reporters.quiet import QuietReporter  # noqa: PLC0415
 
         return QuietReporter(self.output)
 
     def _json(self) -> Reporter:
-        from pyplay.report.json_document import JsonReporter  # noqa: PLC0415
+        from pyplay.report.reporters.json_document import JsonReporter  # noqa: PLC0415
 
         return JsonReporter(self.output, indent=max(1, self.settings.json_indent), custom_stats=self.look.custom_stats)
 
     def _jsonl(self) -> Reporter:
-        from pyplay.report.json_lines import JsonLinesReporter  # noqa: PLC0415
+        from pyplay.report.reporters.json_lines import JsonLinesReporter  # noqa: PLC0415
 
         return JsonLinesReporter(self.output, custom_stats=self.look.custom_stats)
 
     def _tree(self) -> Reporter:
-        from pyplay.report.tree import TreeReporter  # noqa: PLC0415
+        from pyplay.report.reporters.tree import TreeReporter  # noqa: PLC0415
 
         return TreeReporter(self.output, self.settings.tree_directory, self.warn)
 
     def _timer(self) -> Reporter:
-        from pyplay.report.timer import TimerReporter  # noqa: PLC0415
+        from pyplay.report.reporters.timer import TimerReporter  # noqa: PLC0415
 
         return TimerReporter(self.output)
 
     def _profile_tasks(self) -> Reporter:
-        from pyplay.report.profile_tasks import ProfileOptions, ProfileTasksReporter  # noqa: PLC0415
+        from pyplay.report.reporters.profile_tasks import ProfileOptions, ProfileTasksReporter  # noqa: PLC0415
 
         settings = self.settings
         limit = settings.profile_tasks_output_limit
@@ -147,12 +147,12 @@ class Assembly:
         return ProfileTasksReporter(self.output, options)
 
     def _profile_roles(self) -> Reporter:
-        from pyplay.report.profile_roles import ProfileRolesReporter  # noqa: PLC0415
+        from pyplay.report.reporters.profile_roles import ProfileRolesReporter  # noqa: PLC0415
 
         return ProfileRolesReporter(self.output, summary_only=self.settings.profile_roles_summary_only)
 
     def _junit(self) -> Reporter:
-        from pyplay.report.junit import JunitOptions, JunitReporter  # noqa: PLC0415
+        from pyplay.report.reporters.junit import JunitOptions, JunitReporter  # noqa: PLC0415
 
         settings = self.settings
         options = JunitOptions(

@@ -9,8 +9,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-from pyplay.source.setting import Kind, setting, table_of
-from pyplay.source.settings_load import read_settings
+from pyplay.source.config.setting import Kind, setting, table_of
+from pyplay.source.config.settings_load import read_settings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

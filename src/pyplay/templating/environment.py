@@ -18,13 +18,13 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
-from pyplay.templating.calls import CallTable, watched
-from pyplay.templating.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
+from pyplay.templating.compiler.calls import CallTable, watched
+from pyplay.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
+from pyplay.templating.compiler.lexer import TemplateLexer
+from pyplay.templating.compiler.members import hides
 from pyplay.templating.context import ScopeContext, ScopedTemplate, globals_of
 from pyplay.templating.lazy import LazyMap
-from pyplay.templating.lexer import TemplateLexer
 from pyplay.templating.marks import DISK, is_lazy
-from pyplay.templating.members import hides
 from pyplay.templating.omit import OMIT
 from pyplay.templating.rendering import RenderState
 from pyplay.templating.secrets import SecretTexts
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from jinja2 import nodes
     from jinja2.lexer import Lexer
 
-    from pyplay.templating.calls import Elsewhere
+    from pyplay.templating.compiler.calls import Elsewhere
     from pyplay.templating.rendering import Renderer
 
 MAX_COMPILED = 20_000
@@ -260,7 +260,7 @@ class TemplateEnvironment:
     ) -> JinjaEnvironment:
         extensions: list[str] = list(getattr(self.settings, "jinja2_extensions", None) or ())
         if extensions:
-            from pyplay.templating.extensions import check_extensions  # noqa: PLC0415  # few have any
+            from pyplay.templating.compiler.extensions import check_extensions  # noqa: PLC0415  # few have any
 
             check_extensions(extensions)
         return JinjaEnvironment(self, extensions, filters, tests, elsewhere)

@@ -17,8 +17,8 @@ from pyplay.source.collection_homes import home_hint
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.patterns import late_pattern
-from pyplay.templating.codegen import parse_expression
-from pyplay.templating.named_calls import named_calls
+from pyplay.templating.compiler.codegen import parse_expression
+from pyplay.templating.compiler.named_calls import named_calls
 from pyplay.templating.scope import MISSING
 from pyplay.templating.undefined import Undefined, UndefinedUse
 
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
     from types import TracebackType
 
-    from pyplay.templating.calls import CallTable
+    from pyplay.templating.compiler.calls import CallTable
     from pyplay.templating.rendering import Renderer
 
 _NO_CALL = late_pattern(r"[Nn]o (filter|test) named '([^']*)'")

@@ -13,8 +13,8 @@ from pyplay.source.splitter import is_one_template
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.templating import faults
-from pyplay.templating.codegen import parse_expression
-from pyplay.templating.named_calls import named_calls
+from pyplay.templating.compiler.codegen import parse_expression
+from pyplay.templating.compiler.named_calls import named_calls
 from pyplay.templating.scope import MapScope
 from pyplay.templating.syntax import has_template
 from pyplay.templating.templar import Templar

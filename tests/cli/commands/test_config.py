@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
-from pyplay.source.catalogue import BASE
+from pyplay.source.config.catalogue import BASE
 from pyplay.source.settings import SETTINGS, Settings, load_settings
 
 if TYPE_CHECKING:

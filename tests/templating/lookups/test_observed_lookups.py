@@ -12,7 +12,7 @@ from pyplay.diagnostics.errors import PyplayError
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
 from pyplay.templating.filters.registry import FILTERS
-from pyplay.templating.plugins import standard_environment
+from pyplay.templating.plugins.standard import standard_environment
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 

@@ -11,7 +11,7 @@ import pytest
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.source.settings import load_settings
 from pyplay.templating.file_variables import file_variables
-from pyplay.templating.plugins import standard_environment
+from pyplay.templating.plugins.standard import standard_environment
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
 

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.checks.options import is_unknown, place_inside
+from pyplay.actions.local.validate_argument_spec import options_of
 from pyplay.actions.spec import names_in, validated
-from pyplay.actions.validate_argument_spec import options_of
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of

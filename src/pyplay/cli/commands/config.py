@@ -18,7 +18,7 @@ from pyplay.diagnostics.render import render_text
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from pyplay.source.plugin_settings import PluginOption
+    from pyplay.source.config.plugin_settings import PluginOption
     from pyplay.source.settings import Settings
 
 HELP = {"help_option_names": ["-h", "--help"]}
@@ -73,7 +73,7 @@ def list_settings(**given: Any) -> int:
 def dump(**given: Any) -> int:
     """Show what all settings are set to, and where."""
     from pyplay.cli.tools.config_text import dumped, dumped_text  # noqa: PLC0415  # the tables of settings are long
-    from pyplay.source.catalogue import Catalogue  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
 
     settings = _settings(given)
     if settings.config_file is None and given["verbose"]:
@@ -124,7 +124,7 @@ def validate(**given: Any) -> int:
     Looked at is the configuration file, or the environment. Settings of all plugins count as names.
     """
     from pyplay.cli.tools.config_check import unknown_in_file, unknown_variables  # noqa: PLC0415  # as above
-    from pyplay.source.catalogue import Catalogue  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
 
     settings = _settings(given)
     Catalogue(settings, _environ(given), os.getcwd()).base()  # noqa: PTH109  # raises for values that do not fit
@@ -142,7 +142,7 @@ def validate(**given: Any) -> int:
 def _plugins(given: Mapping[str, Any]) -> Sequence[PluginOption]:
     """Return the options of the plugins that the command names, else of the built-in ones. Raises OptionsError."""
     from pyplay.cli.tools.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
-    from pyplay.source.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
+    from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
 
     if given["kind"] in ("base", "all") or not given["plugins"]:

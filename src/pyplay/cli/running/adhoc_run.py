@@ -12,7 +12,7 @@ from pyplay.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
 from pyplay.inventory.patterns import select
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.names import Choice, choose
-from pyplay.report.tree import TreeReporter
+from pyplay.report.reporters.tree import TreeReporter
 from pyplay.source.prefixes import short_name
 from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted

@@ -78,9 +78,9 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
     from pyplay.engine.announcer import Announcer  # noqa: PLC0415
     from pyplay.engine.changes import InventoryChanges  # noqa: PLC0415
     from pyplay.engine.context import RunContext  # noqa: PLC0415
+    from pyplay.engine.interactive.stepper import Stepper  # noqa: PLC0415
     from pyplay.engine.record import Recorder  # noqa: PLC0415
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
-    from pyplay.engine.stepper import Stepper  # noqa: PLC0415
 
     plays = [play for _, each in playbooks for play in each]
     variables = LateVariables(session, plays)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.report.events import Fanout
     from pyplay.report.names import Choice
     from pyplay.report.output import Output
-    from pyplay.report.progress import LiveLine
+    from pyplay.report.reporters.progress import LiveLine
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
     from pyplay.templating.secrets import SecretTexts
@@ -190,7 +190,7 @@ class Screen:
         """The progress line, where there is one."""
         if not self.is_live:
             return None
-        from pyplay.report.progress import LiveLine  # noqa: PLC0415  # only on a terminal
+        from pyplay.report.reporters.progress import LiveLine  # noqa: PLC0415  # only on a terminal
 
         return LiveLine(coloured=self.coloured(sys.stdout))
 
@@ -199,7 +199,7 @@ class Screen:
         """How often the progress line is drawn anew while nothing happens, in seconds; None without one."""
         if self.live is None:
             return None
-        from pyplay.report.progress import BEAT  # noqa: PLC0415  # only on a terminal
+        from pyplay.report.reporters.progress import BEAT  # noqa: PLC0415  # only on a terminal
 
         return BEAT
 

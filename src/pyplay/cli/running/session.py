@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.source.collections import Collections
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
-    from pyplay.templating.user_plugins import UserPlugins
+    from pyplay.templating.plugins.user_plugins import UserPlugins
     from pyplay.variables.store import Store
 
 _SKIPPED = "ansible_display_skipped_hosts"

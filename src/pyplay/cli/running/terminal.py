@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pyplay.workers.contract.terminal import ControllerTerminal
 
 if TYPE_CHECKING:
-    from pyplay.report.progress import LiveLine
+    from pyplay.report.reporters.progress import LiveLine
 
 
 class QuietTerminal(ControllerTerminal):

@@ -8,9 +8,9 @@ from pyplay.cli.tools.doc_files import DocFiles
 from pyplay.cli.tools.doc_text import plain_text
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source.plugin_settings import PLUGIN_OPTIONS, PluginOption
+from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS, PluginOption
+from pyplay.source.config.setting import Kind, Setting
 from pyplay.source.prefixes import short_name
-from pyplay.source.setting import Kind, Setting
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:

@@ -5,18 +5,18 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.source.catalogue import BASE, all_rows, plain
-from pyplay.source.plugin_settings import PLUGIN_TYPES
-from pyplay.source.setting import Kind
-from pyplay.source.setting_names import ansible_name
-from pyplay.source.settings_load import OWN_SECTION
+from pyplay.source.config.catalogue import BASE, all_rows, plain
+from pyplay.source.config.plugin_settings import PLUGIN_TYPES
+from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting_names import ansible_name
+from pyplay.source.config.settings_load import OWN_SECTION
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from pyplay.source.catalogue import Catalogue, Entry
-    from pyplay.source.plugin_settings import PluginOption
-    from pyplay.source.setting import Setting
+    from pyplay.source.config.catalogue import Catalogue, Entry
+    from pyplay.source.config.plugin_settings import PluginOption
+    from pyplay.source.config.setting import Setting
 
 ALL = "all"
 BASE_TYPE = "base"

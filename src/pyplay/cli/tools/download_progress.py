@@ -6,7 +6,7 @@ import sys
 import time
 from typing import TYPE_CHECKING
 
-from pyplay.content.watcher import Watcher
+from pyplay.content.network.watcher import Watcher
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -7,22 +7,22 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content import installed
-from pyplay.content.credentials import read_credentials
 from pyplay.content.faults import ContentError, NotThereError
 from pyplay.content.galaxy import GalaxyServer
 from pyplay.content.names import DEFAULT_HOST, Kind
+from pyplay.content.network.credentials import read_credentials
+from pyplay.content.network.web import HttpWeb
 from pyplay.content.signatures import Keys
 from pyplay.content.sources import Source, Sources
 from pyplay.content.sources_file import NAME as SOURCES
 from pyplay.content.sources_file import Method, SourceEntry, read_sources
-from pyplay.content.web import HttpWeb
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.mirror.content_source import DirectoryWeb, MirrorServer
 from pyplay.mirror.network import NetworkMirror, base_url
 from pyplay.mirror.registry import Registry
 from pyplay.mirror.services import read_services
 from pyplay.mirror.zips import ZipDirectory
-from pyplay.source.catalogue import Catalogue
+from pyplay.source.config.catalogue import Catalogue
 from pyplay.source.ownership import anybody_may_write
 from pyplay.source.settings import Settings, load_settings
 from pyplay.source.shapes import is_map

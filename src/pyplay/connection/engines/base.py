@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.source.setting import Kind, Setting
+from pyplay.source.config.setting import Kind, Setting
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:

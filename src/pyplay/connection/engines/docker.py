@@ -6,7 +6,7 @@ import json
 import shlex
 
 from pyplay.connection.engines.base import Engine, Entry, Target, option
-from pyplay.source.setting import Kind
+from pyplay.source.config.setting import Kind
 
 _CLIENT_OPTIONS = {
     "docker_host": "--host",

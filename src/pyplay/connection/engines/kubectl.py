@@ -8,7 +8,7 @@ import shlex
 from functools import partial
 
 from pyplay.connection.engines.base import PRIVATE, Engine, Entry, Target, option
-from pyplay.source.setting import Kind
+from pyplay.source.config.setting import Kind
 
 LOGIN = "pyplay"
 """The name of the user in the private configuration file."""

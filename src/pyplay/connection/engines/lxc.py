@@ -6,7 +6,7 @@ Source: lxc-attach(1), virsh(1).
 from __future__ import annotations
 
 from pyplay.connection.engines.base import ROOT, Engine, Entry, Target, option
-from pyplay.source.setting import Kind
+from pyplay.source.config.setting import Kind
 
 
 def enter_lxc(target: Target) -> Entry:

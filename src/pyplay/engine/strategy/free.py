@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.debugger import Verdict
+from pyplay.engine.interactive.debugger import Verdict
 from pyplay.engine.strategy.walk import Walk
 from pyplay.playbook.model import TaskKind
 

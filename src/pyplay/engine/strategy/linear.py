@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.debugger import Verdict
+from pyplay.engine.interactive.debugger import Verdict
 from pyplay.engine.strategy.walk import Walk
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind

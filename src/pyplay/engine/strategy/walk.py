@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.engine import meta
-from pyplay.engine.debugger import Debugger, Verdict, invoked
 from pyplay.engine.flight import Flight
 from pyplay.engine.includes import Includes
+from pyplay.engine.interactive.debugger import Debugger, Verdict, invoked
 from pyplay.engine.lookahead import Stretches
 from pyplay.engine.outcome import author_failure
 from pyplay.engine.results import Results

@@ -14,7 +14,7 @@ from pyplay.templating.lookups.options import as_terms, boolean, warn_unknown
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.source.catalogue import Catalogue
+    from pyplay.source.config.catalogue import Catalogue
     from pyplay.source.settings import Settings
     from pyplay.templating.lookups.base import LookupCall
 
@@ -43,7 +43,7 @@ def config(
         raise LookupFailed("lookup 'config': Both plugin_type and plugin_name are needed, or none of them")
     if call.settings is None:
         raise LookupFailed("lookup 'config': there are no settings here")
-    from pyplay.source.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few playbooks ask for
+    from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few playbooks ask for
 
     catalogue = Catalogue(cast("Settings", call.settings), os.environ, os.getcwd())  # noqa: PTH109  # plain text
     with_origin = boolean(show_origin, "config", "show_origin")
@@ -64,7 +64,7 @@ def _value(
     name: str, type_: str | None, plugin: str | None, catalogue: Catalogue, call: LookupCall
 ) -> tuple[Any, str] | None:
     """Return the value of a setting and its origin, None if there is no setting of this name."""
-    from pyplay.source.catalogue import from_variables  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import from_variables  # noqa: PLC0415  # as above
 
     if type_ is not None and plugin is not None:
         options = _documented(type_, plugin, call)
@@ -107,7 +107,7 @@ def _option(name: str, definitions: Mapping[str, Any], call: LookupCall) -> tupl
 
 
 def _check_plugin(type_: str, plugin: str) -> None:
-    from pyplay.source.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES  # noqa: PLC0415  # as above
+    from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS, PLUGIN_TYPES  # noqa: PLC0415  # as above
 
     if type_ not in PLUGIN_TYPES:
         raise LookupFailed(f"lookup 'config': unknown plugin_type {type_!r}", help=f"one of {', '.join(PLUGIN_TYPES)}")
@@ -122,8 +122,8 @@ def _check_plugin(type_: str, plugin: str) -> None:
 def _missing(name: str, plugin: str | None, on_missing: str, call: LookupCall) -> None:
     if on_missing == "skip":
         return
-    from pyplay.source.catalogue import BASE  # noqa: PLC0415  # as above
-    from pyplay.source.setting_names import ansible_name  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import BASE  # noqa: PLC0415  # as above
+    from pyplay.source.config.setting_names import ansible_name  # noqa: PLC0415  # as above
 
     message = f"lookup 'config': No config definition exists for {name!r}" + (f" of {plugin}" if plugin else "")
     near = nearest(name, [ansible_name(row) for row in BASE] + [row.name for row in BASE if row.own])

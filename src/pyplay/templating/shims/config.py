@@ -80,7 +80,7 @@ class PluginConfig:
         )
 
     def _setting(self, name: str) -> tuple[Any, str]:
-        from pyplay.source.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few plugins ask for
+        from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few plugins ask for
 
         if self._settings is None:
             raise AnsibleError("there are no settings here")

@@ -11,14 +11,14 @@ from pyplay.connection.engines.registry import ALL, ENGINES, mend_for
 from pyplay.connection.login.names import check_no_option
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source.setting import Kind
+from pyplay.source.config.setting import Kind
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.values import number, truth
 from pyplay.workers.hosts.option_words import text
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
-    from pyplay.source.setting import Setting
+    from pyplay.source.config.setting import Setting
     from pyplay.workers.hosts.engine_settings import EngineSettings
     from pyplay.workers.hosts.option_words import OptionWords
 

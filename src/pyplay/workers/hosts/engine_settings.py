@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.settings_load import read_settings
+from pyplay.source.config.settings_load import read_settings
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

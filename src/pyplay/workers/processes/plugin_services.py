@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Origin
 from pyplay.source.collections import Collections
 from pyplay.source.vault import VaultText, is_vault_text
-from pyplay.templating.user_plugins import UserPlugins
+from pyplay.templating.plugins.user_plugins import UserPlugins
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -63,7 +63,7 @@ class Ground:
     @cached_property
     def lookups(self) -> Mapping[str, Callable[..., Any]]:
         """Every lookup, users' own and ours; the template engine is not needed to look for one."""
-        from pyplay.templating.layered import all_lookups  # noqa: PLC0415  # few playbooks name one outside of templates
+        from pyplay.templating.plugins.layered import all_lookups  # noqa: PLC0415  # few playbooks name one outside of templates
 
         return all_lookups(self.plugins.lookups, self.plugins.elsewhere["lookup"])
 
@@ -99,7 +99,7 @@ class Ground:
 
     def new_environment(self, **guards: Any) -> TemplateEnvironment:
         """Return a template environment; `guards` are `guard_lookups` and `outside` of `standard_environment`."""
-        from pyplay.templating.plugins import standard_environment  # noqa: PLC0415  # Jinja: half of what a listing takes
+        from pyplay.templating.plugins.standard import standard_environment  # noqa: PLC0415  # Jinja: half of what a listing takes
 
         plugins = self.plugins
         return standard_environment(

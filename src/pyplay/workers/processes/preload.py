@@ -21,7 +21,7 @@ SHARED = (
     "pyplay.shipping.search",
     "pyplay.source.settings",
     "pyplay.source.vault",
-    "pyplay.templating.user_plugins",
+    "pyplay.templating.plugins.user_plugins",
     "pyplay.variables.store",
     "pyplay.workers.lookahead.messages",
     "pyplay.workers.lookahead.rules",
@@ -50,7 +50,11 @@ def load_shared() -> None:
 def load() -> None:
     """Load what workers are made of: the controller has no use for it, and goes on meanwhile."""
     load_asyncio_and_jinja()
-    for name in ("pyplay.workers.processes.worker_setup", "pyplay.templating.plugins", "pyplay.shipping.search"):
+    for name in (
+        "pyplay.workers.processes.worker_setup",
+        "pyplay.templating.plugins.standard",
+        "pyplay.shipping.search",
+    ):
         importlib.import_module(name)
 
 

@@ -1,0 +1,1 @@
+"""HTTP for installs and mirrors: credentials, retries, downloads that resume."""

@@ -1,0 +1,113 @@
+"""Who asks: tokens and passwords by server, from where Terraform and others keep them.
+
+They belong to one host, or to host:port where the port is not 443, and go to https URLs alone. In their order:
+`TF_TOKEN_host_name`, `credentials` blocks of Terraform's CLI configuration, `credentials.tfrc.json`, `.netrc`.
+Source: Terraform's documentation of the CLI configuration file; the GNU inetutils manual (the .netrc file).
+"""
+
+from __future__ import annotations
+
+import netrc
+import re
+from base64 import b64encode
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.content.faults import ContentError
+from pyplay.content.network.cli_config import cli_config_path, read_cli_config
+from pyplay.content.network.urls import host_key
+from pyplay.diagnostics.model import Origin
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+_PREFIX = "TF_TOKEN_"
+_HOST = re.compile(r"(?P<host>[^:/@\s]+)(?P<port>:[0-9]{1,5})?")
+
+
+@dataclass(frozen=True, slots=True)
+class Credentials:
+    """The value of the header `Authorization` by host or host:port."""
+
+    by_host: Mapping[str, str]
+
+    def authorization(self, url: str) -> str:
+        """Return what goes with a request for `url`, "" where there is nothing for its server."""
+        return self.by_host.get(host_key(url), "") if url.startswith("https:") else ""
+
+
+def read_credentials(environ: Mapping[str, str]) -> Credentials:
+    """Return the credentials of the user. Raise ContentError for files of them that are faulty."""
+    home = Path(environ.get("HOME") or "/nonexistent")
+    by_host: dict[str, str] = {}
+    for read in (_of_netrc(environ, home), _of_files(environ, home), _of_environment(environ)):
+        by_host.update(read)
+    return Credentials(by_host)
+
+
+def _of_environment(environ: Mapping[str, str]) -> Iterator[tuple[str, str]]:
+    """Yield what `TF_TOKEN_app_example_com` and the like say: `_` stands for a dot, `__` for a hyphen."""
+    for name, token in environ.items():
+        if name.startswith(_PREFIX) and token:
+            host = name.removeprefix(_PREFIX).replace("__", "-").replace("_", ".")
+            key = _host(host)
+            if key:
+                yield key, _bearer(token, name, None)
+
+
+def _of_files(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str]]:
+    paths = [home / ".terraform.d" / "credentials.tfrc.json", cli_config_path(environ)]
+    for path in paths:
+        if not path.is_file():
+            continue
+        for block in read_cli_config(path).blocks:
+            if block.type != "credentials" or len(block.labels) != 1:
+                continue
+            key, token = _host(block.labels[0]), block.values.get("token")
+            if not key:
+                message = f"'{block.labels[0]}' is no host name"
+                raise ContentError.of("credentials", message, block.origin, help="write HOST or HOST:PORT")
+            if isinstance(token, str) and token:
+                yield key, _bearer(token, f"credentials of {key}", block.origin)
+
+
+def _of_netrc(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str]]:
+    """Yield the machines of a netrc; its `default` is for no machine in particular and not taken."""
+    path = Path(environ["NETRC"]) if environ.get("NETRC") else home / ".netrc"
+    if not path.is_file():
+        return
+    try:
+        hosts: dict[str, Any] = netrc.netrc(str(path)).hosts
+    except netrc.NetrcParseError as error:
+        origin = Origin(str(path), error.lineno or 0)
+        raise ContentError.of(
+            "netrc", f"this is no netrc: {error.msg}", origin, help="machine HOST login NAME password SECRET"
+        ) from error
+    except (OSError, UnicodeError) as error:
+        raise ContentError.of("netrc", f"{path} cannot be read", help="see who may read it") from error
+    for name, (login, _, password) in hosts.items():
+        key = "" if name == "default" else _host(name)
+        if key and password:
+            pair = f"{login or ''}:{password}".encode()
+            yield key, "Basic " + b64encode(pair).decode()
+
+
+def _host(text: str) -> str:
+    """Return what a server is kept under: small letters, punycode, no port 443; "" for text that names none."""
+    match = _HOST.fullmatch(text)
+    if match is None:
+        return ""
+    try:
+        host = match["host"].encode("idna").decode().lower() if not match["host"].isascii() else match["host"].lower()
+    except UnicodeError:
+        return ""
+    port = match["port"] or ""
+    return host if port in {"", ":443"} else host + port
+
+
+def _bearer(token: str, name: str, origin: Origin | None) -> str:
+    if not token.isascii() or not token.isprintable():
+        message = f"the token of {name} has characters that no token has"
+        raise ContentError.of("credentials", message, origin, help="copy it again, without a newline")
+    return f"Bearer {token}"

@@ -1,0 +1,138 @@
+"""Asking again where that helps, and saying what went wrong where it does not.
+
+Source: RFC 9110, section 10.2.3 (Retry-After, in seconds or as a date).
+"""
+
+from __future__ import annotations
+
+import http.client
+import socket
+import ssl
+import time
+import urllib.error
+from email.utils import parsedate_to_datetime
+from typing import TYPE_CHECKING, TypeVar
+
+from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.network.urls import host_key, shown
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+_T = TypeVar("_T")
+ATTEMPTS = 5
+LONGEST_WAIT = 120.0
+_MUCH = 1 << 16
+_AGAIN = frozenset({408, 429, 500, 502, 503, 504})
+_CUT = frozenset({"UNEXPECTED_EOF_WHILE_READING", "EOF_OCCURRED"})
+_NO_TLS = frozenset({"WRONG_VERSION_NUMBER", "HTTP_REQUEST", "UNKNOWN_PROTOCOL", "RECORD_LAYER_FAILURE"})
+
+
+class SlowError(TimeoutError):
+    """A server sends, but too slowly to ever end."""
+
+
+@dataclass(frozen=True, slots=True)
+class Patience:
+    """How often it is asked again; `sleep` waits, `now` is the time in seconds since 1970."""
+
+    sleep: Callable[[float], None] = time.sleep
+    now: Callable[[], float] = time.time
+
+    def ask(self, url: str, question: Callable[[], _T], done: Callable[[], int] = lambda: 0) -> _T:
+        """Return what `question` returns; raise ContentError that says what went wrong.
+
+        `done` returns how far an earlier attempt came: after progress the attempts are counted anew.
+        """
+        failures, reached = 0, done()
+        while True:
+            try:
+                return question()
+            except urllib.error.HTTPError as error:
+                error.close()
+                fault, helps = _refused(url, error.code), error.code in _AGAIN
+                wanted = self._asked_wait(error.headers.get("Retry-After"))
+            except (OSError, http.client.HTTPException) as error:
+                fault, helps, wanted = _unreachable(url, error), _helps(error), None
+            if done() >= reached + _MUCH:
+                failures, reached = 0, done()
+            failures += 1
+            if not helps or failures >= ATTEMPTS:
+                raise fault
+            self.sleep(self._wait(url, wanted, failures))
+
+    def _wait(self, url: str, wanted: float | None, failures: int) -> float:
+        wait = 0.5 * 2**failures if wanted is None else wanted
+        if wait > LONGEST_WAIT:
+            message = f"{host_key(url)} asks to come again in {wait:.0f} seconds"
+            raise ContentError.of("busy", message, help="try again then")
+        return wait
+
+    def _asked_wait(self, text: str | None) -> float | None:
+        """Return the seconds that `Retry-After` asks for, None where it says nothing that can be read."""
+        if not text:
+            return None
+        text = text.strip()
+        if text.isascii() and text.isdecimal():
+            return float(text[:12])
+        try:
+            return max(0.0, parsedate_to_datetime(text).timestamp() - self.now())
+        except (ValueError, OverflowError):
+            return None
+
+
+def _reason(error: BaseException) -> BaseException:
+    """Return what is below urllib's wrapping."""
+    reason = getattr(error, "reason", None)
+    return reason if isinstance(reason, BaseException) else error
+
+
+def _helps(error: BaseException) -> bool:
+    """Whether asking again may help: not with certificates, unknown names and closed ports."""
+    reason = _reason(error)
+    if isinstance(reason, ssl.SSLError):
+        return isinstance(reason, (ssl.SSLEOFError, ssl.SSLZeroReturnError)) or str(reason.reason) in _CUT
+    if isinstance(reason, (ConnectionRefusedError, http.client.InvalidURL, http.client.UnknownProtocol)):
+        return False
+    if isinstance(reason, socket.gaierror):
+        return reason.errno == socket.EAI_AGAIN
+    return True
+
+
+def _unreachable(url: str, error: BaseException) -> ContentError:
+    reason = _reason(error)
+    if isinstance(reason, ssl.SSLCertVerificationError):
+        message = f"the certificate of {host_key(url)} is not trusted: {reason.verify_message}"
+        return ContentError.of("tls", message, help="name its CA's file in SSL_CERT_FILE")
+    if isinstance(reason, ssl.SSLError) and str(reason.reason) in _NO_TLS:
+        message = f"{host_key(url)} does not speak TLS there"
+        return ContentError.of("tls", message, help="see whether the port is right: https needs a server with TLS")
+    message = f"{shown(url)} cannot be had: {_words(reason)}"
+    return ContentError.of("unreachable", message, help="see whether the address is right and the server runs")
+
+
+def _words(reason: BaseException) -> str:
+    if isinstance(reason, http.client.IncompleteRead):
+        return "the connection was cut before the end"
+    if isinstance(reason, ssl.SSLError):
+        cut = isinstance(reason, ssl.SSLEOFError) or str(reason.reason) in _CUT
+        return "the connection was cut" if cut else f"TLS fails: {str(reason.reason).lower().replace('_', ' ')}"
+    if isinstance(reason, SlowError):
+        return str(reason)
+    if isinstance(reason, TimeoutError):
+        return "there is no answer in time"
+    if isinstance(reason, (http.client.BadStatusLine, http.client.LineTooLong)) and not isinstance(
+        reason, http.client.RemoteDisconnected
+    ):
+        return "the answer is no HTTP"
+    return getattr(reason, "strerror", None) or str(reason) or type(reason).__name__
+
+
+def _refused(url: str, code: int) -> ContentError:
+    message = f"{shown(url)} answers {code} {http.client.responses.get(code, '')}".rstrip()
+    if code == 404:
+        return NotThereError.of("not-found", message, help="see whether name and server are right")
+    if code in {401, 403}:
+        return ContentError.of("refused", message, help=f"give a valid token for {host_key(url)}")
+    return ContentError.of("server", message, help="try again later, or ask who keeps the server")

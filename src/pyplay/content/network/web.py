@@ -1,0 +1,153 @@
+"""Asking servers: JSON documents and archives, with patience, within bounds, and without telling secrets to others."""
+
+from __future__ import annotations
+
+import http.client
+import json
+import time
+import urllib.error
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.content.faults import ContentError
+from pyplay.content.network.download import Download, chunks
+from pyplay.content.network.patience import Patience
+from pyplay.content.network.transport import Transport
+from pyplay.content.network.urls import shown
+from pyplay.diagnostics.render import escape
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from pathlib import Path
+
+    from pyplay.content.network.credentials import Credentials
+
+MAX_JSON = 32 << 20
+MAX_ARCHIVE = 4 << 30
+_LONGEST_DOCUMENT = 300.0
+
+
+class Web(Protocol):
+    """What is asked of servers."""
+
+    def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
+        """Return the JSON document at `url`, and its URL after redirects. Raise NotThereError for 404."""
+        ...
+
+    def download(
+        self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
+        progress: Callable[[int, int | None], None] | None = None,
+    ) -> str:  # fmt: skip
+        """Write what is at `url` to `target`; return its SHA-256 in hexadecimal digits.
+
+        `progress` is told how many bytes are there, and of how many if the server says so.
+        """
+        ...
+
+
+class HttpWeb:
+    """HTTP by the standard library.
+
+    `timeout` is how long a server may be silent, in seconds; `verify` switches the check of certificates. With
+    `https_only` all else is refused, with `json_type` documents that the server does not call JSON. `credentials` go
+    with documents, never with archives. `sleep`, `now` and `clock` are those of the module `time`.
+    """
+
+    def __init__(  # keywords but one
+        self, timeout: float = 60, *, verify: bool = True, https_only: bool = False, json_type: bool = False,
+        credentials: Credentials | None = None, sleep: Callable[[float], None] = time.sleep,
+        now: Callable[[], float] = time.time, clock: Callable[[], float] = time.monotonic,
+    ) -> None:  # fmt: skip
+        self.timeout, self.verify = timeout, verify
+        self._json_type, self._credentials, self._clock = json_type, credentials, clock
+        self._transport = Transport(timeout, verify=verify, https_only=https_only)
+        self._patience = Patience(sleep, now)
+
+    def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
+        """Return the JSON document at `url`, and its URL after redirects. Raise NotThereError for 404."""
+        words = {"Accept": "application/json", **(headers or {})}
+        body, where, kind = self._patience.ask(url, lambda: self._body(url, words, MAX_JSON, self._authorization))
+        if self._json_type and kind != "application/json":
+            message = f"{shown(url)} is called {escape(kind)[:100]}, not application/json"
+            raise ContentError.of("bad-answer", message, help="set up the server to send .json as application/json")
+        return _parsed(body, url), where
+
+    def content(self, url: str, max_bytes: int) -> bytes:
+        """Return what is at `url`, asked for without credentials; more than `max_bytes` is a fault."""
+        return self._patience.ask(url, lambda: self._body(url, {}, max_bytes, _nobody))[0]
+
+    def download(
+        self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
+        progress: Callable[[int, int | None], None] | None = None,
+    ) -> str:  # fmt: skip
+        """Write what is at `url` to `target`; return its SHA-256. No credentials go with it but those in `headers`.
+
+        A download that was cut goes on where it ended, also one of an earlier run, if the server can do that.
+        """
+        whole = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or _silent)
+        self._patience.ask(url, lambda: self._part(whole, url, headers or {}), lambda: whole.size)
+        return whole.finish()
+
+    def _part(self, whole: Download, url: str, headers: Mapping[str, str]) -> None:
+        try:
+            answer = self._transport.open(url, {**headers, **whole.headers}, _nobody)
+        except urllib.error.HTTPError as error:
+            if error.code != 416:
+                raise
+            error.close()
+            whole.forget()
+            answer = self._transport.open(url, headers, _nobody)
+        with answer:
+            _check_encoding(answer, url)
+            whole.take(answer, timeout=self.timeout, clock=self._clock)
+
+    def _body(
+        self, url: str, headers: Mapping[str, str], max_bytes: int, authorization: Callable[[str], str]
+    ) -> tuple[bytes, str, str]:
+        """Return what is at `url`, its URL after redirects, and its type."""
+        with self._transport.open(url, headers, authorization) as answer:
+            _check_encoding(answer, url)
+            expected = answer.headers.get("Content-Length", "")
+            count = int(expected) if expected.isascii() and expected.isdecimal() and len(expected) < 19 else None
+            body = bytearray()
+            if count is None or count <= max_bytes:
+                for chunk in chunks(answer, timeout=self.timeout, clock=self._clock, total=_LONGEST_DOCUMENT):
+                    body += chunk
+                    if len(body) > max_bytes:
+                        break
+            if len(body) > max_bytes or (count or 0) > max_bytes:
+                message = f"{shown(url)} answers with more than {max_bytes >> 20} MB"
+                raise ContentError.of("bad-answer", message, help="see whether this is the right address")
+            if count is not None and count != len(body):
+                raise http.client.IncompleteRead(b"", abs(count - len(body)))
+            return bytes(body), str(answer.url), str(answer.headers.get_content_type())
+
+    def _authorization(self, url: str) -> str:
+        return self._credentials.authorization(url) if self._credentials else ""
+
+
+def _parsed(body: bytes, url: str) -> Any:
+    try:
+        return json.loads(body)
+    except RecursionError as error:
+        message = f"{shown(url)} answers with JSON that is nested too deep"
+        raise ContentError.of("bad-answer", message, help="tell who keeps the server") from error
+    except ValueError as error:
+        begin = body[:60].decode(errors="replace")
+        message = f"{shown(url)} answers with what is no JSON: {begin!r}"
+        raise ContentError.of("bad-answer", message, help="see whether this is the address of such a server") from error
+
+
+def _check_encoding(answer: Any, url: str) -> None:
+    encoding = answer.headers.get("Content-Encoding", "identity")
+    if encoding.lower() not in {"identity", ""}:
+        message = f"{shown(url)} is sent encoded as {escape(encoding)[:100]}, which was not asked for"
+        raise ContentError.of("bad-answer", message, help="tell who keeps the server")
+
+
+def _nobody(_url: str) -> str:
+    """Return no credentials."""
+    return ""
+
+
+def _silent(_done: int, _total: int | None) -> None:
+    pass

@@ -1,0 +1,1 @@
+"""The reporters, one file each. `report.assembly` makes them by name."""

@@ -1,0 +1,92 @@
+"""The reporter `jsonl`: each event as one line of JSON, when it happens."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.report.clock import utc_text
+from pyplay.report.dump import document
+from pyplay.report.records import (
+    Labels,
+    custom_records,
+    included_record,
+    play_record,
+    result_record,
+    stats_record,
+    task_record,
+)
+from pyplay.report.reporters.quiet import QuietReporter
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.report.events import Event, HostEnd, Include, ItemEnd, PlayStart, RunEnd, TaskStart
+    from pyplay.report.output import Output
+
+
+class JsonLinesReporter(QuietReporter):
+    """Writes events under the names and with the keys of Ansible's callback `jsonl`."""
+
+    def __init__(self, output: Output, *, custom_stats: bool = False) -> None:
+        super().__init__(output)
+        self._custom_stats = custom_stats
+        self._plays = 0
+        self._tasks: dict[int, tuple[TaskStart, str]] = {}
+        self._task_id = 0
+        self._labels = Labels()
+
+    def play_started(self, play: PlayStart) -> None:
+        """Write that a play begins."""
+        self._plays += 1
+        self._tasks.clear()
+        record = play_record(play, self._plays, {"start": utc_text(play.time)})
+        self._write(play, "v2_playbook_on_play_start", {"play": record, "tasks": []})
+
+    def task_started(self, task: TaskStart) -> None:
+        """Write that a task begins."""
+        super().task_started(task)
+        started = utc_text(task.time)
+        self._tasks[task.id], self._task_id = (task, started), task.id
+        name = "handler_task" if task.handler else "task"
+        self._write(task, f"v2_playbook_on_{name}_start", {"task": task_record(task, {"start": started}), "hosts": {}})
+
+    def item_ended(self, event: ItemEnd) -> None:
+        """Keep the item's label."""
+        super().item_ended(event)
+        self._labels.take(event.item)
+
+    def host_ended(self, event: HostEnd) -> None:
+        """Write how the task ended on a host."""
+        result = event.result
+        super().host_ended(event)
+        word = "unreachable" if result.unreachable else "failed" if result.failed else "skipped"
+        word = word if result.unreachable or result.failed or result.skipped else "ok"
+        task, started = self._tasks.get(result.task_id) or self._tasks[self._task_id]
+        labels = self._labels.of(result.host)
+        record = result_record(result, task.action, labels, verbosity=self.output.verbosity)
+        self._result(event, word, (task, started), result.host, record)
+
+    def included(self, event: Include) -> None:
+        """Write that the task was done on the hosts for which it included a file."""
+        task, started = self._tasks[self._task_id]
+        for host in event.hosts:
+            self._result(event, "ok", (task, started), host, included_record(task.action))
+
+    def _result(
+        self, event: Event, word: str, begun: tuple[TaskStart, str], host: str, record: Mapping[str, Any]
+    ) -> None:
+        task, started = begun
+        ended = task_record(task, {"start": started, "end": utc_text(event.time)})
+        self._write(event, f"v2_runner_on_{word}", {"hosts": {host: record}, "task": ended})
+
+    def run_ended(self, event: RunEnd) -> None:
+        """Write the figures."""
+        self._write(
+            event,
+            "v2_playbook_on_stats",
+            {**custom_records(event.custom, shown=self._custom_stats), "stats": stats_record(event.stats)},
+        )
+
+    def _write(self, event: Event, name: str, values: Mapping[str, Any]) -> None:
+        line = {"_event": name, "_timestamp": utc_text(event.time), **values}
+        self.output.line(document(line, separators=(",", ":")))
