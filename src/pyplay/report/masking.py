@@ -54,7 +54,9 @@ def masked_event(event: Any, mask: Mask) -> Any:
         return masked(event, mask)
     if isinstance(event, TaskResult):
         event = event.without_requests()
-    changes = {name: masked_event(value, mask) for name in _maskable(type(event)) if (value := getattr(event, name))}
+    changes = {
+        name: masked_event(value, mask) for name in _maskable(event.__class__) if (value := getattr(event, name))
+    }
     return replace(event, **changes)
 
 

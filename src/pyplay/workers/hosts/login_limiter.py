@@ -23,7 +23,7 @@ FIRST = 2
 """Hosts in the beginning, and the fewest at any time."""
 
 MOST = 40
-"""Hosts at a time: more of them do not end sooner (docs/connections.md has the figures)."""
+"""Hosts at a time: more of them do not end sooner (docs/performance.md has the figures)."""
 
 GROWTH = 2
 """Hosts for which a quick one makes room."""

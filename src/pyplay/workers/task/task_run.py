@@ -167,9 +167,9 @@ class TaskRun:
             self._session.item_results = results
             self._session.overlay[TASK] = task_variable(None, results)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
-            async for item_vars, found in outcomes:
+            async for item_vars, bare in outcomes:
+                found = replace(bare, result=_with_item(bare.result, item_vars, loop))
                 self._outcomes.append(found)
-                found.result = _with_item(found.result, item_vars, loop)
                 if loop.warnings and not results:  # the first item shows what there is to say of the loop
                     found.result["warnings"] = [*loop.warnings, *found.result.get("warnings", ())]
                 label = await self._label(found, item_vars, item_vars[loop.loop_var])
