@@ -35,6 +35,10 @@ class ActionFailed(Exception):  # noqa: N818  # it is the task that failed
         super().__init__(msg)
 
 
+class ActionRefused(ActionFailed):
+    """The action cannot begin with these arguments: there is no result for `failed_when` or `until` to judge."""
+
+
 class Prompter(Protocol):
     """Asks the person at the controller's terminal. Implemented in `workers`."""
 

@@ -6,7 +6,7 @@ import hashlib
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.lookups.search import candidates, find_file
 
@@ -32,12 +32,12 @@ class Content:
 
 
 def search(call: ActionCall, subdir: str, name: str) -> str:
-    """Give the path of the file or directory `name`, searched as Ansible does. Raises ActionFailed."""
+    """Give the path of the file or directory `name`, searched as Ansible does. Raises ActionRefused."""
     basedir = call.templar.basedir
     found = find_file(call.search_path, basedir, subdir, name)
     if found is None:
         places = "\n\t".join(candidates(call.search_path, basedir, subdir, name))
-        raise ActionFailed(f"Could not find or access '{name}'\nSearched in:\n\t{places} on the controller.")
+        raise ActionRefused(f"Could not find or access '{name}'\nSearched in:\n\t{places} on the controller.")
     return found
 
 

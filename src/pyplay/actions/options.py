@@ -6,7 +6,7 @@ from copy import deepcopy
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionRefused
 from pyplay.actions.spec import is_unset, names_in, options_in, validated
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook.action_table import traits_of
@@ -43,7 +43,7 @@ class Options:
     def check(self, args: Mapping[str, Any]) -> dict[str, Any]:
         """Give `args` as the table says: canonical names, converted; defaults, where there are any.
 
-        Raises ActionFailed naming every fault.
+        Raises ActionRefused naming every fault.
         """
         known = self._known
         given: dict[str, Any] = {}
@@ -53,7 +53,7 @@ class Options:
         if others and "others" not in self._table:
             unknown = sorted(str(key) for key in others if key not in self._table.get("also", ()))
             if unknown:
-                raise ActionFailed(_unsupported(self._name, unknown, known))
+                raise ActionRefused(_unsupported(self._name, unknown, known))
         checked = self._as_given(given) or self._validated(given)
         for key, value in (self._defaults or {}).items():
             if key not in checked:
@@ -71,10 +71,10 @@ class Options:
         return {self._known[key]: value for key, value in given.items()}
 
     def _validated(self, given: Mapping[str, Any]) -> dict[str, Any]:
-        """Give the arguments that are set as all rules of the table have them. Raises ActionFailed."""
+        """Give the arguments that are set as all rules of the table have them. Raises ActionRefused."""
         checked = validated(self._table, given, None if self._defaults is None else _never)
         if checked.faults:
-            raise ActionFailed("; ".join(str(fault) for fault in checked.faults))
+            raise ActionRefused("; ".join(str(fault) for fault in checked.faults))
         known = self._known
         told = {known[key] for key, value in given.items() if not is_unset(value, self._options[known[key]])}
         return {key: value for key, value in checked.args.items() if value is not None or key in told}
@@ -116,25 +116,25 @@ def _unsupported(name: str, unknown: list[str], known: Collection[str]) -> str:
 
 
 def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> bool:
-    """Give a boolean option. Raises ActionFailed for what is none."""
+    """Give a boolean option. Raises ActionRefused for what is none."""
     value = args.get(option)
     if value is None:
         return default
     meant = read_boolean(value)
     if meant is None:
-        raise ActionFailed(f"argument '{option}' is not a boolean: {value!r}")
+        raise ActionRefused(f"argument '{option}' is not a boolean: {value!r}")
     return meant
 
 
 def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
-    """Give a whole number. Raises ActionFailed for what is none."""
+    """Give a whole number. Raises ActionRefused for what is none."""
     value = args.get(option)
     if value is None:
         return default
     try:
         return int(value)
     except (TypeError, ValueError):
-        raise ActionFailed(f"argument '{option}' is not a whole number: {value!r}") from None
+        raise ActionRefused(f"argument '{option}' is not a whole number: {value!r}") from None
 
 
 def strings(args: Mapping[str, Any], option: str) -> list[str]:
@@ -146,7 +146,7 @@ def strings(args: Mapping[str, Any], option: str) -> list[str]:
         return [part.strip() for part in value.split(",") if part.strip()]
     if isinstance(value, (list, tuple)):
         return [str(part) for part in value]  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # any
-    raise ActionFailed(f"argument '{option}' is not a list: {value!r}")
+    raise ActionRefused(f"argument '{option}' is not a list: {value!r}")
 
 
 def text(args: Mapping[str, Any], option: str) -> str | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionRefused
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content, read_bytes, search, with_mode
 from pyplay.actions.options import Options, boolean, text
@@ -66,9 +66,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     """Render `src` for this host and have the host take the text if it differs."""
     args = call.args
     if not args.get("src") or not args.get("dest"):
-        raise ActionFailed("src and dest are required")
+        raise ActionRefused("src and dest are required")
     if "state" in args:
-        raise ActionFailed("'state' cannot be specified on a template")
+        raise ActionRefused("'state' cannot be specified on a template")
     _OPTIONS.check(args)
     path = search(call, "templates", str(args["src"]))
     content = await call.render(rendered, call, path)
@@ -77,14 +77,14 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def rendered(call: ActionCall, path: str) -> bytes:
-    """Give the text of the template in `path` by the options among the arguments. Raises ActionFailed."""
+    """Give the text of the template in `path` by the options among the arguments. Raises ActionRefused."""
     args = call.args
     source = read_bytes(call, path)
     encoding = text(args, "output_encoding") or "utf-8"
     try:
         content = source.decode("utf-8")
     except UnicodeDecodeError as error:
-        raise ActionFailed(f"the template {path} is not UTF-8 text: {error}") from error
+        raise ActionRefused(f"the template {path} is not UTF-8 text: {error}") from error
     src, dest = str(args["src"]), str(args["dest"])
     if RUN_DATE in content:
         call.templar.environment.outside(CLOCK)
@@ -101,12 +101,12 @@ def rendered(call: ActionCall, path: str) -> bytes:
     try:
         return found.encode(encoding, "surrogateescape")  # bytes that were no text go through as they are
     except (LookupError, UnicodeEncodeError) as error:
-        raise ActionFailed(f"the template {path} cannot be written as {encoding}: {error}") from error
+        raise ActionRefused(f"the template {path} cannot be written as {encoding}: {error}") from error
 
 
 def _newline(args: dict[str, Any]) -> str:
     value = str(args.get("newline_sequence") or "\n")
     found = _NEWLINES.get(value)
     if found is None:
-        raise ActionFailed("newline_sequence needs to be one of: \\n, \\r or \\r\\n")
+        raise ActionRefused("newline_sequence needs to be one of: \\n, \\r or \\r\\n")
     return found

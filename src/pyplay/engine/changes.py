@@ -43,7 +43,7 @@ class InventoryChanges:
     def take_item(self, task: Task, item: ItemResult) -> None:
         """Make the change that a loop's item asks for, if it does, and let its `changed` say whether it was one."""
         asked = item.result
-        if item.retry or asked.get("failed") or asked.get(ASKS) not in _KEYS:
+        if item.retry or asked.get(ASKS) not in _KEYS:
             return
         if asked[ASKS] == "add_host":
             verdict = _verdict(self.add_host, asked["add_host"])
@@ -125,13 +125,13 @@ def _verdict(make: Callable[..., bool], *asked: Any) -> Verdict:
 def _judged(task: Task, result: TaskResult, verdicts: Sequence[Verdict]) -> TaskResult:
     """Return `result` with `changed` and `failed`, of its items and of the whole, as the changes turned out."""
     parts: list[dict[str, Any]] = result.result["results"] if result.looped else [result.result]
-    asked = [part for part in parts if any(key in part for key in _KEYS) and not part.get("failed")]
+    asked = [part for part in parts if any(key in part for key in _KEYS)]
     keep = bool(task.changed_when)
     for part, verdict in zip(asked, verdicts, strict=False):
         _tell(part, verdict, keep=keep)
     changed, failed = result.changed, result.failed
     if not keep:
-        changed = result.result["changed"] = any(verdict is True for verdict in verdicts)
+        changed = result.result["changed"] = any(part["changed"] for part in asked)
     if faults := [verdict for verdict in verdicts if isinstance(verdict, str)]:
         failed = result.result["failed"] = True
         result.result["msg"] = "One or more items failed" if result.looped else faults[0]
@@ -145,4 +145,4 @@ def _tell(part: dict[str, Any], verdict: Verdict, *, keep: bool) -> None:
             part.pop(key, None)
         part.update(changed=False, failed=True, msg=verdict)
     elif not keep:
-        part["changed"] = verdict
+        part["changed"] = verdict and part.get("changed", True)

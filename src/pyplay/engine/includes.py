@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.engine.freeze import frozen
-from pyplay.engine.outcome import author_failure
 from pyplay.engine.selection import select, walk
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.compile import role_handlers
 from pyplay.playbook.model import Block, TaskKind
 from pyplay.playbook.unused_plugins import unused_plugins
+from pyplay.report.events import CENSORED_ITEM
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
@@ -93,7 +93,8 @@ class Includes:
         for host, made in calls.items():
             before: dict[Hashable, int] = {}  # how often the host made a call: an item may come again in a loop
             for call in made:
-                same = frozen((call.args, call.item_vars, call.apply))
+                label = self._batch.renderer.label(task, host, call.item_vars)
+                same = frozen((call.args, call.item_vars, call.apply, label))
                 key = same, before.get(same, 0)
                 before[same] = key[1] + 1
                 group = groups.get(key)
@@ -135,7 +136,7 @@ class Includes:
             self._batch.define(chosen)
             group.block = Block(tasks=list(chosen))
         for host, faults in missing.items():  # one failure of the task, however many items of its loop are not there
-            self._results.take(task, author_failure(task, host, MissingIncludeError(faults)), counts=True)
+            self._results.fail(task, host, MissingIncludeError(list(dict.fromkeys(faults))), counts=True)
             self._batch.leave(host)
 
     def _blocks(self, task: Task, group: _Group) -> list[Block]:
@@ -189,7 +190,8 @@ class Includes:
 
     def _report(self, task: Task, group: _Group) -> None:
         context = self._batch.context
-        context.reporter.included(group.path, group.hosts, group.label, task.id)
+        private = self._batch.renderer.may_be_set(task, "no_log", group.hosts[0], default=context.settings.no_log)
+        context.reporter.included(group.path, group.hosts, CENSORED_ITEM if private else group.label, task.id)
         for host in group.hosts:
             context.stats.ok(host)
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
-from pyplay.engine.outcome import author_failure, skip
+from pyplay.engine.outcome import skip
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
@@ -131,7 +131,7 @@ def _chosen(
             holds = batch.renderer.conditions(task.when, host, task)
         except AuthorError as error:
             announce(task, host)
-            results.take(task, author_failure(task, host, error))
+            results.fail(task, host, error)
             continue
         if holds:
             found.append(host)

@@ -116,8 +116,7 @@ class Renderer:
             except AuthorError:
                 value = self._in_parts(text, host, task)
             text = "" if value is None or value is OMIT else str(value)
-        text = (text or "").strip() or unnamed(task)
-        return task.titled(text)
+        return task.titled((text or "").rstrip() or unnamed(task)).lstrip()
 
     def _in_parts(self, text: str, host: str | None, task: Task) -> str:
         """Return `text` with its expressions rendered one by one, what is wrong with one in its place."""

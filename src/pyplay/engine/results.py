@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.engine.outcome import failure
+from pyplay.engine.outcome import author_failure, failure
 from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.outcome import public
@@ -12,6 +12,7 @@ from pyplay.workers.contract.outcome import public
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
+    from pyplay.diagnostics.errors import AuthorError
     from pyplay.diagnostics.model import Origin
     from pyplay.engine.batch import Batch
     from pyplay.playbook.model import Task
@@ -54,7 +55,7 @@ class Results:
         if result.changed and not result.failed:
             for name in result.notify:
                 self._notify(task, result.host, name)
-        if result.includes and not result.failed:
+        if result.includes and (result.ignored or not result.failed):
             self.includes[result.host] = result.includes
         if not shown and (not result.includes or result.failed):
             self._context.reporter.host_ended(result, action=result.action or task.resolved_action)
@@ -64,6 +65,12 @@ class Results:
         """Return what hosts asked to include since the last call."""
         asked, self.includes = self.includes, {}
         return asked
+
+    def fail(self, task: Task, host: str, error: AuthorError, *, counts: bool = False) -> None:
+        """Fail `task` on `host` with an error that the controller met; `no_log` hides it like any result."""
+        result = author_failure(task, host, error)
+        result.private = self._batch.renderer.may_be_set(task, "no_log", host, default=self._context.settings.no_log)
+        self.take(task, result, counts=counts)
 
     def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:
         """Take that the worker of `host` died while it ran `task`."""

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
     Prepare = Callable[[Any], Any]
 
+CENSORED_ITEM = "(censored due to no_log)"
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HostStats:

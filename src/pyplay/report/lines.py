@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.shown import CENSORED_ITEM
+from pyplay.report.events import CENSORED_ITEM
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping

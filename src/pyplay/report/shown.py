@@ -12,7 +12,6 @@ if TYPE_CHECKING:
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
 _TOLD_OF_PRIVATE = ("attempts", "changed", "retries")
 NO_TRACEBACK = "(traceback unavailable)"
-CENSORED_ITEM = "(censored due to no_log)"
 _LOOP_NAMES = ("ansible_loop_var", "ansible_index_var", "ansible_loop")
 _HARMLESS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d") | {chr(c) for c in range(0x2000, 0x200B)}
 """What is not printable but steers no terminal: lines, the blanks of all scripts, and what joins letters or emoji."""
@@ -58,7 +57,7 @@ def censored(result: Mapping[str, Any], *, private: bool, looped: bool = False) 
     kept |= {key: result[key] for key in _TOLD_OF_PRIVATE if key in result}
     if "exception" in result:
         kept["exception"] = NO_TRACEBACK
-    if looped:
+    if looped and "results" in result:
         kept["results"] = [censored(item, private=True) for item in result.get("results") or ()]
     return kept
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ASKS, ActionFailed
+from pyplay.actions.base import ASKS, ActionRefused
 from pyplay.actions.options import Options, strings
 
 if TYPE_CHECKING:
@@ -47,7 +47,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     args = call.args
     named = next((args[key] for key in _NAMES if args.get(key)), None)
     if not named:
-        raise ActionFailed("name, host or hostname needs to be provided")
+        raise ActionRefused("name, host or hostname needs to be provided")
     _OPTIONS.check(args)
     name, variables = _host(str(named))
     variables.update({key: value for key, value in args.items() if key not in _NO_VARIABLES})

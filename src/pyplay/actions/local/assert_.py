@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionFailed, ActionRefused
 from pyplay.actions.options import Options
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ def _check_message(option: str, message: Any) -> None:
     """Refuse a message that is neither text nor a list of texts."""
     texts: list[Any] = message if isinstance(message, list) else [message]  # pyright: ignore[reportUnknownVariableType]  # any
     if message is not None and not all(isinstance(text, str) for text in texts):
-        raise ActionFailed(f"option '{option}' must be text or a list of texts, not {message!r}")
+        raise ActionRefused(f"option '{option}' must be text or a list of texts, not {message!r}")
 
 
 def _conditions(call: ActionCall) -> list[Any]:

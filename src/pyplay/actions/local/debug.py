@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
 from pyplay.diagnostics.errors import UndefinedError
 from pyplay.source.text import Trusted
@@ -48,11 +48,11 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 def _value(call: ActionCall, expression: Any) -> dict[str, Any]:
     if not isinstance(expression, str):
-        raise ActionFailed(f"argument 'var' needs the text of an expression, not {expression!r}")
+        raise ActionRefused(f"argument 'var' needs the text of an expression, not {expression!r}")
     raw = call.task.args.get("var")
     text = raw if isinstance(raw, str) and raw == expression else expression
     if not isinstance(text, Trusted):
-        raise ActionFailed(
+        raise ActionRefused(
             f"'var' holds an expression that is not trusted: '{expression}'; only playbooks, inventories and roles "
             "may give templates and expressions, not results, lookups or `!unsafe` text"
         )

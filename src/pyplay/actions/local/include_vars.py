@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.actions.base import HIDES, ActionFailed
+from pyplay.actions.base import HIDES, ActionFailed, ActionRefused
 from pyplay.actions.files import search
 from pyplay.actions.options import Options, boolean, integer, strings, text
 from pyplay.actions.spec import names_in, options_in
@@ -82,7 +82,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     _check_names(args)
     files_given = [option for option in _FILE_ONLY if args.get(option)]
     if files_given and (wrong := [option for option in _DIR_ONLY if option in args]):
-        raise ActionFailed(f"{files_given[0]} reads one file, {wrong[0]} a directory: these are incompatible")
+        raise ActionRefused(f"{files_given[0]} reads one file, {wrong[0]} a directory: these are incompatible")
     if not files_given and not args.get("dir"):
         raise _failed("include_vars: Could not find file: neither 'file' nor 'dir' names one")
     for option in _LISTS:
@@ -106,13 +106,13 @@ def _check_names(args: Mapping[str, Any]) -> None:
         if option not in known:
             guess = nearest(option, known)
             mend = f"; did you mean {guess}?" if guess else ""
-            raise ActionFailed(f"'{option}' is not a valid option in include_vars{mend}")
+            raise ActionRefused(f"'{option}' is not a valid option in include_vars{mend}")
 
 
 def _check_list(option: str, value: Any) -> None:
     """Refuse what is no list; text with commas is taken as one."""
     if value is not None and not isinstance(value, (str, list, tuple)):
-        raise ActionFailed(f"the '{option}' option must be a list, not {type_name(value)}: {value!r}")
+        raise ActionRefused(f"the '{option}' option must be a list, not {type_name(value)}: {value!r}")
 
 
 def _read(call: ActionCall, read: _Read) -> dict[str, Any]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ActionFailed
+from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
 from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
 from pyplay.templating.syntax import is_template
@@ -26,16 +26,16 @@ _OPTIONS = Options("set_fact", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the values as `ansible_facts`. Raises ActionFailed for names that are none."""
+    """Give the values as `ansible_facts`. Raises ActionRefused for names that are none."""
     args = _OPTIONS.check(call.args)
     facts: dict[str, Any] = {}
     for name, value in args.items():
         if name != "cacheable":
             facts[str(await call.render(call.templar.resolve, name) if is_template(name) else name)] = value
     if not facts:
-        raise ActionFailed("No key/value pairs provided, at least one is required for this action to succeed")
+        raise ActionRefused("No key/value pairs provided, at least one is required for this action to succeed")
     for name in facts:
         if not is_variable_name(name):
-            raise ActionFailed(f"{invalid_name(name)}: {NAMES}")
+            raise ActionRefused(f"{invalid_name(name)}: {NAMES}")
     facts = {name: value for name, value in facts.items() if not name.startswith("_ansible_")}
     return {"ansible_facts": facts, "_ansible_facts_cacheable": args["cacheable"]}

@@ -9,7 +9,6 @@ from pyplay.engine.flight import Flight
 from pyplay.engine.includes import Includes
 from pyplay.engine.interactive.debugger import Debugger, Verdict, invoked
 from pyplay.engine.lookahead import Stretches
-from pyplay.engine.outcome import author_failure
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
@@ -123,7 +122,7 @@ class Walk:
     def fail_task(self, task: Task, hosts: Sequence[str], error: AuthorError) -> None:
         """Let `task` fail on `hosts` because of a keyword that the controller could not evaluate."""
         for host in hosts:
-            self.results.take(task, author_failure(task, host, error))
+            self.results.fail(task, host, error)
 
     def expand_includes(self, task: Task, *, keep: bool = False) -> None:
         """Load what hosts asked for in `task`, in the order of the batch."""

@@ -103,7 +103,7 @@ class TextReporter(Reporter):
         path, hosts, label = event.path, event.hosts, event.label
         if self._look.included:
             text = self._output.safe(f"included: {path} for {', '.join(hosts)}")
-            self._line(f"{text} => (item={self._output.safe(str(label))})" if label is not None else text, "skip")
+            self._line(f"{text} => (item={self._output.safe(str(label))})" if label else text, "skip")
 
     def meta_acted(self, event: MetaAction) -> None:
         """Write what a meta action did, from -vv on."""

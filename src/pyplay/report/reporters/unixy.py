@@ -7,10 +7,11 @@ from typing import TYPE_CHECKING
 
 from pyplay.report.blame import Blame
 from pyplay.report.dump import dump
+from pyplay.report.events import CENSORED_ITEM
 from pyplay.report.look import Look
 from pyplay.report.recap import recap_line
 from pyplay.report.reporters.quiet import QuietReporter
-from pyplay.report.shown import CENSORED_ITEM, clean, is_verbose
+from pyplay.report.shown import clean, is_verbose
 
 if TYPE_CHECKING:
     from pyplay.report.events import Event, HostEnd, Include, PlayStart, RunEnd, RunStart, TaskStart

@@ -41,6 +41,7 @@ _OUTER = frozenset({
     "string",
 })  # fmt: skip
 """Those of Jinja's own that look at a container from the outside alone."""
+_RESULT_TESTS = "pyplay.templating.tests.results"  # they read one key; others may hold templates of include_vars
 _JINJAS: dict[str, Any] = {
     **vars(jinja_tests)["TESTS"],
     **{name: vars(jinja_filters)["FILTERS"][name] for name in _OUTER_FILTERS},
@@ -148,6 +149,20 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> F
     return call
 
 
+def _needing_attribute(function: Function) -> Function:
+    """Return the filter `function`, undefined for a single item without the attribute, as it is for several."""
+
+    @functools.wraps(function)
+    def call(environment: jinja2.Environment, items: Any, *args: Any, **options: Any) -> Any:
+        if options.get("attribute") is not None and items.__class__ is list and len(items) == 1:
+            for key in jinja_filters.make_multi_attrgetter(environment, options["attribute"])(items[0]):
+                if isinstance(key, Undefined):
+                    key.fail()
+        return function(environment, items, *args, **options)
+
+    return call
+
+
 def _checked(arg: Any) -> Any:
     """Give an argument of which only the outside is looked at: it must be there, what is in it is left as it is."""
     if isinstance(arg, jinja2.Undefined):
@@ -168,6 +183,8 @@ def _reader(name: str, function: Function) -> Callable[[Any], Any]:
     """
     if not is_ours(function):
         return _ready_guarded
+    if function.__module__ == _RESULT_TESTS:
+        return _checked
     in_lists, in_mappings = _LOOKS.get(name, (0, 0))
     make = trust_kept if name in _REARRANGE else plain
     if not in_lists and not in_mappings:
@@ -240,6 +257,8 @@ class CallTable(dict[str, Any]):
         function = self._find(name)
         if function is None:
             raise KeyError(name)
+        if any(function is vars(jinja_filters)["FILTERS"][ordering] for ordering in ("max", "min", "sort")):
+            function = _needing_attribute(function)
         call = guarded(self._kind, name.rpartition(".")[2], watched(function, self._outside), self._secrets)
         self[name] = call
         return call

@@ -30,7 +30,7 @@ def merge(
     old: Mapping[str, Any], new: Mapping[str, Any], *, recursive: bool = False, list_merge: str = "replace"
 ) -> dict[str, Any]:
     """Give `old` overlaid with `new`; mappings inside too if `recursive`; lists found in both by `list_merge`."""
-    if not old or (not recursive and list_merge == "replace"):
+    if not old or (not recursive and list_merge == "replace") or old == new:  # equal ones: as in core
         return {**old, **new}
     join = LIST_MERGES[list_merge]
     result = dict(old)

@@ -30,7 +30,7 @@ def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[s
     Own arguments win over those of a templated mapping, these over `module_defaults`, in which `names` knows modules.
     Raises PlaybookError and what rendering raises.
     """
-    found: dict[str, Any] = defaults_of(task, templar, task.action, names)
+    found: dict[str, Any] = defaults_of(task, templar, task.action, names, task.args)
     if VARIABLE in task.args:
         found.update(_mapping(task.args[VARIABLE], templar, task))
     sets_variables = traits_of(task.resolved_action).args_are_variables

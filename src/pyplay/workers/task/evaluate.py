@@ -4,14 +4,15 @@ Rendering a compiled template takes some 20 µs: nearly all of it is done in pla
 the network must not stop the heartbeats of other hosts: the worker's registry of lookups is wrapped so that such a
 lookup, met on the loop's thread, raises `BlockingLookup`; the whole rendering is then done again in a thread.
 Rendering has no effects before its first lookup, so doing it again is safe.
+What is rendered without the `Evaluator` (names, some flags) has nobody to do it again: its lookups run in place.
 """
 
 from __future__ import annotations
 
 import asyncio
 import functools
-import threading
 from collections.abc import Mapping
+from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.source.prefixes import short_name
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
     from concurrent.futures import ThreadPoolExecutor
 
 T = TypeVar("T")
+_MUST_NOT_BLOCK = ContextVar("must_not_block", default=False)
 
 # Lookups that only compute, or read one local file: they may run on the loop.
 QUICK_LOOKUPS = frozenset({
@@ -34,8 +36,17 @@ class BlockingLookup(BaseException):
     """A lookup that may block was met on the loop. Not an Exception: `errors='ignore'` must not swallow it."""
 
 
+def without_blocking(function: Callable[..., T], *args: Any) -> T:
+    """Return `function(*args)`. Raises BlockingLookup if it meets a lookup that may block."""
+    token = _MUST_NOT_BLOCK.set(True)
+    try:
+        return function(*args)
+    finally:
+        _MUST_NOT_BLOCK.reset(token)
+
+
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
-    """Lookups by name; those that may block refuse to run on the main thread. `found` may find plugins when asked."""
+    """Lookups by name; those that may block refuse to run within `without_blocking`. `found` may load plugins."""
 
     def __init__(self, found: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
         self._found, self._before_call = found, before_call
@@ -56,7 +67,7 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
 
 
 class GuardedLookup:
-    """The lookup `run`, which refuses to be called, or loaded, on the main thread unless it is `quick`."""
+    """The lookup `run`, which refuses to be called, or loaded, within `without_blocking` unless it is `quick`."""
 
     def __init__(self, run: Callable[..., Any], before_call: Callable[[], None], *, quick: bool) -> None:
         functools.update_wrapper(self, run)
@@ -81,7 +92,7 @@ class GuardedLookup:
         return getattr(self._run, "definitions", None)
 
     def _refuse_here(self) -> None:
-        if not self._quick and threading.current_thread() is threading.main_thread():
+        if not self._quick and _MUST_NOT_BLOCK.get():
             raise BlockingLookup
 
 
@@ -95,7 +106,7 @@ class Evaluator:
     async def run(self, function: Callable[..., T], *args: Any) -> T:
         """Give `function(*args)`; must be free of effects up to its first blocking lookup."""
         try:
-            return function(*args)
+            return without_blocking(function, *args)
         except BlockingLookup:
             return await self.in_thread(function, *args)
 

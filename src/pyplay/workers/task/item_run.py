@@ -7,7 +7,7 @@ import traceback
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import HIDES, ActionCall, ActionFailed
+from pyplay.actions.base import ASKS, HIDES, ActionCall, ActionFailed, ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.playbook.action_table import traits_of
@@ -181,9 +181,7 @@ class ItemRun:
     async def _run(self) -> dict[str, Any]:
         task, templar, evaluate = self._task, self.templar(), self._context.evaluator.run
         nowhere: AuthorError | None = None
-        if (
-            task.delegate_to is not None and task.kind not in _INCLUDES
-        ):  # `when` sees it; one that cannot be read is no fault of a skipped item
+        if task.delegate_to is not None:  # `when` sees it; one that cannot be read is no fault of a skipped item
             try:
                 self._outcome.delegate = await evaluate(delegate_of, templar, task)
             except AuthorError as error:
@@ -252,6 +250,8 @@ class ItemRun:
                 return result
             if attempts > 1:
                 result["attempts"] = attempt
+            if attempt > 1 and ASKS in result:  # the host or group dates from the first attempt
+                result["changed"] = False
             done = await self._judge(result)
             if done or attempts == 1:
                 return result
@@ -274,10 +274,9 @@ class ItemRun:
             self._session.overlay.setdefault(TASK, {})  # a variable that a condition names may read it
         self._remember(result)
         if not result.get("skipped"):
-            if task.changed_when and not await evaluate(self._verdict, result, task.changed_when, "changed_when"):
-                return True
-            if task.failed_when and not await evaluate(self._verdict, result, task.failed_when, "failed_when"):
-                return True
+            for keyword, conditions in (("changed_when", task.changed_when), ("failed_when", task.failed_when)):
+                if conditions and not await evaluate(self._verdict, result, conditions, keyword):
+                    break
             self._remember(result)
         if not task.until:
             return not result["failed"]
@@ -333,7 +332,8 @@ class ItemRun:
             return await self._call(), False
         except ActionFailed as error:
             self._hide_if_asked(error.result)
-            return outcome.completed({**error.result, "failed": True, "msg": error.msg}), False
+            result = outcome.completed({**error.result, "failed": True, "msg": error.msg})
+            return result, isinstance(error, ActionRefused)
         except HostUnreachable as error:
             self._session.lost[self._target] = error
             return self._lost(error), True

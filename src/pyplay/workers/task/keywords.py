@@ -61,9 +61,10 @@ def is_unsure(task: Task) -> bool:
 
 def _reads_environment(task: Task) -> bool:
     """Whether `environment` has templates that nothing else would look at: the action runs nothing on a host."""
-    if not task.environment or traits_of(task.resolved_action).talks:
+    if not task.environment:
         return False
-    return is_template(str(task.environment))
+    traits = traits_of(task.resolved_action)
+    return (traits.statement or not traits.talks) and is_template(str(task.environment))
 
 
 def check_values(templar: Templar, task: Task) -> None:

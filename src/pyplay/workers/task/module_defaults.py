@@ -7,14 +7,14 @@ The module's own entry goes over those of groups. Observed in ansible-core 2.21.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol, cast
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.builtin import resolve_action
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Container, Sequence
 
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
@@ -59,8 +59,10 @@ class BuiltinNames:
         return False
 
 
-def defaults_of(task: Task, templar: Templar, action: str, names: ModuleNames) -> dict[str, Any]:
-    """Give the rendered defaults that `task` has for the module `action`, by option."""
+def defaults_of(
+    task: Task, templar: Templar, action: str, names: ModuleNames, overridden: Container[str] = ()
+) -> dict[str, Any]:
+    """Return the rendered defaults that `task` has for the module `action`; `overridden` options are not rendered."""
     if not task.module_defaults:
         return {}
     wanted = _full(action, task, names)
@@ -79,7 +81,10 @@ def defaults_of(task: Task, templar: Templar, action: str, names: ModuleNames) -
                 own = raw
     found: dict[str, Any] = {}
     for raw in (*groups.values(), own):
-        found.update(_mapping(templar.resolve(raw) or {}, "options to values", raw, task))
+        needed: Any = raw
+        if isinstance(raw, Mapping):
+            needed = {name: value for name, value in cast("Mapping[str, Any]", raw).items() if name not in overridden}
+        found.update(_mapping(templar.resolve(needed) or {}, "options to values", raw, task))
     return found
 
 

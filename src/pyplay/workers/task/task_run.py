@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from contextlib import aclosing
+from contextlib import aclosing, suppress
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.actions.base import ASKS
@@ -13,10 +13,10 @@ from pyplay.templating.syntax import is_template
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
-from pyplay.workers.task.evaluate import BlockingLookup
+from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.gate import Gate
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun, Session, joined
-from pyplay.workers.task.keywords import first_false, flag, lenient_flag
+from pyplay.workers.task.keywords import delegate_of, first_false, flag, lenient_flag
 from pyplay.workers.task.loops import Loop, evaluate_loop, has_loop
 from pyplay.workers.task.projections import TASK, project, projections, reads_own_result, task_variable
 
@@ -61,6 +61,7 @@ class TaskRun:
             self._session.overlay.update({TASK: {}, **self._templates})
         self._outcomes: list[ItemOutcome] = []
         self._register: str | None = None
+        self._delegate: str | None = None  # of a task whose loop cannot be evaluated
         self._private: bool | None = None  # no_log, where it and `when` have been looked at beforehand
 
     @property
@@ -94,7 +95,7 @@ class TaskRun:
             return None
         try:
             private = flag(self._base, task.no_log, "no_log", self._context.settings.no_log)
-            refused = first_false(self._base, task.when, "when")
+            refused = without_blocking(first_false, self._base, task.when, "when")
         except (AuthorError, BlockingLookup):
             return None
         if refused is None:
@@ -146,8 +147,10 @@ class TaskRun:
         except AuthorError:
             refused = await self._refused()
             if refused is None:
+                with suppress(AuthorError):  # it may name the item
+                    self._delegate = await evaluate(delegate_of, self._base, self._task)
                 raise
-            self._outcomes.append(ItemOutcome(refused))
+            self._outcomes.append(ItemOutcome(refused, private=self._private_anyway()))
             return None
 
     async def _refused(self) -> dict[str, Any] | None:
@@ -166,13 +169,14 @@ class TaskRun:
         if reads_results:
             self._session.item_results = results
             self._session.overlay[TASK] = task_variable(None, results)
+        earlier = dict(self._session.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
             async for item_vars, bare in outcomes:
                 found = replace(bare, result=_with_item(bare.result, item_vars, loop))
                 self._outcomes.append(found)
                 if loop.warnings and not results:  # the first item shows what there is to say of the loop
                     found.result["warnings"] = [*loop.warnings, *found.result.get("warnings", ())]
-                label = await self._label(found, item_vars, item_vars[loop.loop_var])
+                label = await self._label(found, item_vars, item_vars[loop.loop_var], earlier)
                 stop = await self._breaks(found, item_vars)
                 results.append(found.result)
                 if reads_results:
@@ -242,13 +246,20 @@ class TaskRun:
         if seconds > 0:
             await self._context.sleep(seconds)
 
-    async def _label(self, found: ItemOutcome, item_vars: Mapping[str, Any], item: Any) -> Any:
-        """Give what the reporter shows for the item: the rendered label, or None for the item itself."""
+    async def _label(self, found: ItemOutcome, item_vars: Mapping[str, Any], item: Any, earlier: dict[str, Any]) -> Any:
+        """Return what the reporter shows for the item: the rendered label, or None for the item itself.
+
+        A label sees the item's result, but only the facts of items before it: `earlier`, which is updated for the next.
+        """
         control = self._task.loop_control
         if control is None or control.label is None:
             return None if found.result.get(item_vars["ansible_loop_var"]) is item else item
+        overlay = self._session.overlay
+        registered = {name: overlay[name] for name in (self._register, TASK) if name in overlay}
+        templar = self._base.with_vars({**earlier, **registered, **item_vars})
+        earlier.update(overlay)
         try:
-            return await self._context.evaluator.run(self._seeing(item_vars).resolve, control.label)
+            return await self._context.evaluator.run(templar.resolve, control.label)
         except AuthorError as error:
             warning = f"the loop's label cannot be rendered: {explain(error)}"
             found.result["warnings"] = [*(found.result.get("warnings") or ()), warning]
@@ -265,6 +276,7 @@ class TaskRun:
             )
         except AuthorError as error:
             outcome.judge_wrongly(found.result, "break_when", explain(error))
+            found.include = None
             return True
         found.result["break_when_result"] = refused is None
         return refused is None
@@ -288,7 +300,7 @@ class TaskRun:
             private=whole.private or self._private_anyway(),
             name=self._shown_name(),
             register=self._register,
-            delegate=whole.delegate,
+            delegate=whole.delegate or self._delegate,
             delegate_address=whole.delegate_address,
             store={} if failed else self._session.store.layers,  # a task that failed sets nothing
             notify=tuple(dict.fromkeys(whole.notify)),
@@ -323,12 +335,11 @@ class TaskRun:
 
     def _with_requests(self, finished: TaskResult) -> TaskResult:
         """Return the result with what add_host, group_by and set_stats ask of the controller."""
-        good = [found.result for found in self._outcomes if not found.result.get("failed")]
-        asked = [(result[ASKS], result) for result in good if ASKS in result]
+        asked = [(item.result[ASKS], item.result) for item in self._outcomes if ASKS in item.result]
         if not asked:
             return finished
         keys = ("add_group", "parent_groups")
-        stats = tuple(result["ansible_stats"] for kind, result in asked if kind == "stats")
+        stats = tuple(result["ansible_stats"] for kind, result in asked if kind == "stats" and not result["failed"])
         hosts = tuple(result["add_host"] for kind, result in asked if kind == "add_host")
         groups = tuple({key: result[key] for key in keys} for kind, result in asked if kind == "add_group")
         may_fail = hosts or groups  # the controller may find that the change cannot be made
@@ -348,10 +359,10 @@ class TaskRun:
 
     def _private_anyway(self) -> bool:
         """Tell whether `no_log` is set where no item came to read it. One that cannot be rendered hides the result."""
-        if self._outcomes or self._task.no_log is None:
+        if self._outcomes:
             return False
         try:
-            return flag(self._base, self._task.no_log, "no_log")
+            return flag(self._base, self._task.no_log, "no_log", self._context.settings.no_log)
         except AuthorError:
             return True
 
