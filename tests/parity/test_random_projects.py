@@ -1,39 +1,69 @@
-"""A minute of random projects: `python -m random_projects` from this directory compares more of them, and shrinks."""
+"""Some random projects: `python -m random_projects` from this directory compares more of them, and shrinks."""
 
 from __future__ import annotations
 
-import time
-from typing import TYPE_CHECKING
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
 
 import pytest
+import yaml
 from projects import ORACLE, needs_oracle
 from random_projects.compare import first_difference, read
-from random_projects.generate import project
+from random_projects.documented import COURSE, DISPLAY, documented
+from random_projects.generate import Project, project
 from random_projects.runs import Pair
 from random_projects.shrink import shrink
 
 if TYPE_CHECKING:
-    from pathlib import Path
+    from collections.abc import Iterator
 
-SECONDS = 60
-AGREED = 0.8  # of the projects, at least: with few of them one unlucky seed is not to fail the suite
+HERE = Path(__file__).parent
+MENDED = yaml.safe_load((HERE / "random_projects/mended.yml").read_text(encoding="utf-8"))
+LOCAL = {"ansible_connection": "local", "ansible_python_interpreter": "/usr/bin/python3"}
+
+
+@pytest.fixture(scope="module")
+def pair(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pair]:
+    both = Pair(tmp_path_factory.mktemp("random"), ORACLE or "")
+    yield both
+    both.close()
 
 
 @pytest.mark.parity
 @needs_oracle
-def test_random_projects_agree(tmp_path: Path) -> None:
-    pair, end = Pair(tmp_path, ORACLE or ""), time.monotonic() + SECONDS
-    compared, differing = 0, list[str]()
-    try:
-        for seed in range(1, 10_000):
-            if time.monotonic() > end:
-                break
-            compared += 1
-            if difference := pair.difference(project(seed)):
-                differing.append(f"seed {seed}: {difference}")
-    finally:
-        pair.close()
-    assert len(differing) <= compared * (1 - AGREED), "\n".join(differing)
+def test_random_projects_agree_or_differ_as_documented(pair: Pair) -> None:
+    for seed in range(1, 41):
+        made = project(seed)
+        if made.ordered and "union" not in str(made.files):  # others may differ between two runs of ansible-core
+            difference = pair.difference(made)
+            assert difference is None or difference.documented, f"seed {seed}: {difference}"
+
+
+@pytest.mark.parity
+@needs_oracle
+@pytest.mark.parametrize("kind", MENDED)
+def test_kinds_that_once_differed_agree(pair: Pair, kind: str) -> None:
+    files: dict[str, Any] = MENDED[kind] if "site.yml" in MENDED[kind] else {"site.yml": MENDED[kind]}
+    plays: list[Any] = files["site.yml"]
+    if "hosts" not in plays[0]:
+        plays = [{"hosts": "a", "ignore_errors": True, "tasks": plays}]
+    hosts = {"all": {"hosts": {"a": LOCAL, "b": LOCAL}}}
+    made = Project(files | {"hosts.yml": hosts, "site.yml": [{"gather_facts": False} | play for play in plays]})
+    assert read(*pair.expected(made)).recap
+    assert pair.difference(made) is None
+
+
+def test_what_passes_as_documented_is_in_the_documentation() -> None:
+    page = (HERE.parent.parent / "docs/coming-from-ansible.md").read_text(encoding="utf-8")
+    assert [row for row in (*COURSE, *DISPLAY) if row not in page] == []
+
+
+@pytest.mark.parametrize(("earlier", "row"), [("ok", "a block's name"), ("changed", None)])
+def test_a_documented_difference_excuses_no_earlier_one(earlier: str, row: str | None) -> None:
+    failure = """fatal: [a]: FAILED! => {"msg": "Error processing keyword 'name'"}"""
+    core = read(2, f"TASK [T1] ***\nok: [b]\nTASK [T2] ***\n{failure}")
+    ours = read(0, f"TASK [T1] ***\n{earlier}: [b]\nTASK [T2] ***\nok: [a]")
+    assert documented(Project(), core, ours) == row
 
 
 def test_a_seed_gives_the_same_project_every_time() -> None:

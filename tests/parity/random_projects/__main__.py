@@ -12,6 +12,7 @@ import shutil
 import sys
 import tempfile
 import time
+from collections import Counter
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -37,11 +38,15 @@ def main() -> int:
     )
     parser.add_argument("--oracle", default=os.environ.get("PYPLAY_ORACLE"), help="the directory with ansible-playbook")
     parser.add_argument("--show", action="store_true", help="print the files of each differing project")
+    parser.add_argument(
+        "--cache", type=Path, help="a directory that keeps ansible-core's outputs; one for each version"
+    )
     options = parser.parse_args()
     directory = Path(tempfile.mkdtemp(prefix="random-projects-"))
-    pair = Pair(directory, options.oracle)
+    pair = Pair(directory, options.oracle, options.cache)
     end = time.monotonic() + options.seconds
     compared = agreed = 0
+    rows = Counter[str]()
     try:
         for seed in range(options.first, options.first + options.count):
             if time.monotonic() > end:
@@ -50,13 +55,16 @@ def main() -> int:
             difference = pair.difference(made)
             compared += 1
             agreed += difference is None
-            if difference is not None:
+            if difference is not None and difference.documented:
+                rows[difference.documented] += 1
+            elif difference is not None:
                 _report(seed, pair, made, difference, options)
     finally:
         pair.close()
         shutil.rmtree(directory, ignore_errors=True)
-    sys.stdout.write(f"{agreed} of {compared} agree\n")
-    return int(agreed < compared)
+    sys.stdout.writelines(f"{count:5} {row}\n" for row, count in rows.most_common())
+    sys.stdout.write(f"{agreed} of {compared} agree, {rows.total()} differ as documented\n")
+    return int(agreed + rows.total() < compared)
 
 
 def _report(seed: int, pair: Pair, made: Project, difference: Difference, options: argparse.Namespace) -> None:
@@ -66,7 +74,7 @@ def _report(seed: int, pair: Pair, made: Project, difference: Difference, option
 
         def still(candidate: Project) -> bool:
             found = pair.difference(candidate)
-            return found is not None and found.kind == difference.kind
+            return found is not None and found.kind == difference.kind and not found.documented
 
         made = shrink(made, still, options.shrink)
         sys.stdout.write(f"smaller: {pair.difference(made)}\n")

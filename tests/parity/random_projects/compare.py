@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 BANNER = re.compile(r"^(?P<kind>PLAY|TASK|RUNNING HANDLER|HANDLER)(?: \[(?P<name>.*)\])? \*{3,}$")
@@ -56,6 +56,8 @@ class Line:
     status: str
     item: str
     data: Any
+    message: str = field(default="", compare=False)  # in the implementation's own words
+    position: int = field(default=0, compare=False)  # how many banners came before
 
 
 @dataclass
@@ -67,6 +69,8 @@ class Told:
     lines: list[Line] = field(default_factory=list)
     recap: dict[str, str] = field(default_factory=dict)
     crashed: str = ""
+    ignored: int = 0
+    errors: str = ""  # standard error, and what ansible-core prints as [ERROR]
 
     def of_host(self, host: str) -> list[Line]:
         """Return the results of `host`, in their order."""
@@ -80,7 +84,7 @@ class Told:
 
 def read(code: int, stdout: str, stderr: str = "") -> Told:
     """Return what `stdout` of an ansible-playbook compatible command tells."""
-    told = Told(code)
+    told = Told(code, errors="\n".join([*re.findall(r"^\[ERROR\].*", stdout, re.MULTILINE), stderr]))
     if "Traceback (most recent call last)" in stdout + stderr or "pyplay has a bug" in stderr or code == 250:
         told.crashed = (stdout + stderr)[-800:]
     lines = iter(stdout.splitlines())
@@ -96,13 +100,15 @@ def read(code: int, stdout: str, stderr: str = "") -> Told:
             told.lines.append(_result(match, lines, told))
         elif match := INCLUDED.match(line):
             name, item = match["name"].rpartition("/")[2], match["item"] or ""
-            item = (
-                "" if item in ("(item=0)", "(item=)", "(item=None)", "(item=False)") else item
-            )  # core shows no such items
-            told.lines += [Line(h.strip(), _banner(told), "included", item, name) for h in match["hosts"].split(",")]
+            told.lines += [
+                Line(h.strip(), _banner(told), "included", item, name, position=len(told.banners))
+                for h in match["hosts"].split(",")
+            ]
         elif line == "...ignoring" and told.lines:
+            told.ignored += 1
             last = told.lines[-1]
-            told.lines[-1] = Line(last.host, last.banner, f"{last.status} ignored", last.item, last.data)
+            if last.status in ("fatal", "fatal unreachable"):  # after an item it may be of any host
+                told.lines[-1] = replace(last, status=f"{last.status} ignored")
     return told
 
 
@@ -127,7 +133,7 @@ def _result(match: re.Match[str], lines: Any, told: Told) -> Line:
     item = (
         ("-> " + delegate + rest if delegate else rest).replace("FAILED!", "").replace("UNREACHABLE!", "").strip(" :=>")
     )
-    return Line(host, _banner(told), status, item, normal(data))
+    return Line(host, _banner(told), status, item, normal(data), str(data), len(told.banners))
 
 
 def _data_in(rest: str) -> tuple[str, Any] | None:
@@ -177,6 +183,7 @@ class Difference:
     host: str
     core: Any
     ours: Any
+    documented: str | None = None  # words of its row in docs/coming-from-ansible.md
 
     def __str__(self) -> str:
         return f"{self.kind} ({self.host})\n  core:   {self.core}\n  pyplay: {self.ours}"
@@ -199,6 +206,8 @@ def first_difference(core: Told, ours: Told, *, ordered: bool = True) -> Differe
         return Difference("banners", "", core.banners[at - 1 : at + 2], ours.banners[at - 1 : at + 2])
     if core.recap != ours.recap:
         return Difference("recap", "", core.recap, ours.recap)
+    if core.ignored != ours.ignored:
+        return Difference("ignored", "", core.ignored, ours.ignored)
     same = core.code == ours.code or (core.code and ours.code and not core.banners)  # 1 or 4 for what cannot be read
     return None if same else Difference("exit code", "", core.code, ours.code)
 

@@ -18,7 +18,7 @@ ROLES = ("r1", "r2", "r3")
 DUMPED = [name for kind in KINDS for name in NAMES[kind]] + list(REGISTERS)
 
 
-class _Dumper(yaml.SafeDumper):
+class _Dumper(yaml.CSafeDumper):
     def ignore_aliases(self, data: Any) -> bool:
         return True
 

@@ -1,20 +1,24 @@
-"""Runs a project through ansible-core and through pyplay, in directories of one name, and compares what both print."""
+"""Runs a project through ansible-core and through pyplay, and compares what both print."""
 
 from __future__ import annotations
 
+import hashlib
 import json
 import os
 import shutil
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, NamedTuple
 
-from random_projects.compare import Difference, Told, first_difference, read
+from random_projects.compare import Difference, first_difference, read
+from random_projects.documented import documented
 
 if TYPE_CHECKING:
     from random_projects.generate import Project
 
+HERE = Path(__file__).parent
 ENVIRONMENT = {
     "ANSIBLE_NOCOLOR": "1",
     "LC_ALL": "C.UTF-8",
@@ -22,81 +26,93 @@ ENVIRONMENT = {
     "ANSIBLE_RETRY_FILES_ENABLED": "0",
     "ANSIBLE_HOST_KEY_CHECKING": "0",
 }
+CHEAPER_CORE = {
+    "ANSIBLE_PIPELINING": "1",
+    "ANSIBLE_CONFIG": str(HERE / "core_site/ansible.cfg"),
+    "PYTHONPATH": str(HERE / "core_site"),
+}
 
 
-class Pair:
-    """Both implementations, ready to run projects below `directory`; `oracle` is the directory with ansible-playbook."""
+class Output(NamedTuple):
+    """What a run printed, with `DIR` for the project's directory."""
 
-    def __init__(self, directory: Path, oracle: str) -> None:
-        self.directory = directory
-        self.home = directory / "home"
-        self.home.mkdir(parents=True, exist_ok=True)
-        python = (
-            (Path(oracle) / "ansible-playbook")
-            .read_text(encoding="utf-8")
-            .partition("\n")[0]
-            .removeprefix("#!")
-            .strip()
+    code: int
+    stdout: str
+    stderr: str
+
+
+class Server:
+    """One implementation, which runs projects below `directory`; it is started for the first of them."""
+
+    def __init__(self, python: str, name: str, directory: Path, environment: dict[str, str]) -> None:
+        self._command = [python, str(HERE / "server.py"), name]
+        self._directory = directory
+        self._environment = environment
+        self._process: subprocess.Popen[str] | None = None
+
+    def _start(self) -> subprocess.Popen[str]:
+        home = self._directory / "home"
+        home.mkdir(parents=True, exist_ok=True)
+        inherited = {k: v for k, v in os.environ.items() if not k.startswith(("ANSIBLE_", "PYPLAY_", "PYTHONPATH"))}
+        environment = inherited | ENVIRONMENT | self._environment | {"HOME": str(home)}
+        return subprocess.Popen(
+            self._command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment, cwd=home
         )
-        self.core = subprocess.Popen(
-            [python, str(Path(__file__).with_name("core_server.py"))], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=self._environment(), cwd=self.home
-        )  # fmt: skip
 
     def close(self) -> None:
-        """End the process that runs ansible-core."""
-        self.core.communicate()
+        """End the process."""
+        if self._process is not None:
+            self._process.communicate()
 
-    def _environment(self) -> dict[str, str]:
-        kept = {k: v for k, v in os.environ.items() if not k.startswith(("ANSIBLE_", "PYPLAY_", "PYTHONPATH"))}
-        return kept | ENVIRONMENT | {"HOME": str(self.home)}
-
-    def difference(self, project: Project) -> Difference | None:
-        """Return where pyplay first differs from ansible-core on `project`."""
-        core, ours = self.told(project)
-        return first_difference(core, ours, ordered=project.ordered)
-
-    def told(self, project: Project) -> tuple[Told, Told]:
-        """Return what both print of `project`."""
-        arguments = ["-v", "-i", "hosts.yml", *project.arguments, "site.yml"]
-        return self._run("core", project, arguments), self._run("pyplay", project, arguments)
-
-    def _run(self, who: str, project: Project, arguments: list[str]) -> Told:
-        directory, results = (
-            self.directory / "p",
-            self.directory / who,
-        )  # one directory for both: lengths and hashes of paths are alike
-        for path in (directory, results):
-            shutil.rmtree(path, ignore_errors=True)
-            path.mkdir(parents=True)
+    def run(self, project: Project) -> Output:
+        """Return what is printed for `project`."""
+        directory = self._directory / "p"
+        shutil.rmtree(directory, ignore_errors=True)
         for name, text in project.texts().items():
             path = directory / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text, encoding="utf-8")
-        code = (
-            self._core(directory, results, arguments) if who == "core" else self._pyplay(directory, results, arguments)
-        )
+        arguments = ["-v", "-i", "hosts.yml", *project.arguments, "site.yml"]
+        request = {"directory": str(directory), "results": str(self._directory), "arguments": arguments}
+        process = self._process = self._process or self._start()
+        assert process.stdin is not None
+        assert process.stdout is not None
+        process.stdin.write(json.dumps(request) + "\n")
+        process.stdin.flush()
+        code = int(process.stdout.readline())
         stdout, stderr = (
-            (results / name).read_text(encoding="utf-8", errors="replace").replace(str(directory), "DIR")
+            (self._directory / name).read_text(encoding="utf-8", errors="replace").replace(str(directory), "DIR")
             for name in ("stdout", "stderr")
         )
-        return read(code, stdout, stderr)
+        return Output(code, stdout, stderr)
 
-    def _core(self, directory: Path, results: Path, arguments: list[str]) -> int:
-        order = {
-            "directory": str(directory),
-            "results": str(results),
-            "arguments": arguments,
-            "environment": {"PWD": str(directory)},
-        }
-        assert self.core.stdin is not None
-        assert self.core.stdout is not None
-        self.core.stdin.write(json.dumps(order) + "\n")
-        self.core.stdin.flush()
-        return json.loads(self.core.stdout.readline())
 
-    def _pyplay(self, directory: Path, results: Path, arguments: list[str]) -> int:
-        with (results / "stdout").open("wb") as out, (results / "stderr").open("wb") as err:
-            return subprocess.run(
-                [sys.executable, "-m", "pyplay", *arguments], cwd=directory, env=self._environment() | {"PWD": str(directory)},
-                stdin=subprocess.DEVNULL, stdout=out, stderr=err, timeout=240, check=False,
-            ).returncode  # fmt: skip
+class Pair:
+    """Both implementations; `oracle` is the directory with ansible-playbook, and `cache` keeps its outputs between runs."""
+
+    def __init__(self, directory: Path, oracle: str, cache: Path | None = None) -> None:
+        shebang = (Path(oracle) / "ansible-playbook").read_text(encoding="utf-8").partition("\n")[0]
+        self.core = Server(shebang.removeprefix("#!").strip(), "core", directory, CHEAPER_CORE)
+        self.pyplay = Server(sys.executable, "pyplay", directory, {})
+        self._cache = cache or directory / "cache"
+        self._cache.mkdir(parents=True, exist_ok=True)
+
+    def close(self) -> None:
+        """End both processes."""
+        self.core.close()
+        self.pyplay.close()
+
+    def expected(self, project: Project) -> Output:
+        """Return what ansible-core prints for `project`, from the cache if it is there."""
+        path = self._cache / hashlib.sha256(json.dumps([project.files, project.arguments]).encode()).hexdigest()
+        if not path.exists():
+            partial = path.with_suffix(f".{os.getpid()}")
+            partial.write_text(json.dumps(self.core.run(project)), encoding="utf-8")
+            partial.replace(path)
+        return Output(*json.loads(path.read_text(encoding="utf-8")))
+
+    def difference(self, project: Project) -> Difference | None:
+        """Return where pyplay first differs from ansible-core on `project`."""
+        core, ours = read(*self.expected(project)), read(*self.pyplay.run(project))
+        difference = first_difference(core, ours, ordered=project.ordered)
+        return difference and replace(difference, documented=documented(project, core, ours))

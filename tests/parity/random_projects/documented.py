@@ -1,0 +1,216 @@
+"""Recognises the differences that docs/coming-from-ansible.md lists; each goes by words of its row there.
+
+Differences of display are taken out, and the comparison goes on. One that changes the course of the run must be the
+earliest difference of all hosts; what follows it cannot be compared.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass, replace
+from itertools import zip_longest
+from typing import TYPE_CHECKING, Any, cast
+
+from random_projects.compare import Line, Told, first_difference
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from random_projects.generate import Project
+
+NOTHING = Line("", "", "", "", None, position=10**6)
+FAILED = ("fatal", "failed")
+
+
+def _tasks(value: Any, around: dict[str, Any]) -> Iterator[dict[str, Any]]:
+    """Yield the mappings in `value`, each over the keywords of the blocks around it."""
+    if isinstance(value, list):
+        for member in cast("list[Any]", value):
+            yield from _tasks(member, around)
+    elif isinstance(value, dict):
+        own = cast("dict[str, Any]", value)
+        yield around | {"name": ""} | own
+        yield from _tasks(list(own.values()), around | own if "block" in own else around)
+
+
+@dataclass(frozen=True)
+class Parting:
+    """The earliest place where the runs differ: the line of each under that banner, NOTHING if it has none."""
+
+    project: Project
+    core_run: Told
+    our_run: Told
+    core: Line
+    ours: Line
+
+    def has(self, keyword: str, pattern: str = "", line: Line | None = None) -> bool:
+        """Whether the task (of `line`) has a keyword that matches `keyword`, with `pattern` in its value."""
+        banner = line.banner if line else self.core.banner or self.ours.banner
+        name = re.sub(r"^[A-Z ]*\[(r\d : )?|\]$", "", banner).partition(" ")[0]
+        return any(
+            re.fullmatch(keyword, key) and re.search(pattern, str(value))
+            for task in _tasks(list(self.project.files.values()), {})
+            if (str(task["name"]).partition(" ")[0] == name if task["name"] else name in task)
+            for key, value in task.items()
+        )
+
+    def core_says(self, pattern: str) -> bool:
+        """Whether ansible-core reports such an error here; under no_log it is among its errors alone."""
+        hidden = "censored" in self.core.message and self.core.status.startswith(FAILED)
+        return bool(re.search(pattern, self.core_run.errors if hidden else self.core.message))
+
+    @property
+    def core_ended(self) -> bool:
+        """Whether ansible-core has ended here without a recap."""
+        return self.core is NOTHING and not self.core_run.recap
+
+    @property
+    def we_skip(self) -> bool:
+        """Whether pyplay skips what fails in ansible-core."""
+        return self.core.status.startswith(FAILED) and self.ours.status == "skipping"
+
+    @property
+    def only_we_fail(self) -> bool:
+        """Whether pyplay prints a failure where ansible-core prints nothing."""
+        return self.core is NOTHING and self.ours.status == "fatal"
+
+
+def _dropped_by_run_once(at: Parting) -> bool:
+    if at.core is not NOTHING or any(line.position > at.ours.position for line in at.core_run.of_host(at.ours.host)):
+        return False
+    last = max((line.position for line in at.core_run.of_host(at.ours.host)), default=0)
+    return any(
+        line.status in FAILED and last < line.position and at.has("run_once|add_host", line=line)
+        for line in at.core_run.lines
+    )
+
+
+def _reordered(at: Parting) -> bool:
+    def letters(run: Told) -> list[str]:
+        lines = [line for line in run.of_host(at.core.host) if line.banner == at.core.banner]
+        return sorted("".join(f"{line.status}{line.item}{line.data}" for line in lines))
+
+    uses_sets = re.search(r"\| (union|difference)", str(at.project.files))
+    here = at.has(".*", r"\| (union|difference)|\b[ls][23]\b") and at.core is not NOTHING
+    return bool(uses_sets) and here and letters(at.core_run) == letters(at.our_run)
+
+
+LOOP, INCLUDE = "loop|with_.*", "include_(tasks|role)"
+COURSE: dict[str, Callable[[Parting], bool]] = {
+    "`subset` and `superset`": lambda at: at.core_says("subset.{1,3}failed: unhashable"),
+    "`to_yaml` of what `groupby` gives": lambda at: at.core_says("to_yaml.*cannot represent an object"),
+    "a list `+` an undefined value": lambda at: at.core_says("concatenate list .not .{1,3}UndefinedMarker"),
+    "`hostvars` in a variable": lambda at: at.core_says("hostvars.{1,3}is undefined"),
+    "a block's name": lambda at: at.core_says("Error processing keyword .{1,2}name"),
+    "`delegate_to` with the loop variable": lambda at: at.we_skip and at.has("delegate_to", "item"),
+    "a loop that cannot be evaluated": lambda at: (
+        at.we_skip and at.has(LOOP) and "item=" not in at.core.item + at.ours.item and "No items" not in at.ours.message
+    ),
+    "over text that spells a list": lambda at: (
+        at.core_says("must resolve to a .*str") and "spells a list" in at.our_run.errors
+    ),
+    "`ignore_errors` as a template": lambda at: (
+        at.has("ignore_errors", "{{") and at.ours.status == f"{at.core.status} ignored"
+    ),
+    "`run_once` as a template": lambda at: (
+        at.core is NOTHING and at.has("run_once", "{{") and "'b1': 'no'" in str(at.project.files)
+    ),
+    "a failed `run_once` task inside a block": _dropped_by_run_once,
+    "a `when` of a meta task": lambda at: at.core_ended and at.only_we_fail and at.has("meta"),
+    "missing files of a looped include": lambda at: at.only_we_fail and at.has(INCLUDE) and at.has(LOOP),
+    "a looped include of which one item fails": lambda at: (
+        at.core.status == "included"
+        and any(line.status == "failed" and line.banner == at.core.banner for line in at.core_run.of_host(at.core.host))
+    ),
+    "a delegate that cannot be reached": lambda at: (
+        "unreachable" in at.core.status and "the delegate cannot" in at.ours.message
+    ),
+    "what an earlier task would have made": lambda at: (
+        at.core_says("is absent|not found") and "would have" in at.our_run.errors + at.ours.message
+    ),
+    "`add_host` under the strategies": lambda at: at.core_ended and "bypasses the host loop" in at.core_run.errors,
+    "`meta: refresh_inventory` under free": lambda at: (
+        at.core_ended
+        and at.core_run.code < 0
+        and not at.project.ordered
+        and "refresh_inventory" in str(at.project.files)
+    ),
+    "the order of `union`": _reordered,
+    "when an unknown handler ends the run": lambda at: (
+        NOTHING in (at.core, at.ours)
+        and all(
+            "requested handler" in run.errors
+            and run.code == 1
+            and (not at.project.ordered or len(run.banners) == min(at.core.position, at.ours.position))
+            for run in (at.core_run, at.our_run)
+        )
+    ),
+}
+
+
+def _rewritten(run: Told, change: Callable[[str], str]) -> Told:
+    """Return `run` with `change` applied to its banners and to each text in its results."""
+
+    def data(line: Line) -> Any:
+        return json.loads(
+            re.sub(r'"(\\.|[^"\\])*"', lambda text: json.dumps(change(json.loads(text[0]))), json.dumps(line.data))
+        )
+
+    lines = [replace(line, banner=change(line.banner), data=data(line)) for line in run.lines]
+    return replace(run, lines=lines, banners=[change(banner) for banner in run.banners])
+
+
+def _without_error_words(run: Told, _project: Project) -> Told:
+    return _rewritten(run, lambda text: re.sub(r"<< error \d+ - .*>>", "<< error >>", text))
+
+
+def _with_dashes(run: Told, _project: Project) -> Told:
+    return _rewritten(run, lambda text: re.sub(r"'k_[^']*'", lambda name: name[0].replace(" ", "-"), text))
+
+
+def _without_racing_banners(run: Told, project: Project) -> Told:
+    """Under free, `included:` lines stand below whichever banner was printed last, and names are of any host."""
+    if project.ordered:
+        return run
+    lines = [
+        replace(line, banner="" if line.status == "included" else re.sub(r"(T\d+) .*", r"\1]", line.banner))
+        for line in run.lines
+    ]
+    return replace(run, lines=lines)
+
+
+DISPLAY: dict[str, Callable[[Told, Project], Told]] = {
+    "ansible-core's words": _without_error_words,
+    "group_by with blanks": _with_dashes,
+    "a templated task name under free": _without_racing_banners,
+}
+
+
+def _partings(project: Project, core: Told, ours: Told) -> list[Parting]:
+    """Return the first difference of each host that is among the earliest; without lock-step, of every host."""
+    partings: list[tuple[int, Parting]] = []
+    for host in sorted({*core.hosts, *ours.hosts}):
+        for left, right in zip_longest(core.of_host(host), ours.of_host(host), fillvalue=NOTHING):
+            if left != right:
+                pairs = [(left, right)] if left.banner == right.banner else []
+                if not pairs or left.position != right.position:
+                    pairs += [(left, NOTHING), (NOTHING, right)]
+                partings += [
+                    (min(a.position, b.position), Parting(project, core, ours, a, b)) for a, b in pairs if a is not b
+                ]
+                break
+    earliest = min((position for position, _ in partings), default=0)
+    return [parting for position, parting in partings if position == earliest or not project.ordered]
+
+
+def documented(project: Project, core: Told, ours: Told) -> str | None:
+    """Return the words of the row that explains why the runs differ, None if there is none."""
+    if ours.crashed or ours.code < 0:
+        return None
+    for row, rewrite in DISPLAY.items():
+        core, ours = rewrite(core, project), rewrite(ours, project)
+        if first_difference(core, ours, ordered=project.ordered) is None:
+            return row
+    partings = _partings(project, core, ours)
+    return next((row for row, applies in COURSE.items() if any(map(applies, partings))), None)

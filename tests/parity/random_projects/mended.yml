@@ -1,0 +1,82 @@
+# Kinds of differences that random projects have shown: tasks for host a, whose errors are ignored, or the files of a project.
+undefined members of results of filters:
+  - debug: {msg: "U:{{ ['a'] | map('extract', {}) | list | default('d') }}"}
+  - debug: {msg: "U:{{ ['a'] | map('extract', {}) | default('d') }}"}
+  - debug: {msg: "U:{{ ['a'] | map('extract', {}) | length }}"}
+  - debug: {msg: "U:{{ ['a'] | map('extract', {}) | select('defined') }}"}
+  - debug: {msg: "U:{{ {'a': nope} | combine({}) | default('d') }}"}
+  - debug: {msg: "U:{{ [{'a': 1}] | sort(attribute='n') | default('d') }}"}
+  - debug: {msg: "U:{{ [{'a': 1}, {'n': 1}] | sort(attribute='n') | default('d') }}"}
+failed_when over rejected arguments:
+  - {debug: {msg: a, var: b}, failed_when: false}
+  - {debug: {nope: a}, failed_when: false}
+  - {assert: {that: nope}, failed_when: false}
+  - {assert: {that: "1"}, changed_when: true}
+  - {set_fact: {"a b": 1}, failed_when: false}
+  - {group_by: {}, failed_when: false}
+  - {copy: {dest: x}, failed_when: false}
+  - {copy: {src: nope, dest: x}, failed_when: false}
+  - {template: {src: nope, dest: x}, failed_when: false}
+  - {include_vars: {nope: 1}, failed_when: false}
+  - {fail: {nope: 1}, failed_when: false}
+  - {add_host: {}, failed_when: false}
+  - {set_stats: {data: 1}, failed_when: false}
+  - {debug: {var: 1 + 'a'}, failed_when: false}
+  - {debug: {msg: "{{ nope }}"}, failed_when: false}
+  - {assert: {that: nope}, until: false, retries: 1, delay: 0}
+  - {debug: {nope: a}, until: false, retries: 1, delay: 0}
+labels that read a fact of the item:
+  - {set_fact: {n: "{{ item }}"}, loop: [1, 2], loop_control: {label: "{{ n | default('none') }}"}}
+  - {set_fact: {m: "{{ item }}"}, loop: [1, 2], register: r, loop_control: {label: "{{ r is defined }}"}}
+  - {set_fact: {k: "{{ item }}"}, loop: [1, 2], loop_control: {label: "{{ k }}"}}
+delegates of a failed when:
+  - {debug: {}, delegate_to: b, when: nope}
+  - {debug: {}, delegate_to: b, when: nope, loop: [1]}
+  - {debug: {}, delegate_to: b, loop: "{{ nope }}"}
+  - {debug: {msg: "{{ nope }}"}, delegate_to: b}
+  - {fail: {}, delegate_to: b, loop: [1]}
+skipped under no_log:
+  - {debug: {}, when: false, no_log: true, register: r}
+  - {debug: {}, when: false, no_log: true, loop: [1], register: s}
+  - {ping: {}, when: false, no_log: true, loop: [1]}
+  - {ping: {}, no_log: true, loop: []}
+  - {ping: {}, no_log: true, loop: "{{ nope }}", when: false}
+  - {ping: {}, no_log: true, loop: "{{ nope }}"}
+  - debug: {var: "[r, s]"}
+slow lookups in keywords:
+  - name: "{{ lookup('pipe', 'echo p') }}"
+    fail: {}
+    vars: {"yes_": "{{ lookup('pipe', 'echo yes') }}"}
+    ignore_errors: "{{ yes_ }}"
+    ignore_unreachable: "{{ yes_ }}"
+    any_errors_fatal: "{{ yes_ }}"
+  - {name: "{{ lookup('pipe', 'echo q') }}", debug: {}, when: false}
+  - {debug: {}, loop: [], no_log: "{{ lookup('pipe', 'echo yes') }}"}
+blanks around names:
+  site.yml: [{hosts: a, name: " p ", roles: [r], tasks: [{name: " t ", debug: {}}, {name: "t {{ ' ' }}", debug: {}}]}]
+  roles/r/tasks/main.yml: [{name: " t ", debug: {}}]
+conditions that fail a result:
+  - {set_fact: {a: 1}, until: false, retries: 2, delay: 0, changed_when: nope}
+  - {group_by: {key: k}, failed_when: true}
+  - {add_host: {name: new}, until: false, retries: 1, delay: 0}
+  - debug: {var: "[groups.k, groups.all]"}
+what is not rendered:
+  site.yml:
+    - {debug: {msg: "U:a"}, module_defaults: {debug: {msg: "{{ nope }}"}}}
+    - {include_vars: v.yml, register: r}
+    - debug: {var: "[r is failed, {'a': [1]} | combine({'a': [1]}, list_merge='append')]"}
+  v.yml: {x: "{{ 1 + 'a' }}"}
+includes:
+  site.yml:
+    - hosts: a,b
+      name: "on {{ ansible_play_hosts }}"
+      ignore_errors: true
+      tasks:
+        - {include_tasks: i.yml, loop: [1], loop_control: {label: "{{ inventory_hostname }}"}}
+        - {include_tasks: i.yml, loop: [0, 2], when: item == 0 or nope}
+        - {include_tasks: i.yml, loop: [1], loop_control: {break_when: nope}}
+        - {block: [include_tasks: i.yml], environment: {A: "{{ nope }}"}}
+        - {block: [include_tasks: i.yml], delegate_to: "{{ nope }}"}
+        - {include_tasks: i.yml, no_log: true}
+        - {include_tasks: nope.yml, no_log: true}
+  i.yml: [meta: noop]
