@@ -103,11 +103,11 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     "a list `+` an undefined value": lambda at: at.core_says("concatenate list .not .{1,3}UndefinedMarker"),
     "`hostvars` in a variable": lambda at: at.core_says("hostvars.{1,3}is undefined"),
     "a block's name": lambda at: at.core_says("Error processing keyword .{1,2}name"),
-    "`delegate_to` with the loop variable": lambda at: at.we_skip and at.has("delegate_to", "item"),
+    "`delegate_to` uses the loop variable": lambda at: at.we_skip and at.has("delegate_to", "item"),
     "a loop that cannot be evaluated": lambda at: (
         at.we_skip and at.has(LOOP) and "item=" not in at.core.item + at.ours.item and "No items" not in at.ours.message
     ),
-    "over text that spells a list": lambda at: (
+    "over a string that holds": lambda at: (
         at.core_says("must resolve to a .*str") and "spells a list" in at.our_run.errors
     ),
     "`ignore_errors` as a template": lambda at: (
@@ -116,21 +116,19 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     "`run_once` as a template": lambda at: (
         at.core is NOTHING and at.has("run_once", "{{") and "'b1': 'no'" in str(at.project.files)
     ),
-    "a failed `run_once` task inside a block": _dropped_by_run_once,
-    "a `when` of a meta task": lambda at: at.core_ended and at.only_we_fail and at.has("meta"),
-    "missing files of a looped include": lambda at: at.only_we_fail and at.has(INCLUDE) and at.has(LOOP),
-    "a looped include of which one item fails": lambda at: (
+    "a `run_once` task fails in a block": _dropped_by_run_once,
+    "a meta task's `when`": lambda at: at.core_ended and at.only_we_fail and at.has("meta"),
+    "a looped include has missing files": lambda at: at.only_we_fail and at.has(INCLUDE) and at.has(LOOP),
+    "one item of a looped include fails": lambda at: (
         at.core.status == "included"
         and any(line.status == "failed" and line.banner == at.core.banner for line in at.core_run.of_host(at.core.host))
     ),
-    "a delegate that cannot be reached": lambda at: (
-        "unreachable" in at.core.status and "the delegate cannot" in at.ours.message
-    ),
-    "what an earlier task would have made": lambda at: (
+    "an unreachable delegate": lambda at: "unreachable" in at.core.status and "the delegate cannot" in at.ours.message,
+    "that an earlier task would create": lambda at: (
         at.core_says("is absent|not found") and "would have" in at.our_run.errors + at.ours.message
     ),
-    "`add_host` under the strategies": lambda at: at.core_ended and "bypasses the host loop" in at.core_run.errors,
-    "`meta: refresh_inventory` under free": lambda at: (
+    "`add_host` with the `free`": lambda at: at.core_ended and "bypasses the host loop" in at.core_run.errors,
+    "`meta: refresh_inventory` under `free`": lambda at: (
         at.core_ended
         and at.core_run.code < 0
         and not at.project.ordered
@@ -181,9 +179,9 @@ def _without_racing_banners(run: Told, project: Project) -> Told:
 
 
 DISPLAY: dict[str, Callable[[Told, Project], Told]] = {
-    "ansible-core's words": _without_error_words,
-    "group_by with blanks": _with_dashes,
-    "a templated task name under free": _without_racing_banners,
+    "worded differently": _without_error_words,
+    "`group_by` with spaces": _with_dashes,
+    "a templated task name under `free`": _without_racing_banners,
 }
 
 
