@@ -44,6 +44,10 @@ AS_ROOT = """
     - {command: pwd, become_user: t9, become_flags: "-i"}
     - mount: {path: /mnt/m9, src: tmpfs, fstype: tmpfs, state: unmounted, fstab: /root/fstab9}
     - user: {name: t9, state: absent}
+    - user: {name: t9}
+    - shell: cp -r ~deploy/.ssh ~t9 && chown -R t9 ~t9
+    - {ping: , become: false, vars: {ansible_user: t9}}
+    - user: {name: t9, state: absent, remove: true}
     - assert: {that: [number.stdout == '4567', "'games' in member.stdout"]}
 """
 

@@ -12,6 +12,8 @@ import time
 from pyplay.remote.module_utils import files
 
 _SECONDS_PER_DAY = 86400
+_USER_BUSY = 8  # exit status of usermod and userdel
+_LOGOUT_SECONDS = 20  # systemd stops a user's manager 10 s after the last logout: logind.conf(5), UserStopDelaySec
 
 
 def choose(module: object) -> "ShadowUtils":
@@ -21,6 +23,22 @@ def choose(module: object) -> "ShadowUtils":
     if module.find_program("useradd") is None and module.find_program("adduser") is not None:
         return BusyBox(module)
     return ShadowUtils(module)
+
+
+def _wait_for_logout(complaint: str) -> bool:
+    """Wait until the process that `complaint` names has ended, if it is what a login leaves; return whether it has."""
+    pid = re.search(r"(\d+)\s*$", complaint)
+    deadline = time.monotonic() + _LOGOUT_SECONDS
+    while pid and time.monotonic() < deadline:
+        try:
+            with open("/proc/%s/comm" % pid.group(1), "rb") as file:
+                if file.read().strip() not in (b"systemd", b"(sd-pam)", b"sshd", b"sshd-session"):
+                    return False
+        except OSError:
+            time.sleep(0.5)  # its helpers follow it
+            return True
+        time.sleep(0.1)
+    return False
 
 
 class ShadowUtils:
@@ -41,6 +59,8 @@ class ShadowUtils:
         path = self.module.find_program("l" + program) if local else None
         path = path or self.module.find_program(program, required=True)
         rc, out, err = self.module.run_command([path] + list(words), **how)
+        if rc == _USER_BUSY and _wait_for_logout(err):
+            rc, out, err = self.module.run_command([path] + list(words), **how)
         if rc != 0:
             reason = (err or out).strip() or "%s ended with status %d" % (path, rc)
             self.module.fail(reason, name=self.args["name"], **self._status(rc))

@@ -102,10 +102,11 @@ class Connections:
         Who was refused there as an unknown user may be known afterwards.
         """
         here = [key for key in self._runners if _same_host(key.connection, own.connection)]
-        gone = [key for key in here if key != own and departs(_user_of(key)) and _idle(self._runners[key])]
+        logins = {key.connection for key in here if departs(key.connection.user or "")} - {own.connection}
+        leaving = [key for key in here if key != own and (departs(_user_of(key)) or key.connection in logins)]
+        gone = [key for key in leaving if _idle(self._runners[key])]
         shut = [self._runners.pop(key) for key in gone]
         await asyncio.gather(*(_shut(starting) for starting in shut), return_exceptions=True)
-        logins = {key.connection for key in gone if key.become is None} - {own.connection}
         used = {key.connection for key in self._runners}
         await self._close_those([options for options in logins if options not in used and options.kind != "local"])
         for key, error in list(self._refused.items()):
