@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import sys
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from projects import differences, needs_oracle, play, run_both
+from projects import differences, needs_oracle, play, run, run_both
+
+from pyplay.playbook import keywords
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -55,3 +58,37 @@ def test_plays(tmp_path: Path) -> None:
     plays = [{**play(SHOWS, {"command": "true", "notify": "h"}), "handlers": [{"name": "h", "debug": {"msg": "h"}}], keyword: OMIT}
              for keyword in OF_PLAYS]  # fmt: skip
     assert not differences(*run_both({"site.yml": plays}, tmp_path))
+
+
+def test_every_keyword_on_every_level_may_be_omitted(tmp_path: Path) -> None:
+    """More than ansible-core takes: it fails for most of those that are no text on blocks and roles."""
+    names = {*AROUND, *OF_TASKS, *OF_PLAYS} - {"name", "gather_facts"}
+    names |= {"any_errors_fatal", "become_exe", "become_flags", "debugger", "delay", "delegate_facts", "fact_path"}
+    names |= {
+        "notify",
+        "gather_subset",
+        "gather_timeout",
+        "poll",
+        "port",
+        "retries",
+        "run_once",
+        "throttle",
+        "validate_argspec",
+    }
+
+    def outcome(omitted: set[str], control: set[str]) -> Any:
+        def on(level: Any) -> dict[str, str]:
+            return dict.fromkeys(omitted & keywords.keywords_of(level).keys(), OMIT)
+
+        task = {"debug": {}, "changed_when": True, "loop": [1, 2], "loop_control": dict.fromkeys(control, OMIT)}
+        tasks = [task, {**task, **on(keywords.TASK)}, {"block": [task], **on(keywords.BLOCK)}]
+        plays = [play(*tasks, roles=[{"role": "r", **on(keywords.ROLE)}]), play(task, **on(keywords.PLAY))]
+        return run(
+            [sys.executable, "-m", "pyplay"], {"site.yml": plays, "roles/r/tasks/main.yml": [task]}, tmp_path, ()
+        )
+
+    plain = outcome(set(), set())
+    assert plain.code == 0
+    assert not differences(
+        plain, outcome(names, {"label", "pause", "extended", "extended_allitems", "index_var", "loop_var"})
+    )

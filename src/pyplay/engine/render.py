@@ -37,7 +37,8 @@ class Renderer:
         """Give a boolean keyword rendered; unset is false. Raises PlaybookError for what is no boolean."""
         if raw is None or isinstance(raw, bool):
             return bool(raw)
-        return truth(self.keyword(raw, keyword, host, task), keyword, origin_of(raw) or self._play.origin)
+        value = self.keyword(raw, keyword, host, task)
+        return value is not OMIT and truth(value, keyword, origin_of(raw) or self._play.origin)
 
     def may_be_set(self, task: Task, keyword: str, host: str, *, default: bool) -> bool:
         """Give a flag of `task`; one that cannot be rendered, as it may name the loop's item, counts as set."""

@@ -205,6 +205,8 @@ def notifications_of(templar: Templar, task: Task) -> tuple[str, ...]:
     names: list[str] = []
     for raw in task.notify:
         value = templar.resolve(raw)
+        if value is OMIT:
+            continue
         names.extend(str(name) for name in (value if isinstance(value, (list, tuple)) else [value]) if name)  # pyright: ignore[reportUnknownArgumentType, reportUnknownVariableType]  # names
     return tuple(names)
 

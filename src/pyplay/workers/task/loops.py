@@ -8,10 +8,12 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.fields import NAMES, invalid_name, is_variable_name
+from pyplay.playbook.model import LoopControl
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import TemplateKey, origin_of
-from pyplay.startup.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.lazy import LazyMap
+from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
 from pyplay.workers.contract.values import number, resolve_keyword, truth
@@ -19,7 +21,7 @@ from pyplay.workers.contract.values import number, resolve_keyword, truth
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from pyplay.playbook.model import LoopControl, Task
+    from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
 
 _SPELLED = (
@@ -83,6 +85,7 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
     control = task.loop_control
     if control is None:
         return Loop(items, warnings=warnings + _shadowing("item", templar))
+    control = _without_omitted(control, templar)
     loop_var = _name(control, templar, control.loop_var, "loop_var")
     number(resolve_keyword(templar, control.pause, "pause"), "pause")
     return Loop(
@@ -93,6 +96,16 @@ def evaluate_loop(task: Task, templar: Templar) -> Loop:
         allitems=truth(resolve_keyword(templar, control.extended_allitems, "extended_allitems"), "extended_allitems"),
         warnings=warnings + _shadowing(loop_var, templar),
     )
+
+
+def _without_omitted(control: LoopControl, templar: Templar) -> LoopControl:
+    """Return `control` with the defaults in place of what renders to `omit`."""
+    omitted = {
+        name: getattr(LoopControl(), name)
+        for name in ("loop_var", "index_var", "pause", "extended", "extended_allitems")
+        if isinstance(raw := getattr(control, name), str) and resolve_keyword(templar, raw, name) is OMIT
+    }
+    return replace(control, **omitted) if omitted else control
 
 
 def _with_rendered_keys(item: Any, templar: Templar) -> Any:

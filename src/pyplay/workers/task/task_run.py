@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, TypeAlias
 from pyplay.actions.base import ASKS
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.startup.dataclass import replace
+from pyplay.templating.omit import OMIT
 from pyplay.templating.syntax import is_template
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, TaskResult
@@ -242,7 +243,8 @@ class TaskRun:
         control = self._task.loop_control
         if control is None or not control.pause:
             return
-        seconds = number(await self._context.evaluator.run(self._base.resolve, control.pause), "pause")
+        pause = await self._context.evaluator.run(self._base.resolve, control.pause)
+        seconds = 0 if pause is OMIT else number(pause, "pause")
         if seconds > 0:
             await self._context.sleep(seconds)
 
@@ -259,11 +261,12 @@ class TaskRun:
         templar = self._base.with_vars({**earlier, **registered, **item_vars})
         earlier.update(overlay)
         try:
-            return await self._context.evaluator.run(templar.resolve, control.label)
+            label = await self._context.evaluator.run(templar.resolve, control.label)
         except AuthorError as error:
             warning = f"the loop's label cannot be rendered: {explain(error)}"
             found.result["warnings"] = [*(found.result.get("warnings") or ()), warning]
             return item
+        return item if label is OMIT else label
 
     async def _breaks(self, found: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
         """Tell whether `break_when` ends the loop after this item."""
