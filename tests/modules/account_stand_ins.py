@@ -195,10 +195,15 @@ def pw(verb: str, words: list[str]) -> None:
             change("master.passwd", name, {1: sys.stdin.readline().rstrip("\n")})
 
 
+def luseradd(options: Options, words: list[str]) -> None:
+    """Be libuser's, which has fewer options."""
+    useradd(options, words)
+
+
 KNOWN = {
     adduser: "h:g:s:G:SDHu:k:", deluser: "", addgroup: "g:S", delgroup: "", passwd: "lu", chpasswd: "e",
     useradd: "u:og:NG:c:d:s:Z:e:mk:K:Mr", usermod: "u:og:aG:c:d:ms:Z:e:LU", userdel: "fr",
-    groupadd: "g:orK:", groupmod: "g:o", groupdel: "f",
+    groupadd: "g:orK:", groupmod: "g:o", groupdel: "f", luseradd: "rc:d:k:s:u:g:Mn",
 }  # fmt: skip
 
 

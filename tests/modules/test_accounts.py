@@ -219,3 +219,11 @@ def test_a_program_that_refuses_is_told_with_its_words(module: RunModule, family
     (top / "bin/useradd").write_text("#!/bin/sh\necho useradd: no >&2; exit 4\n")
     result = module("user", name="ann", local=True, **HOME)
     assert (result["rc"], result["name"], result["msg"]) == (4, "ann", "useradd: no")
+
+
+def test_libuser_gets_only_options_that_it_has(module: RunModule, family: Callable[[str], Path]) -> None:
+    top = family("shadow")
+    (top / "bin/luseradd").write_text((top / "bin/useradd").read_text().replace(" useradd ", " luseradd "))
+    (top / "bin/luseradd").chmod(0o755)
+    assert module("user", name="staff", local=True, groups=["wheel"], **HOME)["changed"] is True
+    assert (top / "log").read_text().splitlines() == ["luseradd -d /nowhere/ann -n -M staff", "usermod -G wheel staff"]

@@ -22,7 +22,7 @@ def choose(module: object) -> "ShadowUtils":
         return Pw(module)
     if module.find_program("useradd") is None and module.find_program("adduser") is not None:
         return BusyBox(module)
-    return ShadowUtils(module)
+    return LibUser(module) if module.args["local"] else ShadowUtils(module)
 
 
 def _wait_for_logout(complaint: str) -> bool:
@@ -42,7 +42,7 @@ def _wait_for_logout(complaint: str) -> bool:
 
 
 class ShadowUtils:
-    """useradd, usermod, groupadd and so on, of nearly every Linux; libuser's where `local` is asked for."""
+    """useradd, usermod, groupadd and so on, of nearly every Linux."""
 
     ages = True  # can set the ages of passwords
     login_classes = False
@@ -55,9 +55,7 @@ class ShadowUtils:
 
     def run(self, program: str, *words: str, **how: object) -> None:
         """Run a program for a change; fails where it says no."""
-        local = program.startswith(("user", "group")) and self.args["local"]
-        path = self.module.find_program("l" + program) if local else None
-        path = path or self.module.find_program(program, required=True)
+        path = self.module.find_program(program, required=True)
         rc, out, err = self.module.run_command([path] + list(words), **how)
         if rc == _USER_BUSY and _wait_for_logout(err):
             rc, out, err = self.module.run_command([path] + list(words), **how)
@@ -152,6 +150,45 @@ class ShadowUtils:
     def set_ages(self, name: str, words: list) -> None:
         """Set ages of the password, given as chage's words."""
         self.run("chage", *words + [name])
+
+
+class LibUser(ShadowUtils):
+    """For `local`: luseradd and lgroupadd, which add a name even if a directory has it too.
+
+    They have few options. All else is left to shadow-utils, which changes the same files.
+    """
+
+    def _suffices(self, program: str, *lacking: str) -> bool:
+        wanted = self.args["non_unique"] or any(self.args[option] is not None for option in lacking)
+        return not wanted and self.module.find_program(program) is not None
+
+    def add_group(self, name: str) -> None:
+        """Make a group."""
+        if self._suffices("lgroupadd", "gid_min", "gid_max"):
+            self.run("lgroupadd", *self._number("gid", "-g") + (["-r"] if self.args["system"] else []) + [name])
+        else:
+            super().add_group(name)
+
+    def add_user(self, name: str, change: dict, own_group: bool) -> None:
+        """Make a user, then set what luseradd cannot."""
+        if not self._suffices("luseradd", "uid_min", "uid_max", "umask"):
+            super().add_user(name, change, own_group)
+            return
+        args = self.args
+        words = self._number("uid", "-u") + (["-r"] if args["system"] else [])
+        for key, letter in (("group", "-g"), ("comment", "-c"), ("home", "-d"), ("shell", "-s")):
+            if key in change:
+                words += [letter, change[key]]
+        if "group" not in change and not own_group:
+            words.append("-n")
+        if not args["create_home"]:
+            words.append("-M")
+        elif args["skeleton"] is not None:
+            words += ["-k", args["skeleton"]]
+        self.run("luseradd", *words + [name])
+        rest = {key: change[key] for key in ("groups", "seuser", "expires") if key in change}
+        if rest:
+            self.change_user(name, dict(rest, append=False))
 
 
 class BusyBox(ShadowUtils):
