@@ -50,6 +50,9 @@ def answers(**options: Any) -> Answers:
         pytest.param({"password": "1", "pkcs11_provider": "/p"}, "ops@203.0.113.1's password: ", "", None, id="a PIN is no password"),
         pytest.param({"password": "pw"}, "Allow use of key /k?", "confirm", None, id="nobody can confirm"),
         pytest.param({"password": "pw"}, "Confirm user presence for key", "none", None, id="a notice"),
+        pytest.param({"passphrase": "pp"}, "(ops@203.0.113.1) Enter passphrase for key '/k': ", "", None, id="a server gets no passphrase"),
+        pytest.param({"password": "1", "pkcs11_provider": "/p"}, "(ops@203.0.113.1) Enter PIN for 'card': ", "", None, id="a server gets no PIN"),
+        pytest.param({}, f"(ops@203.0.113.1) {KEY_PROMPT}", "", None, id="a server asks about no host key"),
         pytest.param({}, KEY_PROMPT, "", "no", id="an unknown key without anybody to ask"),
     ],
 )  # fmt: skip

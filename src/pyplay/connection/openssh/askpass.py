@@ -87,11 +87,15 @@ class Answers:
 
     async def answer(self, kind: str, prompt: str) -> str | None:
         """Give the line that answers `prompt`, None for a refusal. `kind` is SSH_ASKPASS_PROMPT's."""
-        if "(yes/no" in prompt:
+        of_server = prompt.startswith("(")  # ssh puts `(user@host)` before what a server asks, since 8.5
+        if "(yes/no" in prompt and not of_server:
             return await self._host_key(prompt)
         if kind or self._is_elsewhere(prompt):
             self.unanswered = prompt
             return None
+        if of_server:  # whatever it says: a key's passphrase and a card's PIN never leave the controller
+            password = None if re.search(r"\bPIN\b", prompt) else self._password(pin=False)
+            return self._once("password", password, prompt)
         if "passphrase" in prompt.lower():
             return await self._passphrase(prompt)
         pin = re.search(r"\bPIN\b", prompt) is not None
