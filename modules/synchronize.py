@@ -51,6 +51,7 @@ OPTIONS = {
 }
 
 MARK = "<<CHANGED>>"
+MOST_OUTPUT = 1 << 27  # bytes: rsync passes on whatever the other side writes, and this may be the controller
 
 
 def is_remote(path):
@@ -113,7 +114,8 @@ def command(args, program, check):
     words += args["rsync_opts"]
     if args["quiet"]:
         words.append("--quiet")
-    return words + ["--out-format=" + MARK + "%i %n%L", args["src"], args["dest"]]
+    paths = ["./" + path if path.startswith("-") else path for path in (args["src"], args["dest"])]  # never options
+    return words + ["--out-format=" + MARK + "%i %n%L"] + paths
 
 
 def spell(word):
@@ -130,7 +132,7 @@ def run(module):
     program = module.find_program(args["_local_rsync_path"], required=True)
     words = command(args, program, module.check_mode)
     shown = " ".join(spell(word) for word in words)
-    rc, out, err = module.run_command(words)
+    rc, out, err = module.run_command(words, most=MOST_OUTPUT)
     if rc != 0:
         module.fail((err or out).strip(), rc=rc, cmd=shown, stdout=out, stderr=err)
     clean = out.replace(MARK, "")

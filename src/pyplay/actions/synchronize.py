@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import os
 import shlex
-import subprocess
 import sys
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import search
@@ -15,17 +15,23 @@ from pyplay.actions.normal import module_name
 from pyplay.actions.options import boolean, text
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.connection.login.names import check_login
+from pyplay.shipping.result import CallResult, parse_result
 from pyplay.shipping.search import builtin_directory
+from pyplay.source.text import Trusted
+from pyplay.startup.dataclass import replace
+from pyplay.startup.patterns import late_pattern
 from pyplay.templating.own_variables import read_option
+from pyplay.variables.trust import resolve_told
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Awaitable, Callable, Mapping
 
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
 
 _BECOME = ("sudo", "doas")
 _PULL = "pull"
+_VARIABLE = late_pattern(r"\$\{?([A-Za-z0-9_]+)")
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
@@ -35,6 +41,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     """
     if not call.args.get("src") or not call.args.get("dest"):
         raise ActionFailed("missing required arguments: src and dest are both needed")
+    await call.render(_check_expansion, call)
     connection, become = await call.remote.route()
     name = module_name(call.task)
     if call.delegate is None:
@@ -42,15 +49,15 @@ async def run(call: ActionCall) -> dict[str, Any]:
             return await call.remote.module(name, _with_local_paths(call, both=True))
         args = _with_local_paths(call)
         if connection.kind in LOGIN_KINDS:
-            return await call.render(_here, call, _over_ssh(args, connection, become))
-        return await call.render(_through_engine, call, args, connection, become)
+            return await _here(call, _over_ssh(args, connection, become))
+        return await _through_engine(call, args, connection, become)
     if call.delegate == call.host:
         return await call.remote.module(name, call.args)
     there = await call.render(_of_the_host, call)
     return await call.remote.module(name, _towards(call.args, there))
 
 
-def _through_engine(
+async def _through_engine(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
     """Have rsync start its other half in a container, pod or root."""
@@ -63,21 +70,50 @@ def _through_engine(
     words = [*entry.words, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
     given = _through(args, {"host": connection.kind}, become)
     given["rsync_opts"] = ["--rsh=" + shlex.join(words), *(given.get("rsync_opts") or ())]
-    return _here(call, given, entry.environment)
+    return await _here(call, given, entry.environment)
 
 
-def _here(call: ActionCall, args: Mapping[str, Any], environment: Mapping[str, str] | None = None) -> dict[str, Any]:
-    """Run the module as a program of the controller: it starts rsync and reads what that prints."""
-    given = {**args, "_ansible_check_mode": call.check_mode, "_ansible_diff": call.diff}
+async def _here(
+    call: ActionCall, args: Mapping[str, Any], environment: Mapping[str, str] | None = None
+) -> dict[str, Any]:
+    """Run the module as a program of the controller: it starts rsync and reads what that prints.
+
+    Other hosts go on meanwhile, and cancelling ends it. It has no terminal on which the host's sshd could prompt.
+    """
+    from pyplay.connection.local import LocalConnection  # noqa: PLC0415  # checking a playbook does not need it
+
+    module_args = {**args, "_ansible_check_mode": call.check_mode, "_ansible_diff": call.diff}
     program = [sys.executable, str(builtin_directory() / "synchronize.py")]
-    text = json.dumps({"ANSIBLE_MODULE_ARGS": given}, default=str)
-    done = subprocess.run(
-        program, input=text.encode(), capture_output=True, check=False, env={**os.environ, **(environment or {})}
-    )
+    options, _ = await call.remote.route()
+    controller = LocalConnection(replace(options, directory=None))
     try:
-        return cast("dict[str, Any]", json.loads(done.stdout))
-    except ValueError:
-        raise ActionFailed(f"rsync could not be run here: {done.stderr.decode(errors='replace').strip()}") from None
+        process = await controller.start(program, environment={**os.environ, **(environment or {})})
+        process.write(json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, default=str).encode())
+        process.write_eof()
+        out, errors, status = await asyncio.gather(_all(process.read), _all(process.read_error), process.wait())
+    finally:
+        await controller.close()
+    return parse_result(CallResult(status, out, errors))
+
+
+async def _all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
+    pieces: list[bytes] = []
+    while piece := await read(1 << 16):
+        pieces.append(piece)
+    return b"".join(pieces)
+
+
+def _check_expansion(call: ActionCall) -> None:
+    """Raise ActionFailed if data may have put `$NAME` into a path: rsync would tell the host the variable's value."""
+    for option in ("src", "dest"):
+        path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
+        names = [name for name in _VARIABLE.findall(path) if call.delegate or name in os.environ]
+        written: list[str] = _VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
+        if names and not set(names) <= set(written) and resolve_told(raw, call.templar)[1]:
+            raise ActionFailed(
+                f"{option} names an environment variable and was made of a result or a fact: {path}. "
+                "If the variable is meant, write lookup('env', 'NAME') instead"
+            )
 
 
 def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]:
@@ -134,7 +170,8 @@ def _towards(args: Mapping[str, Any], there: Mapping[str, Any]) -> dict[str, Any
 
 
 def _remote_path(path: str, there: Mapping[str, Any], *, named: bool) -> str:
-    if path.startswith("rsync://") or ":" in path.split("/", 1)[0]:
+    """Return `path` on the host `there`. A colon in it names no other host: the path may be the host's own word."""
+    if path.startswith("rsync://"):
         return path
     host = str(there["host"])
     host = f"[{host}]" if ":" in host else host

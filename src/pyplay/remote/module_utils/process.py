@@ -55,6 +55,7 @@ def run(
     pass_fds: tuple = (),
     started: object = None,
     prompt: object = None,
+    most: object = None,
 ) -> tuple:
     r"""Run a program and give (exit status, stdout, stderr).
 
@@ -65,7 +66,7 @@ def run(
     The call ends when the program itself has ended, not when its output is closed: a daemon that it started may hold
     that open for ever. `started` is called with the Popen object. Raises OSError where it cannot be started, TimedOut
     after `timeout` seconds, Prompted where its standard output matches `prompt` (a pattern of bytes) and no `stdin` is
-    there.
+    there, OSError once it has written more than `most` bytes.
     """
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})
@@ -81,7 +82,7 @@ def run(
     try:
         if started is not None:
             started(child.popen)
-        out, err = _talk(child, stdin, timeout, prompt if stdin is None else None)
+        out, err = _talk(child, stdin, timeout, prompt if stdin is None else None, most)
     except BaseException:
         child.kill()
         child.wait()
@@ -93,9 +94,9 @@ def run(
     return child.returncode, out.decode("utf-8", "backslashreplace"), err.decode("utf-8", "backslashreplace")
 
 
-def _talk(child: object, stdin: object, timeout: object, prompt: object) -> tuple:
+def _talk(child: object, stdin: object, timeout: object, prompt: object, most: object) -> tuple:
     """Feed `stdin`, collect both outputs until the child has ended; gives them as bytes."""
-    parts = {child.stdout: [], child.stderr: []}
+    parts = {child.stdout: bytearray(), child.stderr: bytearray()}
     pending = memoryview(stdin or b"")
     limit = None if timeout is None else time.monotonic() + timeout
     poll, left = select.poll(), set(parts)
@@ -124,8 +125,7 @@ def _talk(child: object, stdin: object, timeout: object, prompt: object) -> tupl
             if ended:
                 break
             ended = child.poll() is not None
-        if prompt is not None and prompt.search(b"".join(parts[child.stdout])):
-            raise Prompted(b"".join(parts[child.stdout]))
+        _check_output(parts[child.stdout], parts[child.stderr], prompt, most)
         if limit is not None and time.monotonic() > limit:
             raise TimedOut(110, "still running after %s seconds" % timeout)
     if limit is None:
@@ -134,7 +134,15 @@ def _talk(child: object, stdin: object, timeout: object, prompt: object) -> tupl
         if time.monotonic() > limit:
             raise TimedOut(110, "still running after %s seconds" % timeout)
         time.sleep(_BETWEEN)
-    return b"".join(parts[child.stdout]), b"".join(parts[child.stderr])
+    return bytes(parts[child.stdout]), bytes(parts[child.stderr])
+
+
+def _check_output(out: bytearray, err: bytearray, prompt: object, most: object) -> None:
+    """Raise Prompted if the program asks for input, OSError if it has written more than `most` bytes."""
+    if prompt is not None and prompt.search(out):
+        raise Prompted(bytes(out))
+    if most is not None and len(out) + len(err) > most:
+        raise OSError(27, "it wrote more than %d bytes" % most)
 
 
 def _feed(number: int, pending: memoryview) -> memoryview:
@@ -147,12 +155,11 @@ def _feed(number: int, pending: memoryview) -> memoryview:
         return pending
 
 
-def _take(number: int, parts: list) -> bool:
+def _take(number: int, output: bytearray) -> bool:
     """Read what is there; false at the end of the stream."""
     try:
         data = os.read(number, 65536)
     except BlockingIOError:
         return True
-    if data:
-        parts.append(data)
+    output.extend(data)
     return bool(data)
