@@ -118,3 +118,9 @@ def test_a_program_that_writes_for_ever_before_its_first_word_is_given_up_at_onc
         drive(go(), 20)
     assert time.monotonic() - begin < 10
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
+
+
+def test_empty_frames_count_as_output(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("pyplay.shipping.session.MAX_OUTPUT", 10_000)
+    with pytest.raises(RunnerError, match="wrote more than"):
+        call_it(tmp_path, "called()\nwhile True: out(frame(OUT, 1))")

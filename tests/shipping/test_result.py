@@ -252,3 +252,21 @@ def test_a_result_is_nested_only_so_deep(opening: str, closing: str, times: int)
     deep = 1 + times * len(closing) > LEVELS
     assert bool(result.get("failed")) == deep
     assert not deep or result["msg"] == "the module's result is nested more than 100 levels deep"
+
+
+@pytest.mark.parametrize(
+    ("before", "result", "reason"),
+    [
+        ("", {"a": [[]] * 60}, "100 values"),
+        ('an open "\n', {"a": ["\\"] * 200}, "100 values"),
+        ("", {"stdout": "a\n" * 101}, "100 lines"),
+        ("", {"stderr": "\u2028" * 101}, "100 lines"),
+        ("", {"stdout": json.dumps([{"a": "b"}] * 200)}, ""),
+    ],
+)
+def test_a_result_of_too_many_members_is_refused(
+    monkeypatch: pytest.MonkeyPatch, before: str, result: dict[str, Any], reason: str
+) -> None:
+    monkeypatch.setattr("pyplay.shipping.result.MEMBERS", 100)
+    parsed = parse_result(CallResult(0, (before + json.dumps(result)).encode(), b""))
+    assert reason in parsed["msg"] if reason else parsed == result

@@ -160,3 +160,11 @@ def test_hundreds_of_secrets_cost_little() -> None:
         return texts
 
     assert is_linear(lambda size: work(size // 16), small=256)
+
+
+def test_many_parts_of_an_output_with_a_secret_are_not_secrets() -> None:
+    texts = SecretTexts()
+    texts.add("wombat-bilby")
+    output = "-".join(map(str, range(10_000, 200_000))) + "-wombat-bilby"
+    texts.derive([output], output.split("-"))
+    assert list(texts) == ["wombat-bilby", "wombat", "bilby"]

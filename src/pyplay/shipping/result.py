@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 import json
+from itertools import islice
 from typing import Any, cast
 
 from pyplay.shipping.sanitizer import checked
 from pyplay.startup.dataclass import dataclass
+from pyplay.startup.patterns import late_pattern
 
 IN_VAIN = 8  # how often the length of the output may be read without finding an object
 AT_LEAST = 1 << 20  # characters that may be read in vain in any case
 LEVELS = 100
 """How deep a result may be nested: others walk it by recursion, and indent each line by its level."""
+MEMBERS = 5_000_000
+"""How many values, or lines of output, a result may have: each takes about 70 bytes, in several processes."""
+_MEMBER = late_pattern(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
+_LINE_ENDS = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,13 +37,16 @@ def parse_result(call: CallResult) -> dict[str, Any]:
     the object: a status other than 0, of which it says nothing, is told as a warning as well.
     """
     text = call.stdout.decode("utf-8", "surrogateescape")
+    if _too_many_members(text):
+        return _refused(call, f"has more than {MEMBERS} values")
     found = _find_object(text)
     if found is None:
         return _no_answer(call, text)
     result, around = found
     if _too_deep(result, text):
-        msg = f"the module's result is nested more than {LEVELS} levels deep"
-        return {"failed": True, "changed": False, "msg": msg, "rc": call.rc}
+        return _refused(call, f"is nested more than {LEVELS} levels deep")
+    if has_too_many_lines(result):
+        return _refused(call, f"has more than {MEMBERS} lines of output")
     checked(result)
     if around:
         _warn(result, f"the module wrote more than its result: {_short(around)}")
@@ -48,6 +57,25 @@ def parse_result(call: CallResult) -> dict[str, Any]:
             f"the module ended with status {call.rc}, its result does not say why" + (f": {said}" if said else ""),
         )
     return result
+
+
+def has_too_many_lines(result: dict[str, Any]) -> bool:
+    """Whether `stdout_lines` or `stderr_lines` of `result` would have more than MEMBERS members."""
+    return any(
+        isinstance(text, str) and len(text) > MEMBERS and sum(map(text.count, _LINE_ENDS)) > MEMBERS
+        for text in (result.get("stdout"), result.get("stderr"))
+    )
+
+
+def _too_many_members(text: str) -> bool:
+    """Whether `text` has more than MEMBERS commas and opening brackets outside of JSON's strings."""
+    if len(text) <= MEMBERS or sum(map(text.count, ",[{")) <= MEMBERS:
+        return False
+    return next(islice(_MEMBER.finditer(text), MEMBERS, None), None) is not None
+
+
+def _refused(call: CallResult, reason: str) -> dict[str, Any]:
+    return {"failed": True, "changed": False, "msg": f"the module's result {reason}", "rc": call.rc}
 
 
 def _warn(result: dict[str, Any], text: str) -> None:

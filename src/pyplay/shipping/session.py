@@ -26,6 +26,7 @@ WINDOW = 16  # pieces under way to a module that takes them slowly
 SPARE = 16  # contents that a module may ask for beside those that it is offered, twice each
 EAGER = 1 << 16
 MAX_OUTPUT = 1 << 28
+LEAST_FRAME = 64  # bytes that a frame of output counts for: keeping an empty one takes memory, too
 MAX_ERRORS = 1 << 24  # bytes that a Runner may write to standard error, which is for its last words alone
 HEARTBEAT = 30.0
 GRACE = 30.0
@@ -363,7 +364,7 @@ class RunnerSession:
                 raise _unasked(frame)
 
     def _collect(self, call: _Call, frame: Frame) -> None:
-        call.size += len(frame.body)
+        call.size += max(len(frame.body), LEAST_FRAME)
         if call.size > MAX_OUTPUT:
             self._write(encode_frame(Kind.CANCEL, frame.call))
             call.answer.set_exception(RunnerError(f"the module wrote more than {MAX_OUTPUT} bytes"))

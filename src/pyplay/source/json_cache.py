@@ -59,7 +59,11 @@ class JsonCache:
 
     def save(self, key: str, value: Any) -> None:
         """Keep the value of `key`; what was kept before is replaced at once. Raises OSError."""
-        text = json.dumps({_PAYLOAD: json.dumps(value, default=_simple)})
+        try:
+            payload = json.dumps(value, default=_simple)
+        except TypeError:  # a date or bytes as a key
+            payload = json.dumps(_plain(value), default=_simple, skipkeys=True)
+        text = json.dumps({_PAYLOAD: payload})
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
         handle, temporary = tempfile.mkstemp(dir=self.directory, prefix=".pyplay-")
         try:

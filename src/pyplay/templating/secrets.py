@@ -23,6 +23,7 @@ DERIVED = 1000
 """Up to this number it is remembered what was made of secrets: templates may make another one for each host."""
 FRESH = 300
 """Forms of secrets that are looked for one by one; where there are more, a pattern is made of all."""
+_SEARCHED = 1 << 28  # characters that are searched for the parts of one result
 _DEPTH = 20  # levels of a container that are looked into
 
 
@@ -66,9 +67,10 @@ class SecretTexts:
         rest = [self._rest_of(text) for text in before]
         if rest == before:
             return
-        for text in _texts_of(result):
-            seen = len(text) < SHORTEST or any(text in part for part in rest)
-            if not seen and self._derived < DERIVED and self._rest_of(text) == text:
+        for text in _not_within("\0".join(rest), _texts_of(result)):
+            if self._derived >= DERIVED:
+                break
+            if self._rest_of(text) == text:
                 self._derived += 1
                 self.add(text)
 
@@ -101,6 +103,26 @@ class SecretTexts:
         for form in sorted(self._fresh, key=len, reverse=True) if self._fresh else ():  # none has an older one in it
             text = text.replace(form, MASK)
         return text
+
+
+def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
+    """Yield those of `texts` that are long enough to be masked and are no part of `whole`.
+
+    A host may have written both, so the work is bounded: parts mostly come in order and are searched from the last one
+    on. Once too much was searched, the remaining texts count as no parts, which masks more rather than less.
+    """
+    at, left = 0, _SEARCHED + 8 * len(whole)
+    for text in dict.fromkeys(texts):
+        if len(text) < SHORTEST:
+            continue
+        place = whole.find(text, at) if left > 0 else -1
+        left -= len(whole) if place < 0 else place - at
+        if place < 0 < left:
+            place = whole.find(text)
+        if place < 0:
+            yield text
+        else:
+            at = place
 
 
 def _texts_of(value: Any, depth: int = _DEPTH) -> list[str]:

@@ -79,7 +79,7 @@ class LogWriter:
 
         Values that are the very object of the change before are not written again.
         """
-        host = delta.host.encode("utf-8", "surrogateescape")
+        host = delta.host.encode("utf-8", "surrogatepass")
         if self._last is not None and self._last[0] is delta.values:
             number, payload = _NUMBERS[delta.layer] | _REFERS, self._last[1]
         else:
@@ -126,7 +126,7 @@ class LogReader:
             assert self._map is not None  # noqa: S101  # position is beyond 0 here
             size, host_size, number = _HEADER.unpack_from(self._map, self.position)
             start = self.position + _HEADER.size + host_size
-            host = self._map[start - host_size : start].decode("utf-8", "surrogateescape")
+            host = self._map[start - host_size : start].decode("utf-8", "surrogatepass")
             self.position = start + size
             if number & _REFERS:
                 start, size = _REFERENCE.unpack_from(self._map, start)

@@ -12,6 +12,7 @@ from jinja2 import Undefined, pass_environment
 
 from pyplay.inventory.trust import plain
 from pyplay.templating.filters.aliases import check_aliases
+from pyplay.templating.filters.bounds import check_bounds
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import (
     is_lazy_sequence,
@@ -125,6 +126,7 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
         raise FilterError(
             f"{shown(value)} is no JSON: {_lower(error.msg)} at line {error.lineno}, column {error.colno}"
         ) from error
+    check_bounds(found)
     if _may_hold_surrogates(value):
         _refuse_surrogates(found)
     return plain(found) if profile in _MARKED else found
@@ -224,6 +226,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
     except yaml.YAMLError as error:
         raise FilterError(f"{_yaml_fault(error)}") from error
     check_aliases(data, value)
+    check_bounds(data)
     return data
 
 
@@ -238,6 +241,7 @@ def from_yaml_all(value: Any) -> Any:
     except yaml.YAMLError as error:
         raise FilterError(f"{_yaml_fault(error)}") from error
     check_aliases(documents, value)
+    check_bounds(documents)
     return documents
 
 

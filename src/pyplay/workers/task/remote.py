@@ -14,7 +14,7 @@ from pyplay.actions.registry import find_action
 from pyplay.connection.base import PLAIN_SHELL
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
-from pyplay.shipping.result import parse_result
+from pyplay.shipping.result import MEMBERS, has_too_many_lines, parse_result
 from pyplay.shipping.search import needs_action
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
@@ -172,6 +172,8 @@ class TaskRemote:
             "stdout": out.decode("utf-8", "backslashreplace"),
             "stderr": _since(error, marker).decode("utf-8", "backslashreplace"),
         }
+        if has_too_many_lines(result):
+            raise RunnerError(f"the command wrote more than {MEMBERS} lines")
         _add_hint(result, destination)
         return result
 
