@@ -86,9 +86,11 @@ def masked(value: Any, mask: Mask) -> Any:
 def _with_lines(members: dict[Any, Any], shown: dict[Any, Any]) -> dict[Any, Any]:
     """Let `stdout_lines` and the like be the lines of what is shown: a secret may have been broken over several."""
     for name, text in members.items():
-        lines = f"{name}_lines" if isinstance(text, str) and text != shown.get(name) else None
-        if lines in members and members[lines] == text.splitlines():
-            shown[lines] = shown[name].splitlines()
+        masked_text = shown.get(name)  # missing, or another member's, where keys were masked
+        if isinstance(text, str) and isinstance(masked_text, str) and text != masked_text:
+            lines = f"{name}_lines"
+            if lines in shown and members.get(lines) == text.splitlines():
+                shown[lines] = masked_text.splitlines()
     return shown
 
 

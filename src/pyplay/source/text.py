@@ -7,7 +7,7 @@ what lookups return stay plain. Source: Ansible 2.19's data tagging ("only trust
 
 from __future__ import annotations
 
-from typing import Any, Self
+from typing import Any, Self, TypeGuard
 
 from pyplay.diagnostics.model import Origin
 
@@ -51,6 +51,24 @@ class TemplateKey(Trusted):
     def __reduce__(self) -> tuple[Any, ...]:
         """Keep the type over the pipe to workers."""
         return TemplateKey, (_text(self), self.origin)
+
+
+class Computed(Trusted):
+    """Text that a template computed without reading results or facts: it may be an option, but is never evaluated.
+
+    It can still hold a host's text, from a fetched file that a lookup read or from the name of a group.
+    """
+
+    __slots__ = ()
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """Keep the type over the pipe to workers."""
+        return Computed, (_text(self), self.origin)
+
+
+def may_be_evaluated(value: object) -> TypeGuard[Trusted]:
+    """Whether `value` is text that may be taken for an expression."""
+    return isinstance(value, Trusted) and not isinstance(value, Computed)
 
 
 class SourceMap(dict[str, Any]):
@@ -101,7 +119,7 @@ def as_written(value: Any, origin: Origin | None = None) -> Any:
     """Return `value`, which came of nothing but what users wrote, as their words; what looks like a template stays."""
     if isinstance(value, str):
         is_template = "{{" in value or "{%" in value or "{#" in value
-        return value if is_template or isinstance(value, Trusted) else Trusted(value, origin)
+        return value if is_template or isinstance(value, Trusted) else Computed(value, origin)
     if isinstance(value, dict):
         return SourceMap({key: as_written(member, origin) for key, member in value.items()}, origin)  # pyright: ignore[reportUnknownVariableType]  # any
     if isinstance(value, list):

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.options import Options
+from pyplay.source.text import may_be_evaluated
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -59,6 +60,10 @@ async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | Non
     lines = [] if seconds is None else ["(ctrl+C then 'C' = continue early, ctrl+C then 'A' = abort)"]
     prompt = call.args.get("prompt") or ("Press enter to continue, Ctrl+C to interrupt" if seconds is None else "")
     if prompt:
+        if not may_be_evaluated(prompt):  # only what a user wrote may steer the terminal
+            from pyplay.diagnostics.render import escape  # noqa: PLC0415  # few runs need it
+
+            prompt = escape(str(prompt).replace("\r\n", "\n"))
         hidden = "" if echo else " (output is hidden)"
         lines += [f"[{call.task.name or 'pause'}]", f"{prompt}{hidden}:"]
     result["user_input"] = await call.prompter.pause("\n".join(lines), echo=echo, seconds=seconds) or ""

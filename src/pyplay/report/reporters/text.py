@@ -232,7 +232,7 @@ class TextReporter(Reporter):
     def _failure_line(self, text: str, colour: str) -> None:
         if self._look.failed_stderr:
             self._flush_banner()
-            self._output.error(text, colour)
+            self._output.error(self._output.safe_error(text), colour)
         else:
             self._line(text, colour)
 
