@@ -5,15 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.source.reads import is_data
 from pyplay.source.text import SourceMap
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
 
-def merge(below: Mapping[Any, Any], above: Mapping[Any, Any]) -> SourceMap:
-    """Return the mapping of both, mappings in them merged too; else the one above wins."""
-    result = SourceMap(below, getattr(above, "origin", None))
+def merge(below: Mapping[Any, Any], above: Mapping[Any, Any]) -> dict[Any, Any]:
+    """Return the mapping of both, mappings in them merged too; else the one above wins. Data stays data."""
+    result = dict(below) if is_data(below) or is_data(above) else SourceMap(below, getattr(above, "origin", None))
     for key, value in above.items():
         old = result.get(key)
         if isinstance(old, Mapping) and isinstance(value, Mapping):

@@ -16,7 +16,7 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.splitter import is_one_template
-from pyplay.source.text import Trusted, origin_of
+from pyplay.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.templating import faults
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Sealed
@@ -59,7 +59,7 @@ def holds(templar: Renderer, condition: Any) -> bool:
     text = condition.strip()
     if not text:
         return _empty(templar, condition)
-    if not isinstance(condition, Trusted):
+    if not may_be_evaluated(condition):
         raise TemplateError.of(
             "untrusted-condition",
             f"the condition '{_shorten(text)}' is an untrusted template or expression: data is never evaluated",
@@ -85,7 +85,7 @@ def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
     if not (text.startswith(("{{", "{%")) and text.endswith(("}}", "%}"))):
         return templar.expression(condition, is_condition=True)
     result = templar.render(condition)
-    if isinstance(result, Trusted):  # a condition that a user wrote, in a variable
+    if may_be_evaluated(result):  # a condition that a user wrote, in a variable
         return templar.expression(result, is_condition=True)
     if isinstance(result, bool):
         templar.notices.append(deprecated("delimited-condition", {"text": _shorten(text)}, origin_of(condition)))

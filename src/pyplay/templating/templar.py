@@ -14,7 +14,7 @@ from jinja2.utils import missing
 
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.source.text import SourceList, SourceMap, Trusted, origin_of
+from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, origin_of
 from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
 from pyplay.templating import conditional, faults, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList
@@ -223,6 +223,8 @@ class Templar:
             return raw
         if kind is Trusted:
             return self._template(raw, name) if has_template(raw) else raw
+        if kind is Computed:
+            return raw
         if kind is OwnWord:
             busy = any(label == name for _, _, label in self.environment.state.stack)
             return missing if busy else self._template(raw, name)

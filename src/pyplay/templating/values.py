@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Any, cast
 import jinja2
 from markupsafe import Markup
 
-from pyplay.source.text import TemplateKey, Trusted
+from pyplay.source.text import Computed, TemplateKey, Trusted
 from pyplay.templating.atoms import ATOMS, AtomList
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
@@ -61,7 +61,7 @@ def trust_kept(value: Any, done: Done | None = None) -> Any:
 
     Text with a template in it loses its trust: it must not be rendered twice. A `TemplateKey` was not rendered yet.
     """
-    if value.__class__ in ATOMS or (value.__class__ is Trusted and not has_template(value)):
+    if value.__class__ in ATOMS or (value.__class__ in (Trusted, Computed) and not has_template(value)):
         return value
     if isinstance(value, str):
         return value if value.__class__ is TemplateKey else plain(value)

@@ -15,6 +15,7 @@ from pyplay.variables.precedence import FACTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from collections.abc import Set as AbstractSet
 
     from pyplay.diagnostics.model import Origin
     from pyplay.inventory.members import Host
@@ -104,6 +105,16 @@ class VariableScope:
             facts = self.manager.store.facts(self.name).keys() & names
             found.update(name for name in facts if may_be_injected(name))
         return found
+
+    def above_facts(self, names: AbstractSet[str]) -> set[str]:
+        """Return those of `names` that a layer stronger than facts sets."""
+        stronger: set[str] = set()
+        for layer, written in self._stack:
+            if layer is FACTS:
+                break
+            for values in written or layer.read(self, None):
+                stronger |= values.keys() & names
+        return stronger
 
     def names(self) -> Iterator[str]:
         """Give the names of all variables."""

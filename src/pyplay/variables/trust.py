@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.reads import is_data, is_for_users
-from pyplay.source.text import as_written, origin_of
+from pyplay.source.text import Computed, as_written, origin_of
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
 
@@ -32,7 +32,8 @@ def rendered_with_trust(name: str, raw: Any, templar: Templar) -> Any:
     which it matters.
     """
     value, told = resolve_told(raw, templar)
-    return as_written(value, origin_of(raw)) if not told and (type(value) is str or is_for_users(name)) else value
+    is_own = not told and (type(value) is str or is_for_users(name))
+    return as_written(value, origin_of(raw), Computed) if is_own else value
 
 
 def _watched(templar: Templar, tell: Callable[[str], object]) -> Templar:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
 from pyplay.diagnostics.errors import UndefinedError
-from pyplay.source.text import Trusted
+from pyplay.source.text import may_be_evaluated
 from pyplay.templating.faults import undefined_error
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import finish
@@ -51,7 +51,7 @@ def _value(call: ActionCall, expression: Any) -> dict[str, Any]:
         raise ActionRefused(f"argument 'var' needs the text of an expression, not {expression!r}")
     raw = call.task.args.get("var")
     text = raw if isinstance(raw, str) and raw == expression else expression
-    if not isinstance(text, Trusted):
+    if not may_be_evaluated(text):
         raise ActionRefused(
             f"'var' holds an expression that is not trusted: '{expression}'; only playbooks, inventories and roles "
             "may give templates and expressions, not results, lookups or `!unsafe` text"

@@ -29,7 +29,7 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
             raise LookupFailed(f"lookup 'varnames': regular expression {shown(pattern)}: {error}") from error
         found.extend(name for name in call.variables if compiled.search(name))
     scope = call.templar.scope
-    return [name if scope.is_fact(name) else Trusted(name) for name in found]
+    return [Trusted(name) if name.isidentifier() and not scope.is_fact(name) else name for name in found]
 
 
 def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown: Any) -> list[Any]:

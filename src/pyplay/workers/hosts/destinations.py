@@ -11,7 +11,7 @@ from operator import attrgetter
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.keywords import DESTINATION
-from pyplay.source.text import Trusted
+from pyplay.source.text import Computed, Trusted
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.syntax import is_template
 
@@ -56,4 +56,4 @@ def _key(words: OptionWords, *, delegated: bool) -> Hashable:
 
 
 def _is_plain(value: Any) -> bool:
-    return value.__class__ in ATOMS or (value.__class__ is Trusted and not is_template(value))
+    return value.__class__ in ATOMS or (value.__class__ in (Trusted, Computed) and not is_template(value))

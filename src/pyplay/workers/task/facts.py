@@ -6,13 +6,16 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
 from pyplay.variables.facts import may_be_injected
+from pyplay.variables.scope import VariableScope
 from pyplay.variables.store import namespaced
 from pyplay.workers.contract.values import variable
+from pyplay.workers.task.projections import TASK, projections
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.playbook.model import Task
+    from pyplay.templating.scope import Scope
     from pyplay.templating.templar import Templar
 
 CACHEABLE = "_ansible_facts_cacheable"
@@ -46,13 +49,17 @@ class FactStore:
         self.layers.setdefault(layer, {}).setdefault(host, {}).update(values)
 
 
-def visible(facts: Mapping[str, Any], task: Task, templar: Templar, *, injects: bool) -> dict[str, Any]:
+def visible(facts: Mapping[str, Any], task: Task, templar: Templar, scope: Scope, *, injects: bool) -> dict[str, Any]:
     """Return the variables by which `facts` that `task` has just set are seen, before the store has them.
 
-    `injects`: facts are variables of their own, too; the same ones as when the store has them.
+    `injects`: facts are variables of their own, too; the same ones as when the store has them. As there,
+    a fact hides no variable of a stronger layer of `scope`, the task's own.
     """
     if traits_of(task.resolved_action).layer != "facts":
         return dict(facts)
     before: Mapping[str, Any] = variable(templar, "ansible_facts") or {}
     own = {name: value for name, value in facts.items() if may_be_injected(name)} if injects else {}
+    stronger = scope.above_facts(own.keys()) if isinstance(scope, VariableScope) else ()
+    for name in (*stronger, TASK, *projections(task)):
+        own.pop(name, None)
     return {**own, "ansible_facts": {**before, **namespaced(facts)}}

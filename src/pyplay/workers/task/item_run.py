@@ -470,7 +470,8 @@ class ItemRun:
         facts = store.take(result, task, owner)
         if facts and owner == self._host:
             injects = self._context.settings.inject_facts_as_vars
-            self._session.overlay.update(visible(facts, task, call.templar, injects=injects))
+            scope = self._context.variables.templar(self._host, self._play, task).scope
+            self._session.overlay.update(visible(facts, task, call.templar, scope, injects=injects))
 
 
 def _names_null(args: Mapping[str, Any]) -> bool:

@@ -31,6 +31,9 @@ if TYPE_CHECKING:
 _LOOP_SAYS = frozenset({"msg", "rc"})
 """Words of a result that a loop's variable of that name takes the place of. Source: seen with ansible-core 2.21."""
 
+_LOOP_ALONE = frozenset({"item", "ansible_loop", "ansible_loop_var", "ansible_index_var"})
+"""Variables of a loop that no result replaces: later tasks take `item.item` for what the playbook listed."""
+
 
 Outcomes: TypeAlias = "AsyncGenerator[tuple[dict[str, Any], ItemOutcome]]"
 """The variables and the outcome of each item of a loop, in the order of the items."""
@@ -404,6 +407,8 @@ def _with_item(result: Mapping[str, Any], item_vars: Mapping[str, Any], loop: Lo
     if item_vars[loop.loop_var] is None:  # as in ansible-core, an item that is null is not told
         hidden.append(loop.loop_var)
     told = result.keys() - _LOOP_SAYS
-    asked = {"_ansible_item_asked": True} if loop.loop_var in told else {}
     shown = {name: value for name, value in item_vars.items() if name not in hidden and name not in told}
-    return {**result, **shown, **asked}
+    restored = {name: item_vars[name] for name in _LOOP_ALONE & told if name in item_vars}
+    own = loop.loop_var
+    asked = {"_ansible_item_asked": True} if own in told and restored.get(own, result[own]) == result[own] else {}
+    return {**result, **shown, **restored, **asked}
