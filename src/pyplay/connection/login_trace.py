@@ -23,7 +23,7 @@ LONGEST = 1000
 """Characters shown of one line: a host decides how long some of them are."""
 
 _ASYNCSSH_LINE = re.compile(
-    r"(?:\[conn=(?P<connection>\d+)(?:, chan=(?P<channel>\d+))?[^]]*\] )?(?P<text>.*)", re.DOTALL
+    r"(?:\[conn=(?P<connection>\d++)(?:, chan=(?P<channel>\d++))?[^]]*\] )?(?P<text>.*)", re.DOTALL
 )
 _OPENSSH_PROTOCOL = re.compile(r"debug\d: (?:(?:send|receive) packet: |channel \d+: (?!setting env)|Exit status)")
 _OPENSSH_COMMAND = re.compile(r"debug\d: .*(?:command|env |exec)", re.IGNORECASE)
