@@ -9,7 +9,7 @@ import pytest
 import yaml
 from projects import ORACLE, needs_oracle
 from random_projects.compare import first_difference, read
-from random_projects.documented import COURSE, DISPLAY, documented
+from random_projects.documented import COURSE, DISPLAY, ONE_LINE, documented
 from random_projects.generate import Project, project
 from random_projects.runs import Pair
 from random_projects.shrink import shrink
@@ -55,7 +55,7 @@ def test_kinds_that_once_differed_agree(pair: Pair, kind: str) -> None:
 
 def test_what_passes_as_documented_is_in_the_documentation() -> None:
     page = (HERE.parent.parent / "docs/coming-from-ansible.md").read_text(encoding="utf-8")
-    assert [row for row in (*COURSE, *DISPLAY) if row not in page] == []
+    assert [row for row in (*COURSE, *DISPLAY, *ONE_LINE) if row not in page] == []
 
 
 @pytest.mark.parametrize(("earlier", "row"), [("ok", "a block's name"), ("changed", None)])

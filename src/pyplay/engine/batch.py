@@ -58,6 +58,10 @@ class Batch:
             return True
         return matches(self.renderer.tags(task), options.tags, options.skip_tags)
 
+    def hides(self, task: Task, host: str) -> bool:
+        """Whether `no_log` hides what the controller itself reports of `task` on `host`."""
+        return self.renderer.may_be_set(task, "no_log", host, default=self.context.settings.no_log)
+
     def define(self, blocks: Iterable[Block]) -> None:
         """Make the tasks of `blocks` known to the workers."""
         tasks = list(walk(blocks))

@@ -99,18 +99,16 @@ class Includes:
                 before[same] = key[1] + 1
                 group = groups.get(key)
                 if group is None:
-                    group = groups[key] = self._new_group(task, host, call, keys)
+                    group = groups[key] = self._new_group(task, host, call, label, keys)
                     known = self._shared.get((task.id, key))
                     if known is not None:
                         group.block, group.path = known.block, known.path
                 group.hosts.append(host)
         return groups
 
-    def _new_group(self, task: Task, host: str, call: IncludeCall, keys: Counter[str]) -> _Group:
+    def _new_group(self, task: Task, host: str, call: IncludeCall, label: Any, keys: Counter[str]) -> _Group:
         """Return the group that `host` is the first of. `keys` counts the loop keys that the task has used."""
-        renderer = self._batch.renderer
-        private = renderer.may_be_set(task, "no_log", host, default=self._batch.context.settings.no_log)
-        label = None if private else renderer.label(task, host, call.item_vars)
+        label = None if self._batch.hides(task, host) else label
         if not call.item_vars:
             return _Group(call, label, "")
         key = loop_key(label, task.role.path if task.role else self._batch.play.basedir)
@@ -169,7 +167,7 @@ class Includes:
             )
         except PlaybookError as error:
             rescuable = read_boolean(args.get("rescuable")) is not False
-            if rescuable and all(diagnostic.code in _OF_HOSTS for diagnostic in error.diagnostics):
+            if rescuable and error.diagnostics[0].code in _OF_HOSTS:  # ansible-core stops at the first
                 raise MissingIncludeError(error.diagnostics) from error
             raise
         paths = dict.fromkeys(block.role.path for block in blocks if block.role)
@@ -190,7 +188,7 @@ class Includes:
 
     def _report(self, task: Task, group: _Group) -> None:
         context = self._batch.context
-        private = self._batch.renderer.may_be_set(task, "no_log", group.hosts[0], default=context.settings.no_log)
+        private = self._batch.hides(task, group.hosts[0])
         context.reporter.included(group.path, group.hosts, CENSORED_ITEM if private else group.label, task.id)
         for host in group.hosts:
             context.stats.ok(host)

@@ -137,5 +137,7 @@ def _chosen(
             found.append(host)
         else:
             announce(task, host)
-            batch.context.reporter.host_ended(skip(task, host), action=task.resolved_action)
+            result = skip(task, host)
+            result.private = batch.hides(task, host)
+            batch.context.reporter.host_ended(result, action=task.resolved_action)
     return found

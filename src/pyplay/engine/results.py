@@ -69,7 +69,7 @@ class Results:
     def fail(self, task: Task, host: str, error: AuthorError, *, counts: bool = False) -> None:
         """Fail `task` on `host` with an error that the controller met; `no_log` hides it like any result."""
         result = author_failure(task, host, error)
-        result.private = self._batch.renderer.may_be_set(task, "no_log", host, default=self._context.settings.no_log)
+        result.private = self._batch.hides(task, host)
         self.take(task, result, counts=counts)
 
     def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:

@@ -53,7 +53,11 @@ class Context:
 
         Conditions of entries are looked at before those around the import or include that brought the outermost role.
         """
-        inner = self.inherit({name: value for name, value in values.items() if name != "when"}, variables)
+        inner = self.inherit({name: value for name, value in values.items() if name != "when"})
+        if variables:  # weaker than those of the blocks and imports around
+            inner = replace(
+                inner, fields={**inner.fields, "block_vars": (variables, *self.fields.get("block_vars", ()))}
+            )
         if not values.get("when"):
             return inner
         around: tuple[Any, ...] = self.fields.get("when", ())

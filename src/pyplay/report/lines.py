@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str]) -> str:
     """Give `host`, or `host -> delegate(address)`, made fit by `safe` for where it goes."""
     delegate, address = result.delegate, result.delegate_address
-    if not delegate or delegate == result.host:
+    if not delegate or delegate == result.host or result.result.get("skipped"):
         return safe(result.host)
     shown = f"{delegate}({address})" if address and address != delegate else delegate
     return safe(f"{result.host} -> {shown}")

@@ -65,7 +65,7 @@ def censored(result: Mapping[str, Any], *, private: bool, looped: bool = False) 
 def is_gathered(result: Mapping[str, Any], action: str) -> bool:
     """Tell whether `result` is what setup or gather_facts found: too many facts to be shown, at any verbosity."""
     went_well = not any(result.get(state) for state in ("failed", "skipped", "unreachable"))
-    return traits_of(action).shown == "facts" and went_well
+    return "censored" not in result and traits_of(action).shown == "facts" and went_well
 
 
 def is_debug(action: str) -> bool:

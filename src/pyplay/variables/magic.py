@@ -44,7 +44,7 @@ def _play_hosts(name: str) -> Magic:
 
 def _matched_hosts(scope: Place, play: Play) -> AtomList:
     """Return the hosts of a play that has not started: those of its pattern, all where that is a template."""
-    pattern = ",".join(play.hosts or ())
+    pattern = play.hosts if isinstance(play.hosts, str) else ",".join(map(str, play.hosts or ()))
     manager = scope.manager
     return AtomList(
         select_names(manager.inventory, "all" if has_template(pattern) else pattern, limit=manager.options.limit)

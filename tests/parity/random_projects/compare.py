@@ -133,7 +133,7 @@ def _result(match: re.Match[str], lines: Any, told: Told) -> Line:
     item = (
         ("-> " + delegate + rest if delegate else rest).replace("FAILED!", "").replace("UNREACHABLE!", "").strip(" :=>")
     )
-    return Line(host, _banner(told), status, item, normal(data), str(data), len(told.banners))
+    return Line(host, _banner(told), status, item, normal(data), f"{match['host']} {data}", len(told.banners))
 
 
 def _data_in(rest: str) -> tuple[str, Any] | None:

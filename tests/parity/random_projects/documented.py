@@ -103,7 +103,7 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     "a list `+` an undefined value": lambda at: at.core_says("concatenate list .not .{1,3}UndefinedMarker"),
     "`hostvars` in a variable": lambda at: at.core_says("hostvars.{1,3}is undefined"),
     "a block's name": lambda at: at.core_says("Error processing keyword .{1,2}name"),
-    "`delegate_to` uses the loop variable": lambda at: at.we_skip and at.has("delegate_to", "item"),
+    "`delegate_to` uses the loop variable": lambda at: at.we_skip and "-> {{ item }}" in at.core.message,
     "a loop that cannot be evaluated": lambda at: (
         at.we_skip and at.has(LOOP) and "item=" not in at.core.item + at.ours.item and "No items" not in at.ours.message
     ),
@@ -185,6 +185,57 @@ DISPLAY: dict[str, Callable[[Told, Project], Told]] = {
 }
 
 
+def _covers(core: Any, ours: Any, *, more_keys: bool = False, placeholder: str | None = None) -> bool:
+    """Whether the values are equal, but for `more_keys` of ours, or for where ansible-core has `placeholder`."""
+    if core.__class__ is ours.__class__ is list and len(core) == len(ours):
+        core, ours = dict(enumerate(core)), dict(enumerate(ours))
+    if core.__class__ is not dict or ours.__class__ is not dict:
+        return core == ours or (placeholder is not None and core == placeholder)
+    same_keys = core.keys() <= ours.keys() if more_keys else core.keys() == ours.keys()
+    return same_keys and all(
+        _covers(core[key], ours[key], more_keys=more_keys, placeholder=placeholder) for key in core
+    )
+
+
+def _more_in_check_mode(at: Parting) -> bool:
+    checks = "--check" in at.project.arguments or "'check_mode': True" in str(at.project.files)
+    about_file = "DIR/out/" in at.ours.message
+    return (
+        checks and about_file and at.core.item == at.ours.item and _covers(at.core.data, at.ours.data, more_keys=True)
+    )
+
+
+ONE_LINE: dict[str, Callable[[Parting], bool]] = {
+    "results in check mode": _more_in_check_mode,
+    "mapping keys that are templates": lambda at: (
+        at.core.item == at.ours.item and _covers(at.core.data, at.ours.data, placeholder="{{ n1 }}")
+    ),
+    "`no_log` as a template": lambda at: (
+        "censored" in at.core.message
+        and at.core.status.startswith(("skipping", *FAILED))
+        and at.has("no_log", "{{")
+        and "'b1': 'no'" in str(at.project.files)
+    ),
+    "worded differently": lambda at: (
+        at.has("include_vars")
+        and at.core.item == at.ours.item
+        and (at.core.data and {key: value for key, value in at.core.data.items() if key != "message"} == at.ours.data)
+    ),
+}
+
+
+def _aligned(project: Project, core: Told, ours: Told, applies: Callable[[Parting], bool]) -> Told:
+    """Return `core` with our data in the lines of the same task and status to which a row `applies`."""
+    others = {host: iter(ours.of_host(host)) for host in core.hosts}
+    lines: list[Line] = []
+    for left in core.lines:
+        right = next(others[left.host], NOTHING)
+        near = left != right and (left.banner, left.status) == (right.banner, right.status)
+        excused = near and applies(Parting(project, core, ours, left, right))
+        lines.append(replace(left, item=right.item, data=right.data) if excused else left)
+    return replace(core, lines=lines)
+
+
 def _partings(project: Project, core: Told, ours: Told) -> list[Parting]:
     """Return the first difference of each host that is among the earliest; without lock-step, of every host."""
     partings: list[tuple[int, Parting]] = []
@@ -208,6 +259,10 @@ def documented(project: Project, core: Told, ours: Told) -> str | None:
         return None
     for row, rewrite in DISPLAY.items():
         core, ours = rewrite(core, project), rewrite(ours, project)
+        if first_difference(core, ours, ordered=project.ordered) is None:
+            return row
+    for row, applies in ONE_LINE.items():
+        core = _aligned(project, core, ours, applies)
         if first_difference(core, ours, ordered=project.ordered) is None:
             return row
     partings = _partings(project, core, ours)

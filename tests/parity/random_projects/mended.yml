@@ -80,3 +80,20 @@ includes:
         - {include_tasks: i.yml, no_log: true}
         - {include_tasks: nope.yml, no_log: true}
   i.yml: [meta: noop]
+lines that the controller makes:
+  - hosts: "all:!b"
+    name: "on {{ ansible_play_hosts }}"
+    no_log: true
+    gather_facts: true
+    gather_subset: ["!all", "!min"]
+    tasks:
+      - {meta: clear_facts, when: false}
+      - {command: "true", check_mode: true, delegate_to: b, no_log: false}
+variables of a block over those of a dependency:
+  site.yml:
+    - {block: [include_role: {name: outer}, import_role: {name: outer}], vars: {x: block}}
+    - {import_role: {name: outer}, vars: {x: import}}
+    - {include_role: {name: outer}}
+  roles/outer/meta/main.yml: {dependencies: [{role: inner, vars: {x: entry}}]}
+  roles/inner/meta/main.yml: {allow_duplicates: true}
+  roles/inner/tasks/main.yml: [debug: {var: x}]
