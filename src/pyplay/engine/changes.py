@@ -18,7 +18,6 @@ if TYPE_CHECKING:
 
     from pyplay.engine.record import Recorder
     from pyplay.inventory.model import Inventory
-    from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 _KEYS = ("add_host", "add_group")  # what results that ask for a change hold it under
@@ -40,7 +39,7 @@ class InventoryChanges:
     made: list[tuple[str, dict[str, Any]]] = field(default_factory=list[tuple[str, dict[str, Any]]])
     _early: dict[str, list[Verdict]] = field(default_factory=dict[str, list["Verdict"]])  # on items, by host
 
-    def take_item(self, task: Task, item: ItemResult) -> None:
+    def take_item(self, item: ItemResult) -> None:
         """Make the change that a loop's item asks for, if it does, and let its `changed` say whether it was one."""
         asked = item.result
         if item.retry or asked.get(ASKS) not in _KEYS:
@@ -50,9 +49,9 @@ class InventoryChanges:
         else:
             verdict = _verdict(self.add_group, item.host, asked)
         self._early.setdefault(item.host, []).append(verdict)
-        _tell(asked, verdict, keep=bool(task.changed_when))
+        _tell(asked, verdict)
 
-    def take(self, task: Task, result: TaskResult, hosts: Sequence[str]) -> TaskResult:
+    def take(self, result: TaskResult, hosts: Sequence[str]) -> TaskResult:
         """Make the changes that a task asks for on behalf of `hosts`. Returns its result with what came of them."""
         if not self._early and not result.add_hosts and not result.add_groups:
             return result
@@ -64,7 +63,7 @@ class InventoryChanges:
             done = hosts if verdicts[index] is None else hosts[1:]
             made = [verdicts[index] or False, *(_verdict(self.add_group, host, call) for host in done)]
             verdicts[index] = next((verdict for verdict in made if isinstance(verdict, str)), any(made))
-        return _judged(task, result, [verdict or False for verdict in verdicts]) if verdicts else result
+        return _judged(result, [verdict or False for verdict in verdicts]) if verdicts else result
 
     def add_host(self, call: Mapping[str, Any]) -> bool:
         """Add the host of one add_host call: `host_name`, `groups`, `host_vars` as the module gives them.
@@ -122,27 +121,25 @@ def _verdict(make: Callable[..., bool], *asked: Any) -> Verdict:
         return f"Task failed: {error.diagnostics[0].message}"
 
 
-def _judged(task: Task, result: TaskResult, verdicts: Sequence[Verdict]) -> TaskResult:
+def _judged(result: TaskResult, verdicts: Sequence[Verdict]) -> TaskResult:
     """Return `result` with `changed` and `failed`, of its items and of the whole, as the changes turned out."""
     parts: list[dict[str, Any]] = result.result["results"] if result.looped else [result.result]
     asked = [part for part in parts if any(key in part for key in _KEYS)]
-    keep = bool(task.changed_when)
     for part, verdict in zip(asked, verdicts, strict=False):
-        _tell(part, verdict, keep=keep)
-    changed, failed = result.changed, result.failed
-    if not keep:
-        changed = result.result["changed"] = any(part["changed"] for part in asked)
+        _tell(part, verdict)
+    failed = result.failed
+    changed = result.result["changed"] = any(part["changed"] for part in asked)
     if faults := [verdict for verdict in verdicts if isinstance(verdict, str)]:
         failed = result.result["failed"] = True
         result.result["msg"] = "One or more items failed" if result.looped else faults[0]
     return replace(result, changed=changed, failed=failed, ignored=result.ignored and failed)
 
 
-def _tell(part: dict[str, Any], verdict: Verdict, *, keep: bool) -> None:
-    """Put what came of a change into the result that asked for it; `keep` leaves its `changed` alone."""
+def _tell(part: dict[str, Any], verdict: Verdict) -> None:
+    """Put what came of a change into the result that asked for it; `changed_when` has the last word."""
     if isinstance(verdict, str):
         for key in (*_KEYS, "parent_groups"):
             part.pop(key, None)
         part.update(changed=False, failed=True, msg=verdict)
-    elif not keep:
+    elif not isinstance(part.get("changed_when_result"), bool):
         part["changed"] = verdict and part.get("changed", True)

@@ -80,7 +80,7 @@ class Flight:
         if ended:
             self._on_result(task, answer)
         elif isinstance(answer, ItemResult):
-            self._context.changes.take_item(task, answer)
+            self._context.changes.take_item(answer)
             self._context.reporter.item_ended(answer, action=answer.action or task.resolved_action)
         else:
             self._context.reporter.job_asked(answer)

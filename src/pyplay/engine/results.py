@@ -41,7 +41,7 @@ class Results:
         A failure that `counts` is one in the recap even where it is rescued. Returns the result as it was counted.
         """
         hosts = (result.host, *(host for host in sharers if host != result.host))
-        result = self._context.changes.take(task, result, hosts)
+        result = self._context.changes.take(result, hosts)
         self._record(result, hosts)
         if (
             self._batch.vars_files is not None

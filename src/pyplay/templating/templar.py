@@ -83,7 +83,8 @@ class Templar:
         try:
             return self._deep(value)
         except jinja2.TemplateError as error:
-            raise faults.template_error(error, str(value), origin_of(value), self) from error
+            text = "" if isinstance(value, jinja2.Undefined) else str(value)
+            raise faults.template_error(error, text, origin_of(value), self) from error
 
     def resolve_defined(self, value: Any) -> Any:
         """Return `value` as `resolve` does, without the members, however deep, that are undefined.

@@ -85,7 +85,11 @@ class Told:
 def read(code: int, stdout: str, stderr: str = "") -> Told:
     """Return what `stdout` of an ansible-playbook compatible command tells."""
     told = Told(code, errors="\n".join([*re.findall(r"^\[ERROR\].*", stdout, re.MULTILINE), stderr]))
-    if "Traceback (most recent call last)" in stdout + stderr or "pyplay has a bug" in stderr or code == 250:
+    if (
+        "Traceback (most recent call last)" in stdout + stderr
+        or re.search("pyplay has a bug|Task failed: unexpected ", stdout + stderr)
+        or code == 250
+    ):
         told.crashed = (stdout + stderr)[-800:]
     lines = iter(stdout.splitlines())
     for line in lines:

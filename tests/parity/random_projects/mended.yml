@@ -97,3 +97,11 @@ variables of a block over those of a dependency:
   roles/outer/meta/main.yml: {dependencies: [{role: inner, vars: {x: entry}}]}
   roles/inner/meta/main.yml: {allow_duplicates: true}
   roles/inner/tasks/main.yml: [debug: {var: x}]
+loops over what is undefined:
+  - {debug: {}, with_dict: "{{ nope }}"}
+  - {debug: {}, with_dict: "{{ nope.x | combine({}) }}", when: nope is defined}
+  - {debug: {}, with_dict: {a: "{{ nope }}"}}
+  - {debug: {}, with_dict: ["{{ nope }}"]}
+  - {debug: {var: item}, loop: [1], loop_control: {break_when: nope}}
+  - {group_by: {key: k}, loop: [1, 2], changed_when: nope}
+  - debug: {msg: "U:{{ {'a': {'b': nope}} | combine({'a': {'b': 1}}, recursive=true) | default('d') }}"}

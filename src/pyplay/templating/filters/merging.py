@@ -30,8 +30,10 @@ def merge(
     old: Mapping[str, Any], new: Mapping[str, Any], *, recursive: bool = False, list_merge: str = "replace"
 ) -> dict[str, Any]:
     """Give `old` overlaid with `new`; mappings inside too if `recursive`; lists found in both by `list_merge`."""
-    if not old or (not recursive and list_merge == "replace") or old == new:  # equal ones: as in core
+    if not recursive and list_merge == "replace":
         return {**old, **new}
+    if not old or old == new:  # as in ansible-core, the lists of equal mappings are not joined
+        return dict(new)
     join = LIST_MERGES[list_merge]
     result = dict(old)
     for key, value in new.items():

@@ -71,7 +71,7 @@ def judge_wrongly(result: dict[str, Any], keyword: str, problem: str) -> None:
     """
     if result.get("failed"):
         result[f"{keyword}_suppressed_exception"] = result.get("exception") or NO_TRACEBACK
-    elif keyword != "break_when" or "msg" not in result:  # a loop's end takes no message from its item
+    elif keyword != "break_when" or not ("msg" in result or "_ansible_verbose_always" in result):  # not over debug's
         result["msg"] = result.get("msg") or f"Task failed: {problem}"
     result.update({"failed": True, f"{keyword}_result": problem, "exception": NO_TRACEBACK})
 

@@ -20,4 +20,4 @@ def _compile_once(name: str, source: bytes) -> CodeType:
     return marshal.loads(path.read_bytes()).replace(co_filename=name)  # written above
 
 
-vars(zipimport)["_compile_source"] = _compile_once
+zipimport.__dict__["_compile_source"] = _compile_once
