@@ -18,6 +18,8 @@ from pyplay.diagnostics.render import render_text
 if TYPE_CHECKING:
     from collections.abc import Callable
 
+    from tests.cli.conftest import CommandLine
+
     from pyplay.diagnostics.model import Diagnostic
 
     Check = Callable[[str], tuple[Diagnostic, ...]]
@@ -91,3 +93,9 @@ def test_faults_of_all_rounds_are_told_together(check: Check) -> None:
         "    - debug: msg={{ 1 | fooo }}\n    - debug: msg=1\n      when: a ==\n"
     )]  # fmt: skip
     assert sorted(codes) == ["template-syntax", "unknown-filter", "unknown-keyword", "unknown-option"]
+
+
+def test_a_broken_condition_in_a_loop_that_may_be_empty_is_a_warning(pyplay: CommandLine) -> None:
+    pyplay.write({"site.yml": '- {hosts: localhost, tasks: [{debug: , loop: "{{ [] }}", when: "item)"}]}'})
+    done = pyplay("--syntax-check", "site.yml")
+    assert (done.code, "warning[template-syntax]" in done.err) == (0, True)

@@ -31,6 +31,7 @@ class Inspector:
     def __init__(self, environment: TemplateEnvironment) -> None:
         self._environment = environment
         self._templar = Templar(environment, MapScope({}))
+        self._sound: set[tuple[str, bool]] = set()  # texts without faults: a role may be used in hundreds of plays
 
     def of_value(self, value: Any) -> Iterator[Diagnostic]:
         """Give the faults of all templates in a raw value, however deep."""
@@ -57,7 +58,15 @@ class Inspector:
     def _of_text(self, text: str, origin: Origin | None) -> Iterator[Diagnostic]:
         yield from self._told(text, origin, expression=False)
 
-    def _told(self, text: str, origin: Origin | None, *, expression: bool) -> Iterator[Diagnostic]:
+    def _told(self, text: str, origin: Origin | None, *, expression: bool) -> list[Diagnostic]:
+        if (text, expression) in self._sound:
+            return []
+        diagnostics = list(self._parsed(text, origin, expression=expression))
+        if not diagnostics:
+            self._sound.add((text, expression))
+        return diagnostics
+
+    def _parsed(self, text: str, origin: Origin | None, *, expression: bool) -> Iterator[Diagnostic]:
         jinja: Any = self._environment.jinja
         try:
             tree = parse_expression(jinja, text) if expression else jinja.parse(text)

@@ -98,6 +98,7 @@ class EarlyCheck:
         self._files_may_come = False  # something before this task may have made files on the controller
         self._variables_may_come = False  # something before it may have set any variable
         self._registered: set[str] = set()
+        self._inspected: set[int] = set()  # ids of mappings of variables, which many tasks share
 
     def check(self, plays: Iterable[Play]) -> list[Diagnostic]:
         """Give all faults, errors and warnings, in the order of the plays. The same fault stands once."""
@@ -135,9 +136,13 @@ class EarlyCheck:
         if task.role is not None:
             variables += (task.role.vars, task.role.defaults)
         for value in variables:
+            if id(value) in self._inspected:
+                continue
+            self._inspected.add(id(value))
             for fault in templates.of_value(value):
                 self._note(fault, task, covered=True)
         covered = seen.covered or not self._selected(task) or not self._around.has_hosts(play)
+        covered = covered or isinstance(task.loop, str) or task.loop_with is not None  # there may be no items
         for condition in task.when:  # judged in their order until one does not hold
             for fault in templates.of_condition(condition):
                 self._note(fault, task, covered=covered or condition is not task.when[0])
