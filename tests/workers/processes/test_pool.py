@@ -168,9 +168,10 @@ def test_prompts_are_answered_by_the_controller(make_pool: Callable[..., WorkerP
         def pause(self, text: str, *, echo: bool, seconds: float | None) -> str | None:
             return f"{text}|{echo}|{seconds}"
 
-    pool = make_pool("pause: {prompt: who}", terminal=Terminal())
+    pool = make_pool("pause: {prompt: who has hunter2}", terminal=Terminal())
+    pool._secrets.add("hunter2")
     pool.dispatch(Round(0, ("h1",), 0))
-    assert results(pool, 1)["h1"].result["user_input"].startswith("[pause]\nwho:")
+    assert results(pool, 1)["h1"].result["user_input"].startswith("[pause]\nwho has ********:")
 
 
 def test_nobody_is_asked_before_what_came_was_given(make_pool: Callable[..., WorkerPool]) -> None:

@@ -246,7 +246,9 @@ class WorkerPool:
             return PromptAnswer(request.number, None)
         if request.purpose == "pause":
             try:
-                typed = self._terminal.pause(request.text, echo=request.echo, seconds=request.seconds)
+                typed = self._terminal.pause(
+                    self._secrets.mask(request.text), echo=request.echo, seconds=request.seconds
+                )
             except Aborted:
                 return PromptAnswer(request.number, None, aborted=True)
             return PromptAnswer(request.number, typed)
