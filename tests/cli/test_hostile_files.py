@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import sys
 from typing import TYPE_CHECKING
 
 import pytest
@@ -99,3 +100,41 @@ def test_fetch_stays_below_the_host_whatever_the_source_is_called(pyplay: Comman
     assert [each.name for each in pyplay.root.glob("got/*")] in ([], ["localhost"])
     if "ROOT" in src:
         assert (pyplay.root / "got/localhost" / str(pyplay.root / "src").lstrip("/")).read_text() == "content"
+
+
+def test_fetch_keeps_a_private_file_private(pyplay: CommandLine) -> None:
+    pyplay.write({"new": "new", "key": "old"})
+    key = pyplay.root / "key"
+    key.chmod(0o600)
+    pyplay("adhoc", "localhost", "-m", "fetch", "-a", f"src={pyplay.root}/new dest={key} flat=true")
+    assert (key.read_text(), key.stat().st_mode & 0o777) == ("new", 0o600)
+
+
+EMPTY_ANSWER = """#!{python}
+import os, sys
+print("\\n" + sys.argv[-1], "{version} x-y /usr/bin/python3", flush=True)
+heard = b""
+while b'{{"ANSIBLE_MODULE_ARGS": {{' not in heard:
+    heard += os.read(0, 65536) or sys.exit()
+head = b'{{"rc": 0, "out": 2, "used": false}}'
+os.write(1, bytes([7, 0, 0, 0, 1, 0, 0, 0, len(head), 0, 0, 0, 2]) + head + b"{{}}")
+sys.stdin.buffer.read()
+"""
+
+
+@pytest.mark.parametrize(
+    ("digits", "task", "reason"),
+    [
+        (1, "fetch: src=/a dest=b", "did not send /a"),
+        (1, "{command: id, async: 5, poll: 1}", "did not name the async job"),
+        (5000, "ping:", "does not say which version"),
+    ],
+)
+def test_a_useless_answer_fails_with_its_reason(pyplay: CommandLine, digits: int, task: str, reason: str) -> None:
+    pyplay.write({
+        "python": EMPTY_ANSWER.format(python=sys.executable, version="3.11." + "1" * digits),
+        "inv": f"h0 ansible_connection=local ansible_python_interpreter={pyplay.root}/python\n",
+        "site.yml": f"- hosts: all\n  gather_facts: false\n  tasks:\n  - {task}\n",
+    })  # fmt: skip
+    (pyplay.root / "python").chmod(0o755)
+    assert reason in pyplay("site.yml", "-i", "inv").out

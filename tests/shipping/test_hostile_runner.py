@@ -14,6 +14,7 @@ from hosts import builder, drive, local_options
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import PyplayError, RunnerError
 from pyplay.shipping.client import RENEWALS, RunnerClient
+from pyplay.shipping.session import LanePlace
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -39,7 +40,7 @@ time.sleep(60)
 DONE = 'frame(RESULT, 1, {"rc": 0, "out": 2, "used": False}, b"{}")'
 
 
-def call_it(tmp_path: Path, body: str, **how: Any) -> Any:
+def call_it(tmp_path: Path, body: str, place: LanePlace | None = None, **how: Any) -> Any:
     """Call a module of a Runner that does what `body` says once it was called."""
     path = tmp_path / "python"
     text = textwrap.dedent(PROGRAM).replace("{python}", sys.executable).replace("{body}", textwrap.dedent(body))
@@ -52,6 +53,8 @@ def call_it(tmp_path: Path, body: str, **how: Any) -> Any:
             connection = await connector.open(local_options())
             client = await RunnerClient.start(connection, None, str(path), host="h", address="here")
             try:
+                if place is not None:
+                    return await (await client.session()).send(client.prepare(builder().build("ping"), {}), place)
                 return await client.call(builder().build("ping"), {}, **how)
             finally:
                 await client.close()
@@ -92,6 +95,11 @@ def test_a_breach_of_the_protocol_ends_the_call_with_its_reason(tmp_path: Path, 
         call_it(tmp_path, f"called()\n{body}")
     assert time.monotonic() - begin < 20
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 600_000
+
+
+def test_the_first_call_of_a_lane_cannot_be_barred(tmp_path: Path) -> None:
+    with pytest.raises(RunnerError, match="BARRED of call 1"):
+        call_it(tmp_path, "called()\nout(frame(BARRED, 1))", LanePlace(1, 1))
 
 
 def test_what_the_host_sends_to_a_cancelled_call_is_passed_over(tmp_path: Path) -> None:

@@ -67,6 +67,8 @@ def _finish(answer: dict[str, Any], incoming: _Incoming, target: Path, src: str,
                                remote_checksum=answer.get("checksum"))  # fmt: skip
         incoming.commit()
         result.update(remote_checksum=answer.get("checksum"), remote_md5sum=None)
+    elif not is_file(target):
+        raise ActionFailed(f"the host did not send {src}", file=src, dest=str(target))
     result["md5sum"] = _md5(target)
     return result
 
@@ -127,9 +129,7 @@ class _Incoming:
                 self._open()
             if self._stream is not None:
                 self._stream.close()
-                umask = os.umask(0)
-                os.umask(umask)
-                os.chmod(self._name, 0o666 & ~umask)  # noqa: PTH101  # a file of ours
+                os.chmod(self._name, _mode_for(self._target))  # noqa: PTH101  # a file of ours
                 os.replace(self._name, self._target)  # noqa: PTH105  # as above
                 self._name = ""
         except OSError as error:
@@ -146,6 +146,13 @@ class _Incoming:
         self._target.parent.mkdir(parents=True, exist_ok=True)
         descriptor, self._name = tempfile.mkstemp(prefix=".pyplay-", dir=self._target.parent)
         self._stream = os.fdopen(descriptor, "wb")
+
+
+def _mode_for(target: Path) -> int:
+    """Return the default permissions, without those that the file being replaced denies."""
+    umask = os.umask(0o077)
+    os.umask(umask)
+    return 0o666 & ~umask & (target.stat().st_mode if is_file(target) else 0o666)
 
 
 def _digest(path: Path, digest: Any) -> str:

@@ -97,7 +97,7 @@ def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = 
     bytecode, _, path = rest.partition(" ")
     if version == "none":
         raise RunnerError(no_python(candidates))
-    numbers = re.fullmatch(r"(\d+)\.(\d+)\.(\d+)", version)
+    numbers = re.fullmatch(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})", version)
     if numbers is None:
         raise RunnerError(f"{interpreter or 'Python'} on the host does not say which version it is: {line!r}")
     discovered = is_automatic(interpreter)

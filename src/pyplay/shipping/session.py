@@ -84,6 +84,7 @@ class _Call:
     sink: Callable[[bytes], None] | None
     on_line: Callable[[str], None] | None
     lane: int = 0
+    ahead: bool = False  # only such a call may be barred
     out: list[bytes] = field(default_factory=list[bytes])
     err: list[bytes] = field(default_factory=list[bytes])
     size: int = 0
@@ -158,6 +159,7 @@ class RunnerSession:
         self._number += 1
         options = request.options if place is None else {**request.options, **place.header()}
         call = _Call(self._loop.create_future(), request.blobs, request.sink, request.on_line, options.get("lane", 0))
+        call.ahead = "follows" in options
         data = self._call_frame(self._number, request, call, options)
         self._calls[self._number] = call
         self._write(data)
@@ -358,7 +360,7 @@ class RunnerSession:
             case Kind.RENEW:
                 self._sent.clear()
                 call.answer.set_exception(RunnerStale())
-            case Kind.BARRED if call.lane:
+            case Kind.BARRED if call.ahead:
                 call.answer.set_exception(CallHeld())
             case _:
                 raise _unasked(frame)

@@ -77,6 +77,8 @@ async def wait_for_job(
     takes; the last one gets `patience` seconds.
     Raises HostUnreachable if the host is still away when the job's time is over.
     """
+    if "ansible_job_id" not in started:
+        return {**started, "failed": True, "msg": "the host did not name the async job that it was to start"}
     args = {"jid": started["ansible_job_id"], "_async_dir": background.directory}
     clock = asyncio.get_running_loop().time
     end, slept = clock() + background.seconds, 0.0
