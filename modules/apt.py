@@ -246,26 +246,26 @@ def missing(task, specs):
     return words
 
 
-def _candidate(found):
-    return found.candidate if found is not None else None
+def _candidate(available):
+    return available.candidate if available is not None else None
 
 
-def _choose(task, spec, version, found):
+def _choose(task, spec, version, available):
     """Give how apt-get shall be told of one package, "" where nothing is to be done."""
-    if not _candidate(found) and not (found and found.versions):
+    if not _candidate(available) and not (available and available.versions):
         if version is not None and spec.version is None:
             return ""  # installed, and no list knows a newer one
         if spec.version is None and apt.virtual(spec.name):
             return spec.name
         task.module.fail("no package matching %r is available" % spec.name, lacks=("package", spec.name))
     if spec.version is None:
-        return "" if version == found.candidate else spec.name
-    if spec.version_at_least and found.candidate and spec.accepts(found.candidate):
-        wanted = found.candidate
+        return "" if version == available.candidate else spec.name
+    if spec.version_at_least and available.candidate and spec.accepts(available.candidate):
+        wanted = available.candidate
     else:
-        fitting = [item for item in found.versions if spec.accepts(item)]
+        fitting = [item for item in available.versions if spec.accepts(item)]
         if not fitting:
-            there = ", ".join(found.versions)
+            there = ", ".join(available.versions)
             text = "no version %r of %s is available, there are: %s" % (spec.version, spec.name, there)
             task.module.fail(text, lacks=("package", spec.text), **task.cache)
         wanted = fitting[0]  # apt lists the newest first

@@ -107,21 +107,21 @@ def run(module):
     args = module.args
     if args["keyserver"] is not None and args["id"] is None:
         module.fail("keyserver needs id")
-    given = args["id"]
-    data, place = (None, "") if given is not None else material(module)
+    wanted_id = args["id"]
+    data, place = (None, "") if wanted_id is not None else material(module)
     if data is not None:
         try:
-            given = openpgp.keys_in(data)[0].key_id
+            wanted_id = openpgp.keys_in(data)[0].key_id
         except ValueError as error:
             module.fail("there is no key in %s: %s" % (place, error))
-    wanted = re.sub(r"^0X", "", (given or "").strip().upper())
+    wanted = re.sub(r"^0X", "", (wanted_id or "").strip().upper())
     if not re.match(r"[0-9A-F]{8,}$", wanted):
-        module.fail("%r is no key id" % (given,), id=given)
+        module.fail("%r is no key id" % (wanted_id,), id=wanted_id)
     program = AptKey(module)
     length = 8 if len(wanted) == 8 else 16
     fingerprint = wanted[-16:]
     before = shaped(program.keys(), length)
-    result = {"changed": False, "before": before, "id": given, "key_id": wanted}
+    result = {"changed": False, "before": before, "id": wanted_id, "key_id": wanted}
     result.update(short_id=wanted[-8:], fp=fingerprint)
     present = any(fingerprint.endswith(have) or have.endswith(fingerprint) for have in before)
     if present == (args["state"] == "present"):
@@ -130,7 +130,9 @@ def run(module):
     if args["state"] == "present" and data is None and args["keyserver"] is None:
         data, place = material(module)
         if data is None:
-            module.fail("the key %s is not there; data, file, url or keyserver must tell where it is" % given, **result)
+            module.fail(
+                "the key %s is not there; data, file, url or keyserver must tell where it is" % wanted_id, **result
+            )
     if module.check_mode:
         return result
     if args["state"] == "present":
@@ -141,7 +143,7 @@ def run(module):
     there = any(fingerprint.endswith(have) or have.endswith(fingerprint) for have in result["after"])
     if there != (args["state"] == "present"):
         verb = "added" if args["state"] == "present" else "removed"
-        module.fail("the key was not %s; is %s the id of a subkey, or of another key?" % (verb, given), **result)
+        module.fail("the key was not %s; is %s the id of a subkey, or of another key?" % (verb, wanted_id), **result)
     return result
 
 

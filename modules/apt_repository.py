@@ -58,17 +58,17 @@ def normal(line):
 
 def sources():
     """Give {path: `files.Original`} of all files that keep sources as lines."""
-    found = {}
+    by_file = {}
     for path in ["/etc/apt/sources.list"] + sorted(glob.glob(DIRECTORY + "/*.list")):
         if os.path.isfile(path):
-            found[path] = files.Original(path)
-    return found
+            by_file[path] = files.Original(path)
+    return by_file
 
 
-def file_name(line, given):
+def file_name(line, filename):
     """Give the path of the file that a new source goes into."""
-    if given:
-        name = given if given.endswith(".list") else given + ".list"
+    if filename:
+        name = filename if filename.endswith(".list") else filename + ".list"
         return name if os.path.isabs(name) else os.path.join(DIRECTORY, name)
     url = _LINE.match(line).group(3)
     place = re.sub(r"^[\w+.-]+://", "", url).rpartition("@")[2]

@@ -35,14 +35,14 @@ OPTIONS = {
 def matching(module, atq, at, script):
     """Give the numbers of the waiting jobs that run the script's text."""
     _, out, _ = module.run_command([atq], check=True)
-    found = []
+    jobs = []
     for line in out.splitlines():
         match = re.match(r"\s*(\d+)", line)
         if match:
             rc, text, _ = module.run_command([at, "-c", match.group(1)])
             if rc == 0 and script.strip() and script.strip() in text:
-                found.append(match.group(1))
-    return found
+                jobs.append(match.group(1))
+    return jobs
 
 
 def script_of(module):

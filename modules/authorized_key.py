@@ -86,7 +86,7 @@ def asked_keys(module):
             text = urls.content(request).decode("utf-8", "replace")
         except (urls.RequestFailed, OSError) as error:
             module.fail("cannot fetch %s: %s" % (args["key"], error))
-    found = []
+    keys = []
     for line in text.splitlines():
         key = parse(line)
         if key is None:
@@ -97,8 +97,8 @@ def asked_keys(module):
             key.options = args["key_options"]
         if args["comment"] is not None:
             key.comment = args["comment"]
-        found.append(key)
-    return found
+        keys.append(key)
+    return keys
 
 
 def edit(lines, asked, args):

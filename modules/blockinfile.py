@@ -87,12 +87,12 @@ def place(lines, args):
     regex = re.compile(pattern)
     if re.search(r"\\n|\n|\(\?\w*[sm]\w*\)", pattern):  # a pattern over several lines
         whole = "\n".join(lines) + "\n"
-        found = None
-        for found in regex.finditer(whole):  # noqa: B007  # the last one counts
+        position = None
+        for position in regex.finditer(whole):  # noqa: B007  # the last one counts
             pass
-        if found is None:
+        if position is None:
             return len(lines)
-        at = found.start() if before is not None else found.end()
+        at = position.start() if before is not None else position.end()
         count = whole.count("\n", 0, at)
         return count if before is not None or whole[at - 1 : at] == "\n" else count + 1
     for index in range(len(lines) - 1, -1, -1):

@@ -44,11 +44,11 @@ def answers(module):
     _, out, _ = module.run_command(
         [module.find_program("debconf-show", required=True), module.args["name"]], check=True
     )
-    found = {}
+    values = {}
     for line in out.splitlines():
         question, _, value = line.partition(":")
-        found[question.strip("* ").strip()] = value.strip()
-    return found
+        values[question.strip("* ").strip()] = value.strip()
+    return values
 
 
 def password_of(module):

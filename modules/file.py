@@ -183,11 +183,11 @@ def ensure_absent(task, status):
 
 def content(path):
     """Give the files and directories below a directory, for the diff."""
-    found = {"directories": [], "files": []}
+    below = {"directories": [], "files": []}
     for base, directories, names in os.walk(path):
-        found["directories"].extend(os.path.join(base, name) for name in sorted(directories))
-        found["files"].extend(os.path.join(base, name) for name in sorted(names))
-    return found
+        below["directories"].extend(os.path.join(base, name) for name in sorted(directories))
+        below["files"].extend(os.path.join(base, name) for name in sorted(names))
+    return below
 
 
 def ensure_file(task, status):
@@ -291,14 +291,14 @@ def _fail(task, msg, kind, target):
 def ensure_link(task, status):
     """Make a symbolic link, or have it lead elsewhere."""
     kind = files.kind_of(status)
-    given = task.src is not None
-    if not given:
+    has_src = task.src is not None
+    if not has_src:
         if kind != "link":
             files.fail(task.path, "src is needed to make the link %s" % task.path)
         task.src = os.readlink(task.path)
     base = task.path if kind == "directory" else os.path.dirname(task.path)
     target = os.path.join(base, task.src)
-    if given and not task.force and not os.path.exists(target):
+    if has_src and not task.force and not os.path.exists(target):
         msg = "%s, which the link shall lead to, is not there: force makes the link all the same" % target
         _fail(task, msg, kind, target)
     if kind == "link":

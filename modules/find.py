@@ -96,14 +96,14 @@ def amount(module, option, text, units):
     """Read an amount with a unit; gives the number, negative for "at most", None where the option is not given."""
     if text is None:
         return None
-    found = re.match(r"(-?\d+)([a-zA-Z]?)\w*$", text.strip())
-    unit = found.group(2).lower() if found else ""
-    if not found or (unit and unit not in units):
+    match = re.match(r"(-?\d+)([a-zA-Z]?)\w*$", text.strip())
+    unit = match.group(2).lower() if match else ""
+    if not match or (unit and unit not in units):
         known = ", ".join(sorted(units))
         module.fail(
             "failed to process %s: %s is no amount with one of the units %s" % (option, text, known), **{option: text}
         )
-    return int(found.group(1)) * (units[unit] if unit else 1)
+    return int(match.group(1)) * (units[unit] if unit else 1)
 
 
 class Filter:
@@ -167,16 +167,16 @@ class Filter:
 
 def facts(path, status, args):
     """Give what the result says of a file."""
-    found = status_facts(path, status)
+    entry_facts = status_facts(path, status)
     for key, look, number in (("pw_name", _user, status.st_uid), ("gr_name", _group, status.st_gid)):
-        found[key] = look(number)
-    found.update(blocks=status.st_blocks, disk_usage_bytes=status.st_blocks * 512)
-    if args["get_checksum"] and found["isreg"]:
+        entry_facts[key] = look(number)
+    entry_facts.update(blocks=status.st_blocks, disk_usage_bytes=status.st_blocks * 512)
+    if args["get_checksum"] and entry_facts["isreg"]:
         try:
-            found["checksum"] = files.checksum(path, args["checksum_algorithm"])
+            entry_facts["checksum"] = files.checksum(path, args["checksum_algorithm"])
         except OSError:
-            found["checksum"] = None
-    return found
+            entry_facts["checksum"] = None
+    return entry_facts
 
 
 def decoding_fault(path, encoding, error):

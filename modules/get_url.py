@@ -110,9 +110,9 @@ def file_name(url, headers):
     """Give the name for a file that goes into a directory: the server's, else the URL's."""
     disposition = headers.get("Content-Disposition") if headers is not None else None
     if disposition:
-        found = re.search(r'filename="?([^";]+)"?', disposition)
-        if found:
-            return os.path.basename(found.group(1).strip())
+        match = re.search(r'filename="?([^";]+)"?', disposition)
+        if match:
+            return os.path.basename(match.group(1).strip())
     name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(url).path))
     return name or "index.html"
 

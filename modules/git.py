@@ -134,8 +134,8 @@ class Repository:
     def default_branch(self):
         """Give the branch that the remote's HEAD is."""
         out = self.do("ls-remote", "--symref", self.args["repo"], "HEAD")
-        found = re.search(r"^ref: refs/heads/(\S+)\s+HEAD", out, re.MULTILINE)
-        return found.group(1) if found else None
+        match = re.search(r"^ref: refs/heads/(\S+)\s+HEAD", out, re.MULTILINE)
+        return match.group(1) if match else None
 
 
 def ssh_command(args):

@@ -111,10 +111,10 @@ class Assignment(Static):
         line = "%s=%s%s%s" % (self.key, self.quote, name, self.quote)
         original = self.original()
         lines = original.text().splitlines()
-        found = [index for index, text in enumerate(lines) if text.strip().startswith(self.key + "=")]
-        for index in found:
+        indexes = [index for index, text in enumerate(lines) if text.strip().startswith(self.key + "=")]
+        for index in indexes:
             lines[index] = line
-        if not found:
+        if not indexes:
             lines.append(line)
         files.replace_content(
             self.path, ("\n".join(lines) + "\n").encode("utf-8", "surrogateescape"), original=original

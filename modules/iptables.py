@@ -208,23 +208,23 @@ def packet(rule, args):
 
 def extensions(rule, args):
     """Add conditions of extensions, loading them where the task does not."""
-    given = args["match"]
+    requested = args["match"]
     if args["ctstate"]:
         states = ",".join(args["ctstate"])
-        rule.match("conntrack", "conntrack" not in given and "state" not in given)
-        rule.words += ["--state" if "state" in given and "conntrack" not in given else "--ctstate", states]
+        rule.match("conntrack", "conntrack" not in requested and "state" not in requested)
+        rule.words += ["--state" if "state" in requested and "conntrack" not in requested else "--ctstate", states]
     if args["src_range"] or args["dst_range"]:
-        rule.match("iprange", "iprange" not in given)
+        rule.match("iprange", "iprange" not in requested)
         rule.add("--src-range", args["src_range"])
         rule.add("--dst-range", args["dst_range"])
     if args["match_set"]:
-        rule.match("set", "set" not in given)
+        rule.match("set", "set" not in requested)
         rule.add("--match-set", args["match_set"])
         rule.words.append(args["match_set_flags"])
-    rule.match("limit", (args["limit"] or args["limit_burst"]) and "limit" not in given)
+    rule.match("limit", (args["limit"] or args["limit_burst"]) and "limit" not in requested)
     rule.plain("--limit", args["limit"])
     rule.plain("--limit-burst", args["limit_burst"])
-    rule.match("owner", (args["uid_owner"] or args["gid_owner"]) and "owner" not in given)
+    rule.match("owner", (args["uid_owner"] or args["gid_owner"]) and "owner" not in requested)
     rule.add("--uid-owner", args["uid_owner"])
     rule.add("--gid-owner", args["gid_owner"])
     rule.plain("--reject-with", args["reject_with"])

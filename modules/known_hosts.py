@@ -68,15 +68,15 @@ def parse(line):
 def asked(module):
     """Return the line of the option key and its parts (see `parse`); fails where it is not one for this server."""
     name, text = module.args["name"], module.args["key"].strip()
-    found = parse(text)
-    if found is None:
+    parsed = parse(text)
+    if parsed is None:
         module.fail("key must be a line of a known_hosts file: names, kind and key", rc=1)
-    if not fits(found[1], name):
-        module.fail("the key is for %s, not for %s" % (found[1], name), rc=1)
-    words = text.split(None, 2 if found[0] else 1)
-    if module.args["hash_host"] and not found[1].startswith("|1|"):
-        text = " ".join(([found[0]] if found[0] else []) + [hashed(name), words[-1]])
-    return text, found
+    if not fits(parsed[1], name):
+        module.fail("the key is for %s, not for %s" % (parsed[1], name), rc=1)
+    words = text.split(None, 2 if parsed[0] else 1)
+    if module.args["hash_host"] and not parsed[1].startswith("|1|"):
+        text = " ".join(([parsed[0]] if parsed[0] else []) + [hashed(name), words[-1]])
+    return text, parsed
 
 
 def edit(module, lines):

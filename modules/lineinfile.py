@@ -85,14 +85,14 @@ class Matcher:
 
 def last_or_first(lines, test, first):
     """Give index and answer of the last (or first) line for which `test` is true; (-1, None) for none."""
-    found = (-1, None)
+    hit = (-1, None)
     for index, line in enumerate(lines):
         answer = test(line)
         if answer:
-            found = (index, answer)
+            hit = (index, answer)
             if first:
                 break
-    return found
+    return hit
 
 
 def ended(line):

@@ -63,8 +63,8 @@ def wanted_line(args):
     opts = args["opts"] or "defaults"
     if not args["boot"] and "noauto" not in opts.split(","):
         opts += ",noauto"
-    found = {"src": args["src"], "name": args["path"], "fstype": args["fstype"], "opts": opts}
-    return dict(found, dump=args["dump"] or "0", passno=args["passno"] or "0")
+    fields = {"src": args["src"], "name": args["path"], "fstype": args["fstype"], "opts": opts}
+    return dict(fields, dump=args["dump"] or "0", passno=args["passno"] or "0")
 
 
 def parse(line):

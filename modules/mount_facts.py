@@ -127,21 +127,21 @@ def wanted_sources(module):
     """Give the sources in order, names of groups replaced; the program stands for itself as None."""
     program = module.args["mount_binary"]
     names = module.args["sources"]
-    found = []
+    chosen = []
     for name in ["all"] if names is None else names:
         if name in ("all", "dynamic"):
-            found += DYNAMIC
+            chosen += DYNAMIC
             if program is not None:
-                found.append(False)  # the program, where none of the files is there
+                chosen.append(False)  # the program, where none of the files is there
         if name in ("all", "static"):
-            found += STATIC
+            chosen += STATIC
         elif name in ("mount", program) and program is not None:
-            found.append(None)
+            chosen.append(None)
         elif name != "dynamic":
             if not name:
                 module.fail("sources contains an empty name")
-            found.append(name)
-    return found
+            chosen.append(name)
+    return chosen
 
 
 def collect(module):
@@ -157,9 +157,9 @@ def collect(module):
         seen.add(os.path.realpath(source))
         with open(source, "rb") as stream:
             text = stream.read().decode("utf-8", "surrogateescape")
-        found = list(READERS.get(source, table)(text))
-        dynamic = dynamic or (bool(found) and source in DYNAMIC)
-        for line, info in found:
+        entries = list(READERS.get(source, table)(text))
+        dynamic = dynamic or (bool(entries) and source in DYNAMIC)
+        for line, info in entries:
             yield source, line, info
 
 

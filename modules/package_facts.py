@@ -50,7 +50,7 @@ def run(module):
     if "auto" in names:
         at = names.index("auto")
         names = names[:at] + list(packages.MANAGERS) + names[at + 1 :]
-    found, used = {}, []
+    by_name, used = {}, []
     for name in names:
         manager = packages.find(name)
         if manager in used or manager is None:
@@ -59,13 +59,13 @@ def run(module):
             continue
         for entry in packages.MANAGERS[manager][1](module):
             entry["source"] = manager
-            found.setdefault(entry["name"], []).append(entry)
+            by_name.setdefault(entry["name"], []).append(entry)
         used.append(manager)
-        if args["strategy"] == "first" and found:
+        if args["strategy"] == "first" and by_name:
             break
     if not used:
         module.fail("none of the package managers is there: %s" % ", ".join(names))
-    return {"ansible_facts": {"packages": found}}
+    return {"ansible_facts": {"packages": by_name}}
 
 
 if __name__ == "__main__":

@@ -56,15 +56,15 @@ _REQUIREMENT = re.compile(r"\s*([A-Za-z0-9][\w.-]*)\s*(\[[^\]]*\])?\s*(.*)$")
 
 def split_names(names):
     """Give requirements one by one: a comma splits names too, but not conditions (`a>=1,<2`) or extras."""
-    found = []
+    requirements = []
     for text in names:
-        if (found and re.match(r"\s*([<>=!~]=?|===)\s*[\w.*+!-]+\s*$", text)) or (
-            found and found[-1].count("[") > found[-1].count("]")
+        if (requirements and re.match(r"\s*([<>=!~]=?|===)\s*[\w.*+!-]+\s*$", text)) or (
+            requirements and requirements[-1].count("[") > requirements[-1].count("]")
         ):
-            found[-1] += "," + text.strip()
+            requirements[-1] += "," + text.strip()
         else:
-            found.append(text.strip())
-    return [text for text in found if text]
+            requirements.append(text.strip())
+    return [text for text in requirements if text]
 
 
 def canonical(name):

@@ -45,8 +45,8 @@ def section(text, after, before):
         pattern = after + (pattern if before is None else "(?P<part>.*?)")
     if before is not None:
         pattern = (pattern if after is not None else "(?P<part>.*)") + before
-    found = re.search(first + second + pattern, text, re.DOTALL)
-    return found.span("part") if found else None
+    match = re.search(first + second + pattern, text, re.DOTALL)
+    return match.span("part") if match else None
 
 
 def run(module):

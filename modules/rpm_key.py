@@ -52,12 +52,12 @@ def id_of(module):
 def installed(module, rpm, wanted):
     """Give the names of rpm's packages that hold a key; rpm names them after its id or (6.0) its fingerprint."""
     rc, out, _ = module.run_command([rpm, "-q", "gpg-pubkey", "--qf", "%{NAME}-%{VERSION}-%{RELEASE}\\n"])
-    found = []
+    keys = []
     for line in out.splitlines() if rc == 0 else []:
         have = line.split("-")[2].upper() if line.count("-") > 2 else ""
         if have and (wanted.endswith(have) or have.endswith(wanted)):
-            found.append(line)
-    return found
+            keys.append(line)
+    return keys
 
 
 def run(module):
@@ -85,8 +85,8 @@ def run(module):
     if args["fingerprint"]:
         asked = {text.replace(" ", "").upper() for text in args["fingerprint"]}
         if not asked & {key.fingerprint for key in keys}:
-            found = ", ".join(key.fingerprint for key in keys if not key.subkey)
-            module.fail("the key's fingerprint is %s, not %s" % (found, ", ".join(sorted(asked))))
+            fingerprints = ", ".join(key.fingerprint for key in keys if not key.subkey)
+            module.fail("the key's fingerprint is %s, not %s" % (fingerprints, ", ".join(sorted(asked))))
     if not module.check_mode:
         import tempfile  # noqa: PLC0415  # only to import
 

@@ -61,10 +61,10 @@ def init_scripts(module):
         return services
     _, out, err = module.run_command([program, "--status-all"])
     for line in (out + err).splitlines():
-        found = re.match(r"\s*\[ ([+?-]) \]\s+(\S+)", line)
-        if found:
-            state = {"+": "running", "-": "stopped", "?": "unknown"}[found.group(1)]
-            services[found.group(2)] = {"name": found.group(2), "state": state, "source": "sysv"}
+        match = re.match(r"\s*\[ ([+?-]) \]\s+(\S+)", line)
+        if match:
+            state = {"+": "running", "-": "stopped", "?": "unknown"}[match.group(1)]
+            services[match.group(2)] = {"name": match.group(2), "state": state, "source": "sysv"}
     return services
 
 
@@ -76,10 +76,10 @@ def openrc(module):
     _, out, _ = module.run_command(["rc-status", "-a", "-s", "-r"])
     level = None
     for line in out.splitlines():
-        found = re.match(r"\s*(\S+)\s+\[\s*(\w+)", line)
-        if found:
-            state = {"started": "running"}.get(found.group(2), found.group(2))
-            services[found.group(1)] = {"name": found.group(1), "state": state, "source": "openrc", "runlevel": level}
+        match = re.match(r"\s*(\S+)\s+\[\s*(\w+)", line)
+        if match:
+            state = {"started": "running"}.get(match.group(2), match.group(2))
+            services[match.group(1)] = {"name": match.group(1), "state": state, "source": "openrc", "runlevel": level}
         elif line.strip():
             level = line.split(":")[-1].strip()
     return services

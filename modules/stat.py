@@ -58,9 +58,9 @@ def basic_facts(path, status):
         ("pw_name", files.user_name, status.st_uid),
         ("gr_name", files.group_name, status.st_gid),
     ):
-        found = find(number)
-        if found != str(number):
-            facts[name] = found
+        entry = find(number)
+        if entry != str(number):
+            facts[name] = entry
     return facts
 
 
@@ -108,11 +108,11 @@ def look(args):
     if args["get_mime"]:
         facts.update(mime_facts(path, args["follow"], facts))
     if args["get_attributes"]:
-        found = flags.read_flags(path)
+        file_flags = flags.read_flags(path)
         version = flags.read_version(path)
         facts["version"] = None if version is None else str(version)
-        facts["attributes"] = flags.names(found or 0)
-        facts["attr_flags"] = flags.letters(found or 0)
+        facts["attributes"] = flags.names(file_flags or 0)
+        facts["attr_flags"] = flags.letters(file_flags or 0)
     if args["get_selinux_context"]:
         facts["selinux_context"] = files.read_context(path) if files.selinux_enabled() else [None, None, None]
     return facts

@@ -176,7 +176,7 @@ class Zip:
 
     def members(self):
         """Give the archive's entries."""
-        found = []
+        listed = []
         with zipfile.ZipFile(self.path) as archive:
             for info in archive.infolist():
                 unix = info.external_attr >> 16
@@ -188,8 +188,8 @@ class Zip:
                 member.checksum = info.CRC
                 if kind == "link":
                     member.link = archive.read(info).decode("utf-8", "surrogateescape")
-                found.append(member)
-        return found
+                listed.append(member)
+        return listed
 
     def selected(self, names, excluded):
         """Return the members to unpack."""

@@ -280,10 +280,10 @@ def login_umask():
     """Give the umask that /etc/login.defs has for homes."""
     try:
         with open("/etc/login.defs") as stream:
-            found = re.search(r"^\s*UMASK\s+(\d+)", stream.read(), re.MULTILINE)
+            match = re.search(r"^\s*UMASK\s+(\d+)", stream.read(), re.MULTILINE)
     except OSError:
-        found = None
-    return int(found.group(1), 8) if found else 0o22
+        match = None
+    return int(match.group(1), 8) if match else 0o22
 
 
 def fill(home, skeleton):

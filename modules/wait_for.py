@@ -146,9 +146,9 @@ class Wait:
             with open(path, "rb") as stream:
                 try:
                     with mmap.mmap(stream.fileno(), 0, access=mmap.ACCESS_READ) as view:
-                        found = self.pattern.search(view)
-                        self.match = self.pattern.search(bytes(view[found.start() : found.end()])) if found else None
-                        if found and not self.match:  # the pattern looks around itself
+                        match = self.pattern.search(view)
+                        self.match = self.pattern.search(bytes(view[match.start() : match.end()])) if match else None
+                        if match and not self.match:  # the pattern looks around itself
                             self.match = self.pattern.search(bytes(view))
                 except (ValueError, OSError):  # an empty file, or one in /proc, cannot be mapped
                     self.match = self.pattern.search(stream.read())
@@ -185,15 +185,15 @@ def _address(text):
 
 
 def _resolve(names):
-    found = set()
+    addresses = set()
     for name in names:
         try:
             rows = socket.getaddrinfo(name, None)
         except OSError:
             continue
         for family, _, _, _, address in rows:
-            found.add(socket.inet_pton(family, address[0].partition("%")[0]))
-    return found
+            addresses.add(socket.inet_pton(family, address[0].partition("%")[0]))
+    return addresses
 
 
 def connections(args):

@@ -106,19 +106,19 @@ _OBSOLETE = (
 
 def settings(args):
     """Give {key: text} of the repository's section."""
-    found = {}
+    values = {}
     for name, value in args.items():
         if name in _OWN or value is None:
             continue
         if isinstance(value, bool):
-            found[name] = "1" if value else "0"
+            values[name] = "1" if value else "0"
         elif isinstance(value, list):
-            found[name] = ("\n" if name in _BY_LINE else " ").join(value)
+            values[name] = ("\n" if name in _BY_LINE else " ").join(value)
         else:
-            found[name] = value
+            values[name] = value
     if args["description"] is not None:
-        found["name"] = args["description"]
-    return found
+        values["name"] = args["description"]
+    return values
 
 
 def read(path, module):

@@ -31,8 +31,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionFailed(f"Source ({folder}) is not a directory")
     data = await call.render(_assembled, call, folder)
     content = Content.of(data)
-    given = {name: value for name, value in args.items() if name not in _OURS}
-    result = await put_content(call, given, content, name="", source=folder)
+    module_args = {name: value for name, value in args.items() if name not in _OURS}
+    result = await put_content(call, module_args, content, name="", source=folder)
     if result.get("failed"):
         return result
     return _told(result, data, src, folder)

@@ -108,12 +108,12 @@ async def put_content(
             diff=[],
         )
     limit = call.settings.max_diff_size or None
-    given = {**args, "checksum": content.checksum, "_size": content.size, "_diff_limit": limit}
+    module_args = {**args, "checksum": content.checksum, "_size": content.size, "_diff_limit": limit}
     if name:
-        given["_name"] = name
+        module_args["_name"] = name
     if source:
-        given.update(src=source, _source=source)
-    result = await call.remote.module("copy", given, blobs={"src": content.source})
+        module_args.update(src=source, _source=source)
+    result = await call.remote.module("copy", module_args, blobs={"src": content.source})
     result.setdefault("diff", [])  # as in ansible-core, whether or not one is asked for
     if result.get("failed"):
         result.setdefault("checksum", content.checksum)
@@ -186,8 +186,8 @@ class _Tree:
         base = os.path.join(self._path, below)  # noqa: PTH118  # text for another host
         self._directories.append(_Entry(base, below))
         inner: list[tuple[str, str]] = []
-        with os.scandir(base) as found:
-            entries = sorted(found, key=lambda entry: entry.name)
+        with os.scandir(base) as scan:
+            entries = sorted(scan, key=lambda entry: entry.name)
         for entry in entries:
             place = os.path.join(below, entry.name)  # noqa: PTH118  # as above
             if entry.is_symlink() and not self._goes_through(entry.path, above):

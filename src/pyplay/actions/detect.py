@@ -25,8 +25,8 @@ async def host_fact(call: ActionCall, name: str) -> str | None:
         "setup", {"gather_subset": ["!all", name], "filter": [f"ansible_{name}"]}, check_mode=False
     )
     facts: dict[str, Any] = answer.get("ansible_facts") or {}
-    found = facts.get(f"ansible_{name}")
-    return None if not found else str(found)
+    value = facts.get(f"ansible_{name}")
+    return None if not value else str(value)
 
 
 def _known(call: ActionCall, name: str) -> Any:
@@ -35,12 +35,12 @@ def _known(call: ActionCall, name: str) -> Any:
         where = f"hostvars[{call.delegate!r}]"
         return _value(call, f"{where}.ansible_facts.{name} | default({where}.ansible_{name}) | default('')")
     scope = call.templar.scope
-    found = None
+    value = None
     if scope.get("ansible_facts") is not MISSING:
-        found = _value(call, f"ansible_facts.{name} | default('')")
-    if not found and scope.get(f"ansible_{name}") is not MISSING:
-        found = _value(call, f"ansible_{name}")
-    return found
+        value = _value(call, f"ansible_facts.{name} | default('')")
+    if not value and scope.get(f"ansible_{name}") is not MISSING:
+        value = _value(call, f"ansible_{name}")
+    return value
 
 
 def _value(call: ActionCall, expression: str) -> Any:

@@ -34,11 +34,11 @@ class Content:
 def search(call: ActionCall, subdir: str, name: str) -> str:
     """Give the path of the file or directory `name`, searched as Ansible does. Raises ActionRefused."""
     basedir = call.templar.basedir
-    found = find_file(call.search_path, basedir, subdir, name)
-    if found is None:
+    path = find_file(call.search_path, basedir, subdir, name)
+    if path is None:
         places = "\n\t".join(candidates(call.search_path, basedir, subdir, name))
         raise ActionRefused(f"Could not find or access '{name}'\nSearched in:\n\t{places} on the controller.")
-    return found
+    return path
 
 
 def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:

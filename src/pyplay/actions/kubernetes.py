@@ -57,8 +57,8 @@ async def _text(call: ActionCall, entry: Any) -> str:
     if unknown:
         raise ActionFailed(f"template knows no {', '.join(unknown)}; it takes {', '.join(sorted(_RENDERING))}")
     file = search(call, "templates", path)
-    given = {key: value for key, value in options.items() if key != "path"}
-    content: bytes = await call.render(rendered, replace(call, args={**given, "src": path, "dest": ""}), file)
+    jinja_options = {key: value for key, value in options.items() if key != "path"}
+    content: bytes = await call.render(rendered, replace(call, args={**jinja_options, "src": path, "dest": ""}), file)
     return content.decode()
 
 
@@ -71,6 +71,6 @@ def _find_files(call: ActionCall, name: str, args: dict[str, Any]) -> None:
         value = args.get(key)
         if not isinstance(value, str) or value.startswith(_URLS) or Path(value).is_absolute():
             continue
-        found = find_file(call.search_path, call.templar.basedir, "files", value)
-        if found is not None:
-            args[key] = found
+        local_path = find_file(call.search_path, call.templar.basedir, "files", value)
+        if local_path is not None:
+            args[key] = local_path

@@ -46,37 +46,37 @@ class Options:
         Raises ActionRefused naming every fault.
         """
         known = self._known
-        given: dict[str, Any] = {}
+        known_args: dict[str, Any] = {}
         others: dict[str, Any] = {}
         for key, value in args.items():
-            (given if key in known else others)[key] = value
+            (known_args if key in known else others)[key] = value
         if others and "others" not in self._table:
             unknown = sorted(str(key) for key in others if key not in self._table.get("also", ()))
             if unknown:
                 raise ActionRefused(_unsupported(self._name, unknown, known))
-        checked = self._as_given(given) or self._validated(given)
+        checked = self._as_given(known_args) or self._validated(known_args)
         for key, value in (self._defaults or {}).items():
             if key not in checked:
                 checked[key] = deepcopy(value) if value.__class__ in (list, dict) else value
         return checked | others
 
-    def _as_given(self, given: Mapping[str, Any]) -> dict[str, Any] | None:
+    def _as_given(self, known_args: Mapping[str, Any]) -> dict[str, Any] | None:
         """Give the one argument of most calls, where it is of its type already; None where the rules must be asked."""
-        if len(given) != 1:
+        if len(known_args) != 1:
             return None
-        for key, value in given.items():
+        for key, value in known_args.items():
             kind = self._plain.get(key)
             if kind is None or value is None or (kind is not object and type(value) is not kind):
                 return None
-        return {self._known[key]: value for key, value in given.items()}
+        return {self._known[key]: value for key, value in known_args.items()}
 
-    def _validated(self, given: Mapping[str, Any]) -> dict[str, Any]:
+    def _validated(self, known_args: Mapping[str, Any]) -> dict[str, Any]:
         """Give the arguments that are set as all rules of the table have them. Raises ActionRefused."""
-        checked = validated(self._table, given, None if self._defaults is None else _never)
+        checked = validated(self._table, known_args, None if self._defaults is None else _never)
         if checked.faults:
             raise ActionRefused("; ".join(str(fault) for fault in checked.faults))
         known = self._known
-        told = {known[key] for key, value in given.items() if not is_unset(value, self._options[known[key]])}
+        told = {known[key] for key, value in known_args.items() if not is_unset(value, self._options[known[key]])}
         return {key: value for key, value in checked.args.items() if value is not None or key in told}
 
 

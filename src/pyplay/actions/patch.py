@@ -26,8 +26,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
     except ActionFailed as error:
         raise ActionFailed(error.msg, changed=False) from error
     content = await call.render(_content, call, path)
-    given = {**call.args, "_content": _BLOB}
-    return await call.remote.module(name, given, blobs={_BLOB: content.source}, main=True)
+    module_args = {**call.args, "_content": _BLOB}
+    return await call.remote.module(name, module_args, blobs={_BLOB: content.source}, main=True)
 
 
 def _content(call: ActionCall, path: str) -> Any:

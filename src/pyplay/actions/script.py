@@ -111,8 +111,8 @@ async def _unneeded(call: ActionCall) -> str:
 
 
 async def _exists(call: ActionCall, path: str) -> bool:
-    found = await call.remote.raw(f"test -e {_home(path)}")
-    return found["rc"] == 0
+    answer = await call.remote.raw(f"test -e {_home(path)}")
+    return answer["rc"] == 0
 
 
 def _home(path: str) -> str:

@@ -31,16 +31,16 @@ _UNUSED_BY_SYSTEMD = ("pattern", "runlevel", "sleep", "arguments", "args")
 
 async def run(call: ActionCall) -> dict[str, Any]:
     """Run the service manager's module with the task's options; unknown ones are left to the service module."""
-    given = text(call.args, "use") or "auto"
-    manager = given if given != "auto" else await host_fact(call, "service_mgr") or "service"
+    requested = text(call.args, "use") or "auto"
+    manager = requested if requested != "auto" else await host_fact(call, "service_mgr") or "service"
     args = {option: value for option, value in call.args.items() if option != "use"}
-    if given not in ("auto", "service", *_MODULES) and isinstance(call.args["use"], Trusted):  # never a host's word
+    if requested not in ("auto", "service", *_MODULES) and isinstance(call.args["use"], Trusted):  # never a host's word
         try:
-            return await call.remote.module(given, {**call.defaults(given), **args}, main=True)
+            return await call.remote.module(requested, {**call.defaults(requested), **args}, main=True)
         except PlaybookError as error:
             if error.diagnostics[0].code != "unknown-module":
                 raise
-    name = "sysvinit" if given == "sysvinit" else _MODULES.get(manager, "service")
+    name = "sysvinit" if requested == "sysvinit" else _MODULES.get(manager, "service")
     unused: list[str] = []
     if name == "systemd_service":
         unused = [option for option in _UNUSED_BY_SYSTEMD if option in args]

@@ -52,8 +52,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
 async def _command(call: ActionCall, args: dict[str, Any]) -> str:
     """Give the command that shuts the host down. Raises ActionFailed if it has none."""
     answer = await call.remote.raw(_FIND.format(folders=" ".join(map(shlex.quote, args["search_paths"]))))
-    system, *found = str(answer["stdout"]).split("\n")
-    program = next((line.strip() for line in found if line.strip()), "")
+    system, *programs = str(answer["stdout"]).split("\n")
+    program = next((line.strip() for line in programs if line.strip()), "")
     if not program:
         places = ", ".join(args["search_paths"])
         raise ActionFailed(f'Unable to find command "shutdown" in search paths: {places}', shutdown=False)

@@ -51,15 +51,15 @@ def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
 
 
 def validated(
-    table: Mapping[str, Any], given: Mapping[str, Any], dynamic: Callable[[Any], bool] | None = None
+    table: Mapping[str, Any], args: Mapping[str, Any], dynamic: Callable[[Any], bool] | None = None
 ) -> Checked:
-    """Check `given` against a table.
+    """Check `args` against a table.
 
     `dynamic(value)` tells that a value is not known yet, so that it is not judged; no defaults are filled in then.
     """
     validate = _host_side.validate
-    found = validate(table, given) if dynamic is None else validate(table, given, dynamic, complete=False)
-    return Checked(found.args, found.faults)
+    checked = validate(table, args) if dynamic is None else validate(table, args, dynamic, complete=False)
+    return Checked(checked.args, checked.faults)
 
 
 def names_in(options: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:

@@ -68,9 +68,9 @@ async def _through_engine(
         raise ActionFailed("synchronize cannot log in to the engine with a token or password: use its configuration")
     # rsync adds a host's name, which the engine knows already, and words for a shell
     words = [*entry.words, connection.shell_executable, "-c", 'shift; eval "exec $*"', "sh"]
-    given = _through(args, {"host": connection.kind}, become)
-    given["rsync_opts"] = ["--rsh=" + shlex.join(words), *(given.get("rsync_opts") or ())]
-    return await _here(call, given, entry.environment)
+    module_args = _through(args, {"host": connection.kind}, become)
+    module_args["rsync_opts"] = ["--rsh=" + shlex.join(words), *(module_args.get("rsync_opts") or ())]
+    return await _here(call, module_args, entry.environment)
 
 
 async def _here(
@@ -160,13 +160,15 @@ def _through(args: dict[str, Any], there: Mapping[str, Any], become: BecomeOptio
 
 def _towards(args: Mapping[str, Any], there: Mapping[str, Any]) -> dict[str, Any]:
     """Give the arguments with the path of the host `there` made remote."""
-    given = dict(args)
-    side = "src" if given.get("mode") == _PULL else "dest"
-    given[side] = _remote_path(str(given[side]), there, named=boolean(args, "set_remote_user", default=True))
+    module_args = dict(args)
+    side = "src" if module_args.get("mode") == _PULL else "dest"
+    module_args[side] = _remote_path(
+        str(module_args[side]), there, named=boolean(args, "set_remote_user", default=True)
+    )
     for option, key in (("dest_port", "port"), ("private_key", "key"), ("ssh_args", "ssh_args")):
-        if given.get(option) is None and there.get(key) is not None:
-            given[option] = there[key]
-    return given
+        if module_args.get(option) is None and there.get(key) is not None:
+            module_args[option] = there[key]
+    return module_args
 
 
 def _remote_path(path: str, there: Mapping[str, Any], *, named: bool) -> str:

@@ -72,8 +72,8 @@ async def run(call: ActionCall) -> dict[str, Any]:
     _OPTIONS.check(args)
     path = search(call, "templates", str(args["src"]))
     content = await call.render(rendered, call, path)
-    given = with_mode({key: value for key, value in args.items() if key not in _RENDERING}, path)
-    return await put_content(call, given, Content.of(content), name=os.path.basename(path), source=path)  # noqa: PTH119  # a plain string from a user
+    module_args = with_mode({key: value for key, value in args.items() if key not in _RENDERING}, path)
+    return await put_content(call, module_args, Content.of(content), name=os.path.basename(path), source=path)  # noqa: PTH119  # a plain string from a user
 
 
 def rendered(call: ActionCall, path: str) -> bytes:
@@ -106,7 +106,7 @@ def rendered(call: ActionCall, path: str) -> bytes:
 
 def _newline(args: dict[str, Any]) -> str:
     value = str(args.get("newline_sequence") or "\n")
-    found = _NEWLINES.get(value)
-    if found is None:
+    sequence = _NEWLINES.get(value)
+    if sequence is None:
         raise ActionRefused("newline_sequence needs to be one of: \\n, \\r or \\r\\n")
-    return found
+    return sequence

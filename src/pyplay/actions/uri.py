@@ -41,10 +41,10 @@ async def _field(call: ActionCall, field: str, value: Any, blobs: dict[str, byte
     """Give a field of a form; that of a file names the content that goes along."""
     if not isinstance(value, dict) or value.get("content") is not None or not value.get("filename"):  # type: ignore[arg-type]
         return value  # pyright: ignore[reportUnknownVariableType]  # as the task wrote it
-    given = cast("dict[str, Any]", value)
+    part = cast("dict[str, Any]", value)
     blob = f"body.{field}"
-    blobs[blob] = await call.render(_content, call, str(given["filename"]))
-    return {**given, "_content": blob}
+    blobs[blob] = await call.render(_content, call, str(part["filename"]))
+    return {**part, "_content": blob}
 
 
 def _content(call: ActionCall, path: str) -> bytes | str:

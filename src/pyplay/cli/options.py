@@ -107,11 +107,11 @@ def running_program() -> Program:
     return (context.find_object(Program) if context is not None else None) or Program()
 
 
-def deprecations(given: Mapping[str, Any]) -> Iterator[Diagnostic]:
-    """Give the warnings for the deprecated ones among the options `given` to the command that runs."""
+def deprecations(params: Mapping[str, Any]) -> Iterator[Diagnostic]:
+    """Give the warnings for the deprecated ones among the options `params` to the command that runs."""
     context = click.get_current_context(silent=True)
     names: list[str] = list(context.meta.get(_OLD, ())) if context else []
-    names += [option for option, name in (("-o", "one_line"), ("-t", "tree")) if given.get(name)]
+    names += [option for option, name in (("-o", "one_line"), ("-t", "tree")) if params.get(name)]
     for name in names:
         yield deprecated("command-option", {"option": name, "instead": {**OPTIONS, **ADHOC_OPTIONS}[name]})
 

@@ -142,14 +142,14 @@ class _Given:
     descriptors: tuple[int, ...]
 
 
-def _environment(given: Mapping[str, str] | None, directory: str | None) -> Mapping[str, str] | None:
+def _environment(extra: Mapping[str, str] | None, directory: str | None) -> Mapping[str, str] | None:
     """Give the environment of a program in `directory`: as from a shell there, PWD names it. None is ours."""
     if directory is None:
-        return given
-    own = os.environ if given is None else given
+        return extra
+    own = os.environ if extra is None else extra
     with suppress(OSError):
         if os.path.samefile(own.get("PWD", ""), directory):  # noqa: PTH121  # plain strings
-            return given  # by whatever links it was reached
+            return extra  # by whatever links it was reached
     return {**own, "PWD": os.path.realpath(directory)}
 
 
@@ -175,8 +175,8 @@ class LocalConnection:
         """
         if self._closed:
             raise HostUnreachable(self._options.host, "local", "the connection was closed")
-        given = _Given(_environment(environment, self._options.directory), tuple(descriptors))
-        process = await (self._start_pty(argv, given) if pty else self._start_pipes(argv, given))
+        setup = _Given(_environment(environment, self._options.directory), tuple(descriptors))
+        process = await (self._start_pty(argv, setup) if pty else self._start_pipes(argv, setup))
         self._children = {child for child in self._children if not child.ended}
         self._children.add(process)
         return process
@@ -199,8 +199,8 @@ class LocalConnection:
             process.close()
         await asyncio.gather(*(process.reap() for process in children))
 
-    async def _start_pipes(self, argv: Sequence[str], given: _Given) -> LocalProcess:
-        child = self._spawn(argv, given, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+    async def _start_pipes(self, argv: Sequence[str], setup: _Given) -> LocalProcess:
+        child = self._spawn(argv, setup, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         assert child.stdin is not None and child.stdout is not None and child.stderr is not None  # noqa: PT018, S101  # as said
         ends = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
         for stream in (child.stdin, child.stdout, child.stderr):
@@ -209,11 +209,11 @@ class LocalConnection:
         await process.connect(*ends)
         return process
 
-    async def _start_pty(self, argv: Sequence[str], given: _Given) -> LocalProcess:
+    async def _start_pty(self, argv: Sequence[str], setup: _Given) -> LocalProcess:
         near, far = os.openpty()
         tty.setraw(far)
         try:
-            child = self._spawn(argv, given, stdin=far, stdout=far, stderr=far, terminal=far)
+            child = self._spawn(argv, setup, stdin=far, stdout=far, stderr=far, terminal=far)
         finally:
             os.close(far)
         process = LocalProcess(child)
@@ -223,7 +223,7 @@ class LocalConnection:
     def _spawn(
         self,
         argv: Sequence[str],
-        given: _Given,
+        setup: _Given,
         *,
         stdin: int,
         stdout: int,
@@ -239,8 +239,8 @@ class LocalConnection:
                 stdout=stdout,
                 stderr=stderr,
                 cwd=directory,
-                env=given.environment,
-                pass_fds=given.descriptors,
+                env=setup.environment,
+                pass_fds=setup.descriptors,
                 start_new_session=True,
                 bufsize=0,
                 preexec_fn=preexec,  # noqa: PLW1509  # only for a terminal, and it calls nothing but ioctl

@@ -64,11 +64,11 @@ def _spec_name(play: Play, renderer: Renderer) -> str | None:
 
 def _meta_file(play: Play) -> str:
     candidates = [os.path.splitext(play.path)[0] + end for end in _SUFFIXES]  # noqa: PTH122  # plain text
-    found = next((path for path in candidates if is_file(path)), None)
-    if found is None:
+    existing = next((path for path in candidates if is_file(path)), None)
+    if existing is None:
         listed = ", ".join(candidates)
         raise _fault(play, f"the playbook has no meta file with the specifications: none of {listed} is there")
-    return found
+    return existing
 
 
 def _options(play: Play, path: str, name: str, document: Any) -> Any:

@@ -33,14 +33,14 @@ def inherited(play: Play) -> dict[str, Any]:
 
 
 def _arguments(play: Play, settings: Settings) -> dict[str, Any]:
-    found: dict[str, Any] = {}
+    arguments: dict[str, Any] = {}
     for name in _OPTIONS:
         value = getattr(play, name)
         if value is None:
             value = getattr(settings, name) or None
         if value is not None:
-            found[name] = list(value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # raw
-    return found
+            arguments[name] = list(value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # raw
+    return arguments
 
 
 def wants_facts(play: Play, gathering: str, flag: Callable[[Any], bool]) -> bool:

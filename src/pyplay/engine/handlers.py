@@ -99,13 +99,13 @@ class Handlers:
             diagnostic = self._unusable.pop(0)
             if self._warn is not None:
                 self._warn(diagnostic)
-        found = self._found.get(notification)
-        if found is None:
+        handlers = self._found.get(notification)
+        if handlers is None:
             named = self._names.get(notification)
             candidates = [named] if named is not None else []
             candidates += self._topics.get(notification, {}).values()
-            found = self._found[notification] = tuple(dict.fromkeys(candidates))
-        return found
+            handlers = self._found[notification] = tuple(dict.fromkeys(candidates))
+        return handlers
 
     def knows(self, notification: str) -> bool:
         """Tell whether `find` would find something."""

@@ -92,15 +92,15 @@ class PlayIterator:
         peeks = {key: self.step(state) for key, state in places.items()}
         distinct = {id(after): (after, task) for after, task in peeks.values() if task is not None}
         task = self._advance_cursor(list(distinct.values())) if distinct else None
-        found: dict[str, HostState] = {}
+        on_task: dict[str, HostState] = {}
         ended: dict[str, HostState] = {}
         for host, state in zip(hosts, now, strict=True):
             after, candidate = peeks[id(state)]
             if candidate is None:
                 ended[host] = after
             elif candidate is task:
-                found[host] = after
-        return Lockstep(task, found, ended)
+                on_task[host] = after
+        return Lockstep(task, on_task, ended)
 
     def _advance_cursor(self, peeks: Sequence[tuple[HostState, Task]]) -> Task:
         """Move the cursor to the nearest of these places and give the task there."""

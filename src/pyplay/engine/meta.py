@@ -125,7 +125,7 @@ def _chosen(
     """Give those of `hosts` whose conditions hold. The others are shown as skipped, and count nowhere."""
     if not task.when:
         return hosts
-    found: list[str] = []
+    chosen: list[str] = []
     for host in hosts:
         try:
             holds = batch.renderer.conditions(task.when, host, task)
@@ -134,10 +134,10 @@ def _chosen(
             results.fail(task, host, error)
             continue
         if holds:
-            found.append(host)
+            chosen.append(host)
         else:
             announce(task, host)
             result = skip(task, host)
             result.private = batch.hides(task, host)
             batch.context.reporter.host_ended(result, action=task.resolved_action)
-    return found
+    return chosen

@@ -171,8 +171,8 @@ class PlayRun:
         text = ",".join(map(str, flattened(pattern)))
         context = self.context
         warn = context.reporter.warn if warn_of_unknown else None
-        found = select_names(context.inventory, text, limit=context.options.limit, on_warning=warn)
-        return list(found)
+        names = select_names(context.inventory, text, limit=context.options.limit, on_warning=warn)
+        return list(names)
 
     def _prompt(self, renderer: Renderer) -> None:
         """Ask for the variables of vars_prompt that the command line does not give."""

@@ -85,15 +85,15 @@ class PlaybookRun:
         """Give for each host the number of the last play that it is in, as far as the patterns say so beforehand."""
         if len(plays) == 1:
             return {}  # whom it lets go of, the end of the run lets go of
-        found: dict[str, int] = {}
+        last_play: dict[str, int] = {}
         for number, play in enumerate(plays):
             run = PlayRun(self._context, play)
             try:
                 hosts = run.hosts(Renderer(self._context.variables, play), warn_of_unknown=False)
             except AuthorError:
                 return {}  # a pattern that is known later only: nothing is closed early
-            found.update(dict.fromkeys(hosts, number))
-        return found
+            last_play.update(dict.fromkeys(hosts, number))
+        return last_play
 
 
 def _no_start(name: str, known: Sequence[str]) -> Diagnostic:

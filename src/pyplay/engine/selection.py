@@ -29,15 +29,15 @@ def _selected_block(block: Block, wanted: Callable[[Task], bool]) -> Block | Non
 
 
 def _selected(items: Iterable[Task | Block], wanted: Callable[[Task], bool]) -> list[Task | Block]:
-    found: list[Task | Block] = []
+    selected: list[Task | Block] = []
     for item in items:
         if isinstance(item, Block):
             block = _selected_block(item, wanted)
             if block is not None:
-                found.append(block)
+                selected.append(block)
         elif is_flush(item) or (not item.implicit and wanted(item)):
-            found.append(item)
-    return found
+            selected.append(item)
+    return selected
 
 
 def walk(items: Iterable[Task | Block]) -> Iterator[Task]:
@@ -61,12 +61,12 @@ def force_handlers(blocks: Sequence[Block]) -> list[Block]:
 
     What stands before an implicit flush point becomes the tasks of a block whose `always` is the flush.
     """
-    found: list[Block] = []
+    guarded: list[Block] = []
     section: list[Task | Block] = []
     for block in blocks:
         if block.tasks and all(isinstance(task, Task) and is_flush(task) for task in block.tasks):
-            found.append(Block(tasks=section, always=[block]))
+            guarded.append(Block(tasks=section, always=[block]))
             section = []
         else:
             section.append(block)
-    return [*found, Block(tasks=section)] if section else found
+    return [*guarded, Block(tasks=section)] if section else guarded

@@ -44,10 +44,10 @@ class Stats:
     custom: dict[str, dict[str, Any]] = field(default_factory=dict[str, dict[str, Any]])
 
     def _of(self, host: str) -> _Counts:
-        found = self.hosts.get(host)
-        if found is None:
-            found = self.hosts[host] = _Counts()
-        return found
+        counts = self.hosts.get(host)
+        if counts is None:
+            counts = self.hosts[host] = _Counts()
+        return counts
 
     def ok(self, host: str, *, changed: bool = False) -> None:
         """Count a task that ended well; one that changed something counts as ok and as changed."""

@@ -64,9 +64,9 @@ class VarsFiles:
                 undecided = True
                 continue
             looked_at = places(name, self._play.basedir)
-            found = next((place for place in looked_at if is_file(place)), None)
-            if found is not None:
-                return found
+            existing = next((place for place in looked_at if is_file(place)), None)
+            if existing is not None:
+                return existing
             searched += dict.fromkeys(looked_at)
         if not undecided:
             origin = origin_of(choices[0]) or self._play.origin
@@ -76,25 +76,25 @@ class VarsFiles:
         return None
 
     def _values(self, paths: tuple[str, ...]) -> Mapping[str, Any]:
-        found = self._merged.get(paths)
-        if found is None:
-            found = self._merged[paths] = {}
+        merged = self._merged.get(paths)
+        if merged is None:
+            merged = self._merged[paths] = {}
             for path in paths:
                 values = self._mapping(path)
                 for warning in reserved_variables(values):
                     self._context.reporter.warn(warning)
-                add_vars(found, values, merging=self._merging)
-        return found
+                add_vars(merged, values, merging=self._merging)
+        return merged
 
     def _mapping(self, path: str) -> Mapping[str, Any]:
         value = self._context.read_file(path)
         parts: Sequence[Any] = value if is_list(value) else [value]
-        found = SourceMap()
+        variables = SourceMap()
         for (
             part
         ) in parts:  # a list of mappings counts as its items, later ones winning (observed with ansible-core 2.21)
             if part is not None and not is_map(part):
                 raise PlaybookError.of("not-a-mapping", "a vars file is a mapping of names to values", origin_of(part))
-            add_vars(found, part or {}, merging=self._merging)
-            found.key_origins.update(getattr(part, "key_origins", {}))
-        return found
+            add_vars(variables, part or {}, merging=self._merging)
+            variables.key_origins.update(getattr(part, "key_origins", {}))
+        return variables

@@ -49,12 +49,12 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
 def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str, Any]:
     """Give what expressions see of `host`: the inventory's variables, those of vars files only if asked for."""
     inventory = context.inventory
-    found: dict[str, Any] = {"inventory_hostname": host.name, "inventory_hostname_short": host.name.split(".")[0]}
+    variables: dict[str, Any] = {"inventory_hostname": host.name, "inventory_hostname_short": host.name.split(".")[0]}
     if flag(config, "use_vars_plugins", default=False):
         layers = host_layers(inventory, host)
     else:
         layers = [*(group.vars for group in inventory.groups_of(host)), host.vars]
-    return found | merged(layers, merging=inventory.merging)
+    return variables | merged(layers, merging=inventory.merging)
 
 
 def need_render(context: ParseContext, path: str, config: SourceMap) -> Render:

@@ -55,8 +55,8 @@ class InventoryView:
             layers = [*host_layers(self.inventory, host, self.playbook_vars), self.extra_vars]
             return merged(layers, merging=self.inventory.merging)
         files = [*self.inventory.vars_files, *self.playbook_vars]
-        found = [host.vars, *(values for each in files if (values := each.host(host.name)))]
-        return merged(found, merging=self.inventory.merging)
+        own_layers = [host.vars, *(values for each in files if (values := each.host(host.name)))]
+        return merged(own_layers, merging=self.inventory.merging)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
         """Give the variables set for `group` itself, with its priority if that is not the usual one."""

@@ -79,10 +79,10 @@ class Fragment:
 
     def own_vars(self, name: str) -> SourceMap:
         """Give the variables of the host `name`, which was added, to change them."""
-        found = self.hosts[name]
-        if not isinstance(found, SourceMap):
-            self.hosts[name] = found = SourceMap(found)
-        return found
+        variables = self.hosts[name]
+        if not isinstance(variables, SourceMap):
+            self.hosts[name] = variables = SourceMap(variables)
+        return variables
 
     def odd_names(self) -> Iterator[tuple[str, Origin | None]]:
         """Yield the variables whose names are none, or reserved, each once, and where one of them stands."""

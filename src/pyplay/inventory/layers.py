@@ -40,11 +40,11 @@ def group_layers(inventory: Inventory, host: Host, playbook_vars: Sequence[VarsF
     """Give the layers that `host` has from its groups, computed once for all hosts with the same groups."""
     cache = inventory.cache()
     key = ("layers", host.groups, tuple(map(id, playbook_vars)))
-    found: tuple[Any, tuple[Layer, ...]] | None = cache.get(key)
-    if found is None:
+    cached: tuple[Any, tuple[Layer, ...]] | None = cache.get(key)
+    if cached is None:
         # the cache holds `playbook_vars` too, so that no id can be taken by another object meanwhile
-        found = cache[key] = (playbook_vars, tuple(_stack(inventory, inventory.groups_of(host), playbook_vars)))
-    return found[1]
+        cached = cache[key] = (playbook_vars, tuple(_stack(inventory, inventory.groups_of(host), playbook_vars)))
+    return cached[1]
 
 
 def _stack(inventory: Inventory, groups: list[Group], playbook_vars: Sequence[VarsFiles]) -> list[Layer]:

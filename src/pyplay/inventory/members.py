@@ -35,10 +35,10 @@ class Host:
 
     def own_vars(self) -> SourceMap:
         """Give the variables to change them, in a mapping of this host alone."""
-        found = self.vars
-        if not isinstance(found, SourceMap):
-            self.vars = found = SourceMap(found)
-        return found
+        variables = self.vars
+        if not isinstance(variables, SourceMap):
+            self.vars = variables = SourceMap(variables)
+        return variables
 
     @property
     def inventory_file(self) -> str | None:

@@ -132,10 +132,10 @@ class Inventory:
         """
         cache = self.cache()
         key = ("groups", host.groups)
-        found: list[Group] | None = cache.get(key)
-        if found is None:
-            found = cache[key] = self._ordered_ancestry(host.groups)
-        return found
+        groups: list[Group] | None = cache.get(key)
+        if groups is None:
+            groups = cache[key] = self._ordered_ancestry(host.groups)
+        return groups
 
     def group_names(self, host: Host) -> list[str]:
         """Give the sorted names of all groups of `host` but `all` (the magic variable `group_names`)."""
@@ -183,10 +183,10 @@ class Inventory:
     def groups_map(self) -> dict[str, list[str]]:
         """Give host names by group name (the magic variable `groups`). Shared: do not change it."""
         cache = self.cache()
-        found: dict[str, list[str]] | None = cache.get("groups_map")
-        if found is None:
-            found = cache["groups_map"] = {name: self.hosts_in(name) for name in self.groups}
-        return found
+        by_group: dict[str, list[str]] | None = cache.get("groups_map")
+        if by_group is None:
+            by_group = cache["groups_map"] = {name: self.hosts_in(name) for name in self.groups}
+        return by_group
 
     def group_name(self, name: str) -> str:
         """Give the name under which a group written as `name` is kept."""
@@ -396,14 +396,14 @@ class Inventory:
         return []
 
     def _ordered_ancestry(self, names: Iterable[str]) -> list[Group]:
-        found = dict.fromkeys(names)
-        found["all"] = None
-        queue = list(found)
+        ancestry = dict.fromkeys(names)
+        ancestry["all"] = None
+        queue = list(ancestry)
         for name in queue:
-            fresh = [parent for parent in self.groups[name].parents if parent not in found]
-            found.update(dict.fromkeys(fresh))
+            fresh = [parent for parent in self.groups[name].parents if parent not in ancestry]
+            ancestry.update(dict.fromkeys(fresh))
             queue.extend(fresh)
-        return sorted((self.groups[name] for name in found), key=lambda g: (self.depth(g.name), g.priority, g.name))
+        return sorted((self.groups[name] for name in ancestry), key=lambda g: (self.depth(g.name), g.priority, g.name))
 
     def _depths(self) -> dict[str, int]:
         depths = dict.fromkeys(self.groups, 0)

@@ -45,8 +45,8 @@ def select(
     cannot be read and for a `limit` under which no host at all is left.
     """
     names = _allowed(inventory, pattern, limit, on_warning)
-    found = (inventory.get_host(name) for name in names)
-    return [host for host in found if host is not None]
+    hosts = (inventory.get_host(name) for name in names)
+    return [host for host in hosts if host is not None]
 
 
 def select_names(
@@ -60,8 +60,8 @@ def select_names(
     names = _allowed(inventory, pattern, limit, on_warning)
     if all(map(inventory.hosts.keys().__contains__, names)):
         return names
-    found = (inventory.get_host(name) for name in names)
-    return [host.name for host in found if host is not None]
+    hosts = (inventory.get_host(name) for name in names)
+    return [host.name for host in hosts if host is not None]
 
 
 def _allowed(
@@ -130,16 +130,16 @@ def _names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWar
     """Give the names of the hosts for `pattern`, remembered for as long as the inventory stays as it is."""
     cache = inventory.cache()
     key = ("pattern", pattern if isinstance(pattern, str) else tuple(pattern))
-    found: tuple[list[str], list[Diagnostic]] | None = cache.get(key)
-    if found is None:
+    cached: tuple[list[str], list[Diagnostic]] | None = cache.get(key)
+    if cached is None:
         warnings: list[Diagnostic] = []
-        found = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, warnings.append), warnings)
+        cached = cache[key] = (_evaluate(inventory, split_pattern(pattern), pattern, warnings.append), warnings)
     if on_warning and inventory.mismatch != "ignore":
-        if found[1] and inventory.mismatch == "error":
-            raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in found[1]])
-        for warning in found[1]:
+        if cached[1] and inventory.mismatch == "error":
+            raise InventoryError([replace(warning, severity=Severity.ERROR) for warning in cached[1]])
+        for warning in cached[1]:
             on_warning(warning)
-    return found[0]
+    return cached[0]
 
 
 def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warning: OnWarning) -> list[str]:

@@ -100,13 +100,13 @@ class _Script:
         except ValueError as error:
             message = f"what the script printed for {' '.join(arguments)} could not be parsed as JSON: {error}"
             raise self.fault(message, notes=notes) from error
-        found = as_mapping(data)
-        if found is None:
+        mapping = as_mapping(data)
+        if mapping is None:
             raise self.fault(
                 f"the script printed no object for {' '.join(arguments)}: '{type(data).__name__}' instead of 'dict'",
                 notes=notes,
             )
-        return dict(found)
+        return dict(mapping)
 
     def group(self, name: str, body: Any) -> None:
         """Read a group: a mapping, a list of hosts, or (an old form) variables for a group of one such host."""

@@ -30,7 +30,7 @@ def toml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
 
 def _table(data: Mapping[str, Any], path: tuple[str, ...]) -> Iterator[str]:
     """Give the lines of one table: plain values first, then the tables within."""
-    tables = {str(key): found for key, value in data.items() if (found := as_mapping(value)) is not None}
+    tables = {str(key): mapping for key, value in data.items() if (mapping := as_mapping(value)) is not None}
     plain = {key: value for key, value in data.items() if value is not None and str(key) not in tables}
     if path and (plain or not tables):
         yield ""

@@ -111,9 +111,9 @@ class _Reader:
 
     def host_vars(self, host: str, values: object, origin: Origin) -> Mapping[str, Any]:
         """Give the variables of a host."""
-        found = as_mapping(values)
-        if values is None or found is not None:
-            return found or {}
+        mapping = as_mapping(values)
+        if values is None or mapping is not None:
+            return mapping or {}
         message = f"the variables of host '{host}' are no mapping"
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(values) or origin)])
 

@@ -43,16 +43,16 @@ def load_vars_dir(
     `cache` keeps what each file says, by path; where `merging`, mappings of several files become one.
     Raises PlaybookError for files that cannot be read or hold no mapping.
     """
-    found = SourceMap()
+    variables = SourceMap()
     for path in _files_for(os.path.join(basedir, kind), name, extensions):  # noqa: PTH118  # plain text
         values = cache.get(path) if cache is not None else None
         if values is None:
             values = load_vars_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
             if cache is not None:
                 cache[path] = values
-        add_vars(found, values, merging=merging)
-        found.add_origins(values)
-    return found
+        add_vars(variables, values, merging=merging)
+        variables.add_origins(values)
+    return variables
 
 
 def load_vars_file(
@@ -99,16 +99,16 @@ def _files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[s
 
 def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
     """Give the files of variables below `directory`, sorted; hidden ones, backups and other extensions are left out."""
-    found: list[str] = []
+    paths: list[str] = []
     for name in sorted(os.listdir(directory)):  # noqa: PTH208  # plain text
         if name.startswith(".") or name.endswith("~"):
             continue
         path = os.path.join(directory, name)  # noqa: PTH118  # plain text
         if is_dir(path):
-            found += _files_in(path, extensions)
+            paths += _files_in(path, extensions)
         elif suffix(path) in ("", *extensions):
-            found.append(path)
-    return found
+            paths.append(path)
+    return paths
 
 
 class VarsFiles:

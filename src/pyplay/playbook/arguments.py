@@ -68,9 +68,9 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
         return Trusted(name, origin_of(value)), Trusted(rest, origin_of(value))
     if is_map(value) and isinstance(module := value.get("module"), str):
         space.deprecate("action-mapping", origin_of(value) or origin, key=key)
-        given: dict[str, Any] = value
+        mapping: dict[str, Any] = value
         origins = value.key_origins if isinstance(value, SourceMap) else {}
-        rest = SourceMap({k: v for k, v in given.items() if k != "module"}, origin_of(value), origins)
+        rest = SourceMap({k: v for k, v in mapping.items() if k != "module"}, origin_of(value), origins)
         _merge_args(rest)
         word, text = _first_word(module)
         name = Trusted(word, origin_of(module))
@@ -159,9 +159,9 @@ def _take_args(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
     if value is None:
         return True
     if is_map(value):
-        given: dict[Any, Any] = value
+        mapping: dict[Any, Any] = value
         origins = getattr(value, "key_origins", {})
-        _put(use, {k: v for k, v in given.items() if k not in use.args}, origins)
+        _put(use, {k: v for k, v in mapping.items() if k not in use.args}, origins)
         return True
     if is_template(value):
         _take_template(space, use, value)

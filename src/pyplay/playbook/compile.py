@@ -30,12 +30,12 @@ def compile_handlers(play: Play) -> list[Block]:
     Handlers of roles that are used twice in the same way stand once.
     """
     seen: set[object] = set()
-    found: tuple[list[Block], list[Block]] = ([], [])
+    sections: tuple[list[Block], list[Block]] = ([], [])
     for role in play.roles:
         if role.identity not in seen:
             seen.add(role.identity)
-            found[role.imported].extend(role_handlers(role))
-    return [*found[False], *play.handlers, *found[True]]
+            sections[role.imported].extend(role_handlers(role))
+    return [*sections[False], *play.handlers, *sections[True]]
 
 
 def _flush_block(task: Task) -> Block:

@@ -90,12 +90,12 @@ class Context:
         Where mappings of several layers are merged (`merging`), those of an include still replace those of blocks
         around it, so they stand among these, too (observed with ansible-core 2.21).
         """
-        given = tuple(mapping for mapping in params if mapping)
-        if not given:
+        non_empty = tuple(mapping for mapping in params if mapping)
+        if not non_empty:
             return self
-        fields = {**self.fields, "include_params": (*self.fields.get("include_params", ()), *given)}
+        fields = {**self.fields, "include_params": (*self.fields.get("include_params", ()), *non_empty)}
         if merging:
-            fields["block_vars"] = (*self.fields.get("block_vars", ()), *given)
+            fields["block_vars"] = (*self.fields.get("block_vars", ()), *non_empty)
         return replace(self, fields=fields)
 
     def searching(self, collections: tuple[str, ...]) -> Context:

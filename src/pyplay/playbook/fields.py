@@ -60,7 +60,7 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
     fail if it is reached, which its conditions may prevent (observed with ansible-core 2.21).
     """
     try:
-        found = READERS[row.takes](value)
+        parsed = READERS[row.takes](value)
     except BadValueError as error:
         if row.bad_value == "dropped":
             _warn(space, row.name, error, value, origin, then="it is passed over")
@@ -75,13 +75,13 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
         space.fault("bad-value", error.told(row.name), place, mend=mend, length=length)
         return None
     if row.takes in (Takes.VARS, Takes.NAME):
-        _warn_of_names(space, found if is_map(found) else {found: None})
+        _warn_of_names(space, parsed if is_map(parsed) else {parsed: None})
     elif row.takes is Takes.TAGS:
-        _warn_of_tags(space, found, value, origin)
-    if isinstance(found, LoopControl):
-        for name, error in _loop_control_faults(found):
-            _warn(space, f"loop_control.{name}", error, getattr(found, name), found.origin or origin)
-    return found
+        _warn_of_tags(space, parsed, value, origin)
+    if isinstance(parsed, LoopControl):
+        for name, error in _loop_control_faults(parsed):
+            _warn(space, f"loop_control.{name}", error, getattr(parsed, name), parsed.origin or origin)
+    return parsed
 
 
 def _warn_of_names(space: Workspace, variables: Mapping[Any, Any]) -> None:
@@ -248,15 +248,15 @@ def _maps(value: Any) -> tuple[Any, ...]:
 
 
 def _conditions(value: Any) -> tuple[Any, ...]:
-    found = tuple(item for item in _list(value) if item is not None)
-    for item in found:
+    conditions = tuple(item for item in _list(value) if item is not None)
+    for item in conditions:
         if is_map(item) or is_list(item):
             raise BadValueError(
                 f"takes expressions, not {describe(item)}",
                 "quote an expression that holds ': ', '{' or '['",
                 origin_of(item),
             )
-    return found
+    return conditions
 
 
 def _vars(value: Any) -> Any:

@@ -95,14 +95,14 @@ class PlaybookLoader:
         space = self._space
         with space.collecting():
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
-            found = find_tasks_file(space, path, context, static=False)
-            if found is None:
+            file = find_tasks_file(space, path, context, static=False)
+            if file is None:
                 missing_tasks_file(space, path, context, parent.arg_origins.get("_raw_params") or parent.origin)
                 return []
             if self._is_endless(context, parent):
                 return []
-            inner = context.enter_file(found, path, parent.origin, dynamic=True)
-            return [Block(tasks=self._tasks.parse_list(space.read(found), inner, found, None), role=inner.role)]
+            inner = context.enter_file(file, path, parent.origin, dynamic=True)
+            return [Block(tasks=self._tasks.parse_list(space.read(file), inner, file, None), role=inner.role)]
         return []
 
     def find_tasks(self, path: str, parent: Task, *, handler: bool = False) -> str | None:

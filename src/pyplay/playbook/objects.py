@@ -48,26 +48,26 @@ def read_keywords(
         if row.takes in STRUCTURE:
             values[row.name] = value
             continue
-        found = read_field(space, row, value, raw.key_origins.get(key), late=kind != keywords.PLAY)
-        if found is None:
+        parsed = read_field(space, row, value, raw.key_origins.get(key), late=kind != keywords.PLAY)
+        if parsed is None:
             continue
-        if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, found)):
-            found = _render_tags(space, found, context)
+        if row.takes is keywords.Takes.TAGS and not tags_later and any(map(is_template, parsed)):
+            parsed = _render_tags(space, parsed, context)
         if row.name == "module_defaults":
-            check_defaults(space, found, context)
-        values[row.name] = found
+            check_defaults(space, parsed, context)
+        values[row.name] = parsed
     return values
 
 
 def _render_tags(space: Workspace, tags: tuple[Any, ...], context: Context | None) -> tuple[Any, ...]:
     variables: Mapping[str, Any] = context.static_variables(space.extra_vars) if context else space.extra_vars
-    found: list[Any] = []
+    rendered: list[Any] = []
     for tag in tags:
         with space.noting():
             value = space.render_name(tag, variables)
             parts: list[Any] = value if is_list(value) else [value]
-            found += [text for part in parts for text in (word.strip() for word in str(part).split(",")) if text]
-    return tuple(found)
+            rendered += [text for part in parts for text in (word.strip() for word in str(part).split(",")) if text]
+    return tuple(rendered)
 
 
 def unknown_keyword(space: Workspace, raw: SourceMap, key: Any, kind: str, *, known: Collection[str] = ()) -> None:
@@ -132,14 +132,14 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
             mend=_list_mend(value),
         )  # fmt: skip
         return []
-    found: list[tuple[SourceMap, Origin | None]] = []
+    mappings: list[tuple[SourceMap, Origin | None]] = []
     items: list[Any] = value
     for item in items:
         if isinstance(item, SourceMap):
-            found.append((item, item.origin))
+            mappings.append((item, item.origin))
         elif is_map(item):
             plain: dict[Any, Any] = item
-            found.append((SourceMap(plain, origin_of(value)), origin_of(value)))
+            mappings.append((SourceMap(plain, origin_of(value)), origin_of(value)))
         elif item is None:
             space.warn("empty-item", f"an item of '{what}' is empty", origin_of(value) or origin, mend="remove its '-'")
         else:
@@ -149,4 +149,4 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
                 origin_of(item) or origin_of(value) or origin, mend=mend,
                 length=len(item) if isinstance(item, str) and "\n" not in item else 0,
             )  # fmt: skip
-    return found
+    return mappings

@@ -21,16 +21,16 @@ _NOT_OPTIONS = frozenset({
 
 def objections(node: Any) -> float:
     """Return how much is odd about the outermost node of a file; 0 for plays, tasks or variables as they should be."""
-    found = _oddities(node)
+    penalty = _oddities(node)
     if not isinstance(node, yaml.SequenceNode):
-        return found + (4.0 if _names(node) & _PLAYS else 0.0)
+        return penalty + (4.0 if _names(node) & _PLAYS else 0.0)
     has_plays = any(_names(item) & _PLAYS for item in node.value)
     for item in node.value:
         if _names(item) & _PLAYS:
-            found += _of_play(item)
+            penalty += _of_play(item)
         else:
-            found += _of_task(item) + (3.0 if has_plays else 0.0)
-    return found
+            penalty += _of_task(item) + (3.0 if has_plays else 0.0)
+    return penalty
 
 
 def _oddities(node: Any) -> float:
@@ -57,16 +57,16 @@ def _names(node: Any) -> set[str]:
 
 
 def _of_play(node: Any) -> float:
-    found = 0.0
+    penalty = 0.0
     pairs: list[tuple[Any, Any]] = node.value
     for key, value in pairs:
         if key.value in _LISTS and key.value not in _BLOCKS:
-            found += _of_list(value)
+            penalty += _of_list(value)
         elif key.value not in keywords.keywords_of(keywords.PLAY):
-            found += 2.0
+            penalty += 2.0
         else:
-            found += _of_value(key.value, value) + _misplaced(value, _LISTS | _PLAYS)
-    return found + _repeated(pairs)
+            penalty += _of_value(key.value, value) + _misplaced(value, _LISTS | _PLAYS)
+    return penalty + _repeated(pairs)
 
 
 def _of_list(node: Any) -> float:
@@ -78,30 +78,30 @@ def _of_list(node: Any) -> float:
 def _of_task(node: Any) -> float:
     if not isinstance(node, yaml.MappingNode):
         return 4.0
-    found, modules = 0.0, 0
+    penalty, modules = 0.0, 0
     pairs: list[tuple[Any, Any]] = node.value
     names = _names(node)
     table = keywords.keywords_of(keywords.BLOCK if names & _BLOCKS else keywords.TASK)
     for key, value in pairs:
         name = str(key.value)
         if name in _BLOCKS:
-            found += _of_list(value)
+            penalty += _of_list(value)
         elif name in table and not (builtin.is_builtin(name) and name not in keywords.KEYWORDS):
-            found += _of_value(name, value) + _misplaced(value, _NOT_OPTIONS)
+            penalty += _of_value(name, value) + _misplaced(value, _NOT_OPTIONS)
         elif not name.startswith(keywords.LOOP_PREFIX):
             modules += 1
-            found += _of_module(name, value)
+            penalty += _of_module(name, value)
     wanted = 0 if names & _BLOCKS else 1
-    return found + 2.5 * abs(modules - wanted) + _repeated(pairs)
+    return penalty + 2.5 * abs(modules - wanted) + _repeated(pairs)
 
 
 def _of_module(name: str, value: Any) -> float:
-    found = 0.0 if builtin.is_builtin(name) or "." in name else 1.0
+    penalty = 0.0 if builtin.is_builtin(name) or "." in name else 1.0
     if isinstance(value, yaml.SequenceNode):
-        return found + 2.0
+        return penalty + 2.0
     if not _is_given(value) and not traits_of(name).bare:
-        return found + 1.0
-    return found + sum(2.5 for option in _names(value) if option in _NOT_OPTIONS)
+        return penalty + 1.0
+    return penalty + sum(2.5 for option in _names(value) if option in _NOT_OPTIONS)
 
 
 def _misplaced(node: Any, names: frozenset[str]) -> float:

@@ -121,9 +121,9 @@ class PlayParser:
         if not isinstance(written, str) or not written.strip():
             self.space.fault("no-target", "'import_playbook' does not say what to import", origin)
             return []
-        given: dict[str, Any] = {**variables, **(own.get("vars") or {})}
+        import_vars: dict[str, Any] = {**variables, **(own.get("vars") or {})}
         with self.space.noting():
-            name = self._file_name(written, given, path)
+            name = self._file_name(written, import_vars, path)
             target = find_playbook(self.space, name, os.path.dirname(path))  # noqa: PTH120
             if not self.space.existing(target):
                 self.space.fault(
@@ -142,7 +142,7 @@ class PlayParser:
                 for name in ("when", "tags") if name in values or name in own
             }  # fmt: skip
             inside = addresses.enter(file_step(target, os.path.dirname(path)), own.get("vars"))  # noqa: PTH120
-            return self.parse_file(target, inner, given, chain.to(target, origin), inside)
+            return self.parse_file(target, inner, import_vars, chain.to(target, origin), inside)
         return []
 
     def _file_name(self, written: str, variables: Mapping[str, Any], path: str) -> str:
@@ -231,8 +231,8 @@ class PlayParser:
         if raw["hosts"] is not None and "hosts" not in own:
             return ()  # at fault, and noted
         patterns: tuple[Any, ...] = own.get("hosts", ())
-        given = raw["hosts"] if is_list(raw["hosts"]) else [raw["hosts"]]
-        for pattern in given:
+        written = raw["hosts"] if is_list(raw["hosts"]) else [raw["hosts"]]
+        for pattern in written:
             if not isinstance(pattern, str) and raw["hosts"] is not None:
                 self.space.fault(
                     "bad-value", f"'hosts' takes patterns of hosts, not {describe(pattern)}",
@@ -258,7 +258,7 @@ class PlayParser:
             )  # fmt: skip
 
     def _prompts(self, prompts: tuple[Any, ...], raw: SourceMap) -> tuple[Mapping[str, Any], ...]:
-        found: list[Mapping[str, Any]] = []
+        checked: list[Mapping[str, Any]] = []
         for prompt in prompts:
             if not is_map(prompt) or not is_variable_name(prompt.get("name")):
                 origin = origin_of(prompt) or raw.key_origins.get("vars_prompt")
@@ -273,8 +273,8 @@ class PlayParser:
                         length=len(str(key)),
                         mend=did_you_mean(str(key), keywords.VARS_PROMPT),
                     )  # fmt: skip
-            found.append(options)
-        return tuple(found)
+            checked.append(options)
+        return tuple(checked)
 
     def _flush(self, play: Play) -> Task:
         return self.make_task(

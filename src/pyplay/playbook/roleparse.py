@@ -132,8 +132,8 @@ class RoleParser:
             )
             return None
         table = keywords.keywords_of(keywords.ROLE)
-        given = SourceMap({k: v for k, v in item.items() if k != "name"}, item.origin, item.key_origins)
-        values = read_keywords(self.space, given, keywords.ROLE, context)
+        entry = SourceMap({k: v for k, v in item.items() if k != "name"}, item.origin, item.key_origins)
+        values = read_keywords(self.space, entry, keywords.ROLE, context)
         params = {k: v for k, v in item.items() if k not in table and k not in ("role", "name")}
         name, origin = self._name(item[key], context), origin_of(item[key]) or item.origin
         return RoleUse(
@@ -161,11 +161,11 @@ class RoleParser:
         holds the keywords and variables of the use already.
         """
         beside = os.path.dirname(parents[0].path) if parents else None  # noqa: PTH120  # plain text
-        found = find_role(self.space, use.name, context, beside=beside)
-        if found is None:
+        location = find_role(self.space, use.name, context, beside=beside)
+        if location is None:
             self._missing(use, context, beside)
             return None
-        path, fqcn = found
+        path, fqcn = location
         if self._cycle(use, path, parents, context):
             return None
         meta, home = self._meta(path), _Home(_short_name(fqcn), path)
@@ -225,20 +225,20 @@ class RoleParser:
         return self._metas[path]
 
     def _read_meta(self, path: str) -> Mapping[str, Any]:
-        found: dict[str, Any] = {}
+        meta: dict[str, Any] = {}
         with self.space.noting():
             if file := role_file(self.space, path, "meta", "main"):
                 raw = self.space.read(file)
                 if is_map(raw):
-                    found.update(raw)
+                    meta.update(raw)
                 elif raw is not None:
                     self.space.fault("bad-meta", f"a role's meta is a mapping, not {describe(raw)}", origin_of(raw))
             if file := role_file(self.space, path, "meta", "argument_specs"):
                 raw = self.space.read(file)
                 if is_map(raw):
-                    found["argument_specs"] = raw.get("argument_specs") or {}
-            self._check_specs(found.get("argument_specs"))
-        return found
+                    meta["argument_specs"] = raw.get("argument_specs") or {}
+            self._check_specs(meta.get("argument_specs"))
+        return meta
 
     def _check_specs(self, specs: Any) -> None:
         """Note what is no mapping of entry points to specifications."""
@@ -286,7 +286,7 @@ class RoleParser:
     def _dependencies(self, role: Role, meta: Mapping[str, Any], context: Context) -> tuple[Role, ...]:
         uses = self._uses(meta.get("dependencies"), context, "dependencies", role.origin)
         around = (role, *role.parents)
-        return tuple(found for use in uses if (found := self.make(use, context, around)) is not None)
+        return tuple(dependency for use in uses if (dependency := self.make(use, context, around)) is not None)
 
     def _handlers(self, role: Role, use: RoleUse, context: Context) -> list[Block]:
         file = role_file(self.space, role.path, "handlers", use.handlers_from)
@@ -304,14 +304,14 @@ class RoleParser:
         if file is None and use.tasks_from != "main":
             self._missing_part(role, "tasks", use.tasks_from, use)
         inner = context.enter_role(role, file or os.path.join(role.path, "tasks", "main.yml"))  # noqa: PTH118  # plain text
-        found: list[Task | Block] = []
+        items: list[Task | Block] = []
         if use.validate:
-            found += self._spec_check(role, use, meta, inner)
+            items += self._spec_check(role, use, meta, inner)
         if file is not None:
             with self.space.noting():
-                found += self.tasks.parse_list(self.space.read(file), inner, file, None)
+                items += self.tasks.parse_list(self.space.read(file), inner, file, None)
         end = self._implicit(role, inner, "role_complete")
-        return [Block(tasks=found, role=role), Block(tasks=[end], role=role, ends_role=True)]
+        return [Block(tasks=items, role=role), Block(tasks=[end], role=role, ends_role=True)]
 
     def _spec_check(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Task]:
         """Give the task that checks the role's variables, if the role describes them for this entry point."""

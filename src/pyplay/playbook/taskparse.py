@@ -44,16 +44,16 @@ class TaskParser:
         self, raw: Any, context: Context, what: str = "tasks", origin: Origin | None = None
     ) -> list[Task | Block]:
         """Give the tasks and blocks of the list `raw`, which is the value of the key `what`. Faults are noted."""
-        found: list[Task | Block] = []
+        items: list[Task | Block] = []
         for item, _ in as_items(self.space, raw, what, origin or Origin(context.file)):
             if "block" in item or "rescue" in item or "always" in item:
                 if context.handler and what in BLOCK_KEYS:
                     self._block_as_handler(item)
                     continue
-                found.append(self._block(item, context))
+                items.append(self._block(item, context))
             else:
-                found += self._task(item, context)
-        return found
+                items += self._task(item, context)
+        return items
 
     def _block(self, raw: SourceMap, context: Context) -> Block:
         check_keys(self.space, raw, keywords.BLOCK)
@@ -149,15 +149,15 @@ class TaskParser:
         for key in candidates:
             if key not in names:
                 unknown_keyword(self.space, raw, key, kind)
-        found = long_forms + names
-        if len(found) > 1:
-            self._two_actions(raw, found)
+        action_keys = long_forms + names
+        if len(action_keys) > 1:
+            self._two_actions(raw, action_keys)
             return None
-        if not found:
+        if not action_keys:
             if not candidates:
                 self._no_action(raw)
             return None
-        return found[0]
+        return action_keys[0]
 
     def _likely_modules(self, names: list[str], kind: str, *, named: bool) -> list[str]:
         """Of several keys that are no keywords, give those that name modules rather than being misspelt keywords."""
@@ -322,13 +322,13 @@ class TaskParser:
     def _check_module(self, task: Task, use: ActionUse) -> None:
         if "{{" in task.action:
             return
-        found = self.space.services.find_module(task.action, task)
-        if found is True:
+        answer = self.space.services.find_module(task.action, task)
+        if answer is True:
             return
-        mend = found or "install the collection that it is from, or put it into library/"
+        mend = answer or "install the collection that it is from, or put it into library/"
         if meant := builtin.nearest_full_name(task.action):
             mend = f"did you mean '{meant}'?"
-        elif not found or task.action.count(".") < 2:
+        elif not answer or task.action.count(".") < 2:
             others = {*builtin.BUILTIN, *self.space.services.known_modules()}
             match = nearest(task.action, others)
             if (

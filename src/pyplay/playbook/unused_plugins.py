@@ -36,11 +36,11 @@ def unused_plugins(
     `vars_folders` are the directories that the setting `vars_plugins` names.
     """
     folders = [(kind, f"{directory}/{kind}_plugins") for directory in directories for kind in (*ALWAYS, *ASKED)]
-    found = list(_files([*folders, *(("vars", folder) for folder in vars_folders)]))
-    if not found:
+    plugins = list(_files([*folders, *(("vars", folder) for folder in vars_folders)]))
+    if not plugins:
         return
     named = _named(plays, tasks)
-    for kind, path in found:
+    for kind, path in plugins:
         name = os.path.splitext(os.path.basename(path))[0]  # noqa: PTH119, PTH122  # plain text
         if kind in ALWAYS or name in named[kind]:
             message = f"the {kind} plugin '{name}' is not run: pyplay runs no {kind} plugins of others"

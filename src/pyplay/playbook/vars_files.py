@@ -58,8 +58,8 @@ class FileVars(Mapping[str, Any]):
                 name = str(self._space.render_name(raw, self._variables))
             except AuthorError:
                 continue
-            if found := self._space.first_existing(places(name, self._basedir)):
-                return found
+            if path := self._space.first_existing(places(name, self._basedir)):
+                return path
         return None
 
 

@@ -82,12 +82,12 @@ class Workspace:
             yield
             for check in self._at_end:
                 check()
-            found = self._faults
+            faults = self._faults
         finally:
             self._faults = outer
             self._at_end.clear()
-        if found:
-            raise PlaybookError(dict.fromkeys(found))
+        if faults:
+            raise PlaybookError(dict.fromkeys(faults))
 
     def judge_at_end(self, check: Callable[[], None]) -> None:
         """Let `check` note faults when everything is read that is being read now."""
@@ -132,14 +132,14 @@ class Workspace:
 
     def existing(self, path: str) -> str | None:
         """Give `path` if a file is there, normalised. What is not there yet may be made by a task and is asked anew."""
-        found = self._exists.get(path)
-        if found is None and os.path.isfile(path):  # noqa: PTH113  # hot
-            found = self._exists[path] = os.path.normpath(path)
-        return found
+        normalized = self._exists.get(path)
+        if normalized is None and os.path.isfile(path):  # noqa: PTH113  # hot
+            normalized = self._exists[path] = os.path.normpath(path)
+        return normalized
 
     def first_existing(self, candidates: Iterable[str]) -> str | None:
         """Give the first of the files that exists."""
-        return next((found for path in candidates if (found := self.existing(path))), None)
+        return next((normalized for path in candidates if (normalized := self.existing(path))), None)
 
     def render_name(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Give `value` with its templates rendered. Raises what the templating engine raises."""

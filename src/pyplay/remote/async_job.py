@@ -20,7 +20,7 @@ GRACE = 30  # seconds between SIGTERM and SIGKILL
 DIRECTORY = "~/.ansible_async"
 
 
-def detach(job, folder, run, given):
+def detach(job, folder, run, inputs):
     """Answer the call and go on as the watcher of a module; `run(*given)` is it. Never returns in the watcher.
 
     `job`: `jid`, `limit` (seconds, 0 for none), `dir` (None: ANSIBLE_ASYNC_DIR, else ~/.ansible_async). `folder` is
@@ -49,7 +49,7 @@ def detach(job, folder, run, given):
     try:
         os.setsid()
         if not os.fork():
-            watch(job["limit"], (place, os.path.basename(path)), status, folder, run, given)
+            watch(job["limit"], (place, os.path.basename(path)), status, folder, run, inputs)
     finally:
         os._exit(0)
 
@@ -60,7 +60,7 @@ def answer(result):
     return 0
 
 
-def watch(limit, file, status, folder, run, given):
+def watch(limit, file, status, folder, run, inputs):
     """Run the module, wait for it or for its time to be over, and write down how it ended.
 
     `file` is where: a descriptor of the directory, and the name in it.
@@ -72,7 +72,7 @@ def watch(limit, file, status, folder, run, given):
         os.setsid()
         for number, source in ((1, out.fileno()), (2, err.fileno())):
             os.dup2(source, number)
-        run(*given)
+        run(*inputs)
     for number in (0, 1, 2):
         os.dup2(null, number)
     ended = wait(pid, limit)

@@ -188,11 +188,11 @@ def prepare(module, sources):
 def blobs_of(call):
     """Give the contents that came with the call, by name."""
     at = call.header["args"]
-    found = {}
+    blobs = {}
     for name, size in call.header.get("blobs", ()):
-        found[name] = call.body[at : at + size]
+        blobs[name] = call.body[at : at + size]
         at += size
-    return found
+    return blobs
 
 
 def as_file(data):

@@ -86,7 +86,7 @@ def serve(runner, call, pipes):
     source, target = pipes[4][0], pipes[3][1]
     api = sys.modules[API]
     api.unwind()
-    given, before, size, left = call.given, state(), memory(), CALLS
+    inputs, before, size, left = call.given, state(), memory(), CALLS
     while True:
         module = runner.modules[call.header["module"]]
         if not module.warm:
@@ -99,7 +99,7 @@ def serve(runner, call, pipes):
         main = sys.modules["__main__"] = module.ready
         main.__name__ = "__main__"
         sys.argv = [module.path]
-        text, status = api.answer(main.run, main.OPTIONS, given)
+        text, status = api.answer(main.run, main.OPTIONS, inputs)
         left -= 1
         unread = wire is not None and wire.unread
         if status or unread or not left or len(text) > TEXT or state() != before or memory() - size > MEMORY:
@@ -115,7 +115,7 @@ def serve(runner, call, pipes):
             runner.modules[call.header["module"]] = type(module)(news[0])
             for part in news[1]:
                 runner.sources.take(*part)
-        given = json_text.read(call.body[: call.header["args"]].decode())["ANSIBLE_MODULE_ARGS"]
+        inputs = json_text.read(call.body[: call.header["args"]].decode())["ANSIBLE_MODULE_ARGS"]
 
 
 def attach(call, source, target, knows):

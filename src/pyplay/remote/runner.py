@@ -57,14 +57,14 @@ def frame(kind, call, header=None, body=b""):
 
 def stamps(paths):
     """Give what tells whether these files were changed or replaced."""
-    found = []
+    current = []
     for path in paths:
         try:
             now = os.stat(path)
-            found.append((now.st_mtime_ns, now.st_ino, now.st_size))
+            current.append((now.st_mtime_ns, now.st_ino, now.st_size))
         except OSError:
-            found.append(None)
-    return found
+            current.append(None)
+    return current
 
 
 class Module:
@@ -258,13 +258,13 @@ class Runner:
 
     def descriptors(self):
         """Give every descriptor of ours that a child must not keep."""
-        found = [self.guard.descriptor, self.wake[0], self.wake[1]]
+        numbers = [self.guard.descriptor, self.wake[0], self.wake[1]]
         idle = [self.hand] if self.hand is not None and self.hand.call is None else []
         for call in list(self.calls.values()) + idle:
-            found += [pipe.number for pipe in call.pipes if pipe.open]
+            numbers += [pipe.number for pipe in call.pipes if pipe.open]
             if call.feed_fd >= 0:
-                found.append(call.feed_fd)
-        return found
+                numbers.append(call.feed_fd)
+        return numbers
 
     def pause(self):
         """Give how long the loop may sleep, in milliseconds."""
@@ -623,20 +623,20 @@ class Runner:
 def reaped(pid):
     """Give the status of a child that has exited, None while it runs."""
     try:
-        found, status = os.waitpid(pid, os.WNOHANG)
+        reaped_pid, status = os.waitpid(pid, os.WNOHANG)
     except OSError:
         return 255 << 8
-    return status if found else None
+    return status if reaped_pid else None
 
 
 def unchanged(files):
     """Tell whether no file of the controller that is a file of this host, too, has changed since it was read."""
     for path, *seen in files:
         try:
-            found = os.stat(path)
+            status = os.stat(path)
         except OSError:
             continue
-        if [found.st_ctime_ns, found.st_size, found.st_ino] != seen:
+        if [status.st_ctime_ns, status.st_size, status.st_ino] != seen:
             return False
     return True
 

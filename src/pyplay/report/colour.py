@@ -34,10 +34,10 @@ def palette(named: Mapping[str, str]) -> Mapping[str, str]:
 
 
 def _code(name: str) -> str:
-    found = _NUMBERED.fullmatch(name)
-    if found is None:
+    match = _NUMBERED.fullmatch(name)
+    if match is None:
         return _NAMES.get(name, "")
-    number, gray, *rgb = found.groups()
+    number, gray, *rgb = match.groups()
     if number:
         return f"38;5;{number}" if int(number) < 256 else ""  # colours of a terminal
     if gray:

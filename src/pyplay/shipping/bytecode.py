@@ -48,9 +48,9 @@ def without_columns(code: CodeType) -> CodeType:
 def _signed(number: int) -> bytes:
     """Give a signed number in pieces of six bits, the lowest first, its sign in the first bit."""
     rest = -number << 1 | 1 if number < 0 else number << 1
-    found = bytearray()
+    signed = bytearray()
     while rest > 0x3F:
-        found.append(0x40 | rest & 0x3F)
+        signed.append(0x40 | rest & 0x3F)
         rest >>= 6
-    found.append(rest)
-    return bytes(found)
+    signed.append(rest)
+    return bytes(signed)

@@ -38,10 +38,10 @@ def kept(source: str | PathLike[str], key: str, make: Callable[[], Any]) -> Any:
     head = key.encode() + b"\n"
     with suppress(OSError, EOFError, ValueError, TypeError):
         with open(place, "rb", opener=_no_link) as file:  # twenty of them begin a run
-            found = file.read() if _is_trusted(os.fstat(file.fileno()), source) else b""
+            content = file.read() if _is_trusted(os.fstat(file.fileno()), source) else b""
         start = len(head) + _SUM
-        if found.startswith(head) and crc32(found[start:]) == int.from_bytes(found[len(head) : start], "big"):
-            return marshal.loads(found[start:])  # noqa: S302  # trusted as Python trusts what lies there
+        if content.startswith(head) and crc32(content[start:]) == int.from_bytes(content[len(head) : start], "big"):
+            return marshal.loads(content[start:])  # noqa: S302  # trusted as Python trusts what lies there
     if sys.dont_write_bytecode or not _may_write(os.path.dirname(place)):  # noqa: PTH120  # as above
         return None
     value = make()

@@ -45,19 +45,19 @@ def scan_imports(source: str, package: str = "") -> list[Import]:
     Only for sources of our own, which a test compares: no backslashes inside import statements, strings of several
     lines in three double quotes, no import in the body of a class.
     """
-    found: list[Import] = []
+    imports: list[Import] = []
     source = PROSE.sub('""', source)
     for match in STATEMENT.finditer(source):
         eager = not match["indent"] or not _inside_definition(source, match.start())
         if match["names"] is not None:
-            found += [Import(name, "", eager) for name in _listed(match["names"])]
+            imports += [Import(name, "", eager) for name in _listed(match["names"])]
             continue
         dotted = match["base"]
         name = dotted.lstrip(".")
         base = _from(package, len(dotted) - len(name), name)
         members = re.sub(r"#[^\n]*", "", match["members"]).strip().strip("()")
-        found += [Import(base, "" if member == "*" else member, eager) for member in _listed(members)]
-    return found
+        imports += [Import(base, "" if member == "*" else member, eager) for member in _listed(members)]
+    return imports
 
 
 def _listed(text: str) -> list[str]:

@@ -84,15 +84,15 @@ class PartLibrary:
 
     def imports(self, part: Part) -> list[Import]:
         """Give what a part imports, read once. Raises SyntaxError, ValueError."""
-        found = self._imports.get(part.name)
-        if found is None:
+        imports = self._imports.get(part.name)
+        if imports is None:
             if part.ready is not None:
-                found = part.ready.imports
+                imports = part.ready.imports
             else:
                 package = part.name if part.package else part.name.rpartition(".")[0]
-                found = find_imports(ast.parse(part.source), package)
-            self._imports[part.name] = found
-        return found
+                imports = find_imports(ast.parse(part.source), package)
+            self._imports[part.name] = imports
+        return imports
 
     def extended(self, packages: Mapping[str, Sequence[str | PathLike[str]]]) -> PartLibrary:
         """Give a library that looks into these directories first."""

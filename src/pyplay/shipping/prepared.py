@@ -41,7 +41,7 @@ class Prepared:
 def lean(source: bytes) -> bytes:
     """Give source without docstrings and comment lines, every other line where it was."""
     return _WORDS.sub(
-        lambda found: (found[1] or b"") + b'""' * (found[1] is not None) + b"\n" * found[0].count(b"\n"), source
+        lambda match: (match[1] or b"") + b'""' * (match[1] is not None) + b"\n" * match[0].count(b"\n"), source
     )
 
 
@@ -57,11 +57,11 @@ def prepared(file: str, source: bytes, digest: str, path: str, package: str) -> 
         return (
             zlib.compress(short, 9),
             zlib.compress(marshal.dumps(code_of(short, path)), LEVEL) if with_code else b"",
-            [(found.name, found.member, found.eager) for found in scan_imports(text, package)],
+            [(imported.name, imported.member, imported.eager) for imported in scan_imports(text, package)],
             find_options(ast.parse(literal[0])) if literal else None,
             _STARTS_PROGRAMS.search(text) is not None,
         )
 
-    found = kept(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
-    packed, code, imports, options, programs = found
+    imported = kept(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
+    packed, code, imports, options, programs = imported
     return Prepared(packed, code, [Import(*each) for each in imports], options, programs)

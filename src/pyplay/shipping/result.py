@@ -39,10 +39,10 @@ def parse_result(call: CallResult) -> dict[str, Any]:
     text = call.stdout.decode("utf-8", "surrogateescape")
     if _too_many_members(text):
         return _refused(call, f"has more than {MEMBERS} values")
-    found = _find_object(text)
-    if found is None:
+    located = _find_object(text)
+    if located is None:
         return _no_answer(call, text)
-    result, around = found
+    result, around = located
     if _too_deep(result, text):
         return _refused(call, f"is nested more than {LEVELS} levels deep")
     if has_too_many_lines(result):
@@ -140,8 +140,8 @@ def _too_deep(result: dict[str, Any], text: str) -> bool:
 
 def _next_start(text: str, at: int) -> int:
     """Give where the next line that starts with a brace begins, -1 if none does."""
-    found = text.find("\n{", at)
-    return found + 1 if found >= 0 else -1
+    position = text.find("\n{", at)
+    return position + 1 if position >= 0 else -1
 
 
 def _no_answer(call: CallResult, text: str) -> dict[str, Any]:

@@ -173,10 +173,10 @@ class ModuleSearch:
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> Canonical:
         """Give the full name of the module or action that a task calls `name`. Raises PlaybookError, as `find`."""
         key = (name, tuple(roles), tuple(collections))
-        found = self._canonical.get(key)
-        if found is None:
-            found = self._canonical[key] = self._resolve(*key)
-        return found
+        canonical = self._canonical.get(key)
+        if canonical is None:
+            canonical = self._canonical[key] = self._resolve(*key)
+        return canonical
 
     def in_group(self, name: str, group: str) -> bool:
         """Tell whether the module of the full name `name` is in the action group `group` of module_defaults.
@@ -198,10 +198,10 @@ class ModuleSearch:
 
     def _target(self, name: str) -> str:
         try:
-            found = self.collections.resolve("modules", name)
+            resolved = self.collections.resolve("modules", name)
         except PlaybookError:  # removed: no task can name it
             return name
-        return found.name if found else name
+        return resolved.name if resolved else name
 
     def _resolve(self, name: str, roles: tuple[str, ...], collections: tuple[str, ...]) -> Canonical:
         ours = resolve_action(name)
@@ -237,8 +237,8 @@ class ModuleSearch:
 
     def _half(self, homes: Sequence[str], bare: str) -> str:
         """Give the user's own action plugin of this name, beside the playbooks or in roles."""
-        found = (self._list(os.path.join(home, "action_plugins")).get(bare) for home in homes)  # noqa: PTH118  # plain text
-        return next(filter(None, found), "")
+        candidates = (self._list(os.path.join(home, "action_plugins")).get(bare) for home in homes)  # noqa: PTH118  # plain text
+        return next(filter(None, candidates), "")
 
     def _built_in(self, bare: str) -> ModuleFile | None:
         path = self._list(self._builtin).get(bare)
@@ -248,22 +248,24 @@ class ModuleSearch:
         """Give the file of the module of this full name, behind all redirects, None if its collection has none."""
         if name.startswith(POSIX_PREFIX) and (ours := self._built_in(name.removeprefix(POSIX_PREFIX))):
             return ours
-        found = self.collections.resolve("modules", name)
-        action = self.collections.resolve("action", name if found is None else found.name)
-        if found is None:
+        resolved = self.collections.resolve("modules", name)
+        action = self.collections.resolve("action", name if resolved is None else resolved.name)
+        if resolved is None:
             return ModuleFile(name, action.path, builtin=False, half=action.path) if action else None
-        if not found.path:
-            if not is_builtin(found.name):
-                message = f"'{name}' is now '{found.name}', which is not there"
-                raise PlaybookError.of("unknown-module", message, help=install_hint(found.name))
-            short = short_name(found.name)  # some of ours are actions alone, without a file
-            return replace(self._built_in(short) or ModuleFile(short, "", builtin=True), notices=found.notices)
-        parts = split_name(found.name)
+        if not resolved.path:
+            if not is_builtin(resolved.name):
+                message = f"'{name}' is now '{resolved.name}', which is not there"
+                raise PlaybookError.of("unknown-module", message, help=install_hint(resolved.name))
+            short = short_name(resolved.name)  # some of ours are actions alone, without a file
+            return replace(self._built_in(short) or ModuleFile(short, "", builtin=True), notices=resolved.notices)
+        parts = split_name(resolved.name)
         assert parts is not None  # noqa: S101  # only full names have files
         inner = "".join(f".{word}" for word in parts[1].split(".")[:-1])
         package = f"ansible_collections.{parts[0]}.plugins.modules{inner}"
         half = action.path or action.name if action else ""
-        return ModuleFile(found.name, found.path, builtin=False, package=package, half=half, notices=found.notices)
+        return ModuleFile(
+            resolved.name, resolved.path, builtin=False, package=package, half=half, notices=resolved.notices
+        )
 
     def _elsewhere(self, bare: str) -> ModuleFile | None:
         """Give the module that is neither the user's nor built in: where it is known to be, or in one collection."""
@@ -329,14 +331,14 @@ def needs_action(name: str, half: str) -> PlaybookError:
 
 def _listed(folder: str) -> dict[str, str]:
     """Give the modules of a directory by name; `X.py` wins over other files of that name."""
-    found: dict[str, str] = {}
+    paths: dict[str, str] = {}
     if not is_dir(folder):
-        return found
+        return paths
     for name in sorted(os.listdir(folder)):  # noqa: PTH208  # plain text
         path = os.path.join(folder, name)  # noqa: PTH118  # plain text
         stem, end = os.path.splitext(name)  # noqa: PTH122  # plain text
         if end in IGNORED or name.startswith((".", "__")) or name.endswith("~") or not is_file(path):
             continue
-        if end == ".py" or stem not in found:
-            found[stem] = path
-    return found
+        if end == ".py" or stem not in paths:
+            paths[stem] = path
+    return paths

@@ -160,7 +160,7 @@ class Collection:
 
     @cached_property
     def _groups(self) -> dict[str, tuple[tuple[str, ...], tuple[str, ...]]]:
-        found: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {}
+        groups: dict[str, tuple[tuple[str, ...], tuple[str, ...]]] = {}
         for group, members in _under(self.runtime, "action_groups").items():
             names: list[str] = []
             extends: list[str] = []
@@ -170,8 +170,8 @@ class Collection:
                     extends += [self._full(str(each)) for each in (other if is_list(other) else [other])]
                 else:
                     names.append(self._full(str(member)))
-            found[str(group)] = (tuple(names), tuple(extends))
-        return found
+            groups[str(group)] = (tuple(names), tuple(extends))
+        return groups
 
     def _full(self, name: str) -> str:
         return name if name.count(".") >= 2 else f"{self.name}.{name}"
@@ -207,15 +207,15 @@ class Collections:
     ) -> Collections:
         """Give the collections beside `directories` (those of playbooks), then those where the settings say."""
         on_sys_path = [path for path in sys.path if path and settings.collections_scan_sys_path]
-        found = cls(
+        collections = cls(
             map(_root, (*settings.collections_path, *on_sys_path)),
             mismatch=settings.collections_on_ansible_version_mismatch,
             version=settings.compatible_version,
             on_warning=on_warning,
         )
         for directory in directories:
-            found.add_beside(directory)
-        return found
+            collections.add_beside(directory)
+        return collections
 
     def add_beside(self, directory: str) -> None:
         """Search the `collections` of a playbook's `directory`, after those added so before."""
@@ -233,11 +233,11 @@ class Collections:
 
         Raises PlaybookError for one that is for another ansible-core, if the settings make that an error.
         """
-        found = self._look_up(name)
-        if found is not None and name not in self._judged:
-            self._judge(found)
+        collection = self._look_up(name)
+        if collection is not None and name not in self._judged:
+            self._judge(collection)
             self._judged.add(name)
-        return found
+        return collection
 
     def _judge(self, collection: Collection) -> None:
         """Warn of a collection for another ansible-core, once; workers leave that to the controller."""
@@ -261,8 +261,8 @@ class Collections:
         """Give all collections by name; the first one of a name."""
         if self._installed is None:
             names = {name for root in self.roots for name in _names(root)}
-            found = {name: self._look_up(name) for name in sorted(names)}
-            self._installed = {name: collection for name, collection in found.items() if collection is not None}
+            by_name = {name: self._look_up(name) for name in sorted(names)}
+            self._installed = {name: collection for name, collection in by_name.items() if collection is not None}
         return self._installed
 
     def holders(self, kind: str, name: str) -> list[str]:
@@ -301,7 +301,7 @@ class Collections:
 
     def group_members(self, group: str) -> frozenset[str] | None:
         """Give the full names of all modules in the action group `namespace.name.group`, None if there is none."""
-        found: set[str] = set()
+        members: set[str] = set()
         wanted, seen = [group], {group}
         while wanted:
             parts = split_name(wanted.pop())
@@ -310,11 +310,11 @@ class Collections:
                 if len(seen) == 1:
                     return None
                 continue
-            found |= collection.action_groups[parts[1]]
+            members |= collection.action_groups[parts[1]]
             more = [each for each in collection.extended_groups(parts[1]) if each not in seen]
             seen.update(more)
             wanted += more
-        return frozenset(found)
+        return frozenset(members)
 
 
 def split_name(name: str) -> tuple[str, str] | None:

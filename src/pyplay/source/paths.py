@@ -36,8 +36,8 @@ def is_dir(path: str | Path) -> bool:
 
 def suffix(path: str | Path) -> str:
     """Give the extension of `path` with its dot, "" where there is none; without `pathlib`, which takes 3 ms."""
-    found = os.path.splitext(path)[1]  # noqa: PTH122  # as above
-    return "" if found == "." else found
+    extension = os.path.splitext(path)[1]  # noqa: PTH122  # as above
+    return "" if extension == "." else extension
 
 
 def is_socket(path: str | Path) -> bool:

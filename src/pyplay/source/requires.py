@@ -31,8 +31,8 @@ def requirement(runtime: str) -> str:
 
     The line alone is read: the rest of the file may be thousands of lines that a run does not need.
     """
-    found = _LINE.search(runtime)
-    return next((value.strip() for value in found.groups() if value), "") if found else ""
+    match = _LINE.search(runtime)
+    return next((value.strip() for value in match.groups() if value), "") if match else ""
 
 
 def fits(requirement: str, version: str = COMPATIBLE) -> bool:

@@ -1180,11 +1180,11 @@ def load_settings(environ: Mapping[str, str], cwd: str) -> Settings:
 
     Raises OptionsError for an ansible.cfg that cannot be read and for values that do not fit.
     """
-    found = read_settings(SETTINGS, environ, cwd)
+    loaded = read_settings(SETTINGS, environ, cwd)
     return Settings(
-        **found.values,
-        config_file=found.config_file,
-        origins=found.origins,
-        warnings=found.warnings,
-        idle=found.idle,
+        **loaded.values,
+        config_file=loaded.config_file,
+        origins=loaded.origins,
+        warnings=loaded.warnings,
+        idle=loaded.idle,
     )

@@ -57,13 +57,13 @@ def _explained(
     row, column = (len(lines) - 1, len(lines[-1])) if beyond else (mark.line, mark.column)
     place = _Place(lines, row, column, name, first_line, error=error)
     for check in _SURE:
-        if found := check(place):
-            return found
+        if fault := check(place):
+            return fault
     if not secret and (edit := find_edit(lines, place.row, place.context_line, judge)) is not None:
         return _undone(place, edit)
     for check in _CHECKS:
-        if found := check(place):
-            return found
+        if fault := check(place):
+            return fault
     return place.fault("bad-yaml", _failed(getattr(error, "problem", None) or "the text is not valid"))
 
 

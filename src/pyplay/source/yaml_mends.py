@@ -166,24 +166,24 @@ def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Slip, int, str]
 
 def _widths(lines: Sequence[str], row: int) -> list[int]:
     """Return the indentations that a row may have: those around it, and one level below the row above."""
-    found: list[int] = []
+    widths: list[int] = []
     above = row - 1
     while above >= max(0, row - 200):
         line = lines[above]
         if line.strip() and not line.lstrip().startswith("#"):
             width = len(line) - len(line.lstrip(" "))
             inner = width + len(_dashes(line))
-            found += [width, inner]
-            if not found[2:] and line.rstrip().endswith(":"):
-                found.append(inner + 2)
+            widths += [width, inner]
+            if not widths[2:] and line.rstrip().endswith(":"):
+                widths.append(inner + 2)
             if width == 0:
                 break
         above -= 1
     below = next((line for line in lines[row + 1 :] if line.strip()), "")
     under = len(below) - len(below.lstrip(" "))
-    found += [under, under + len(_dashes(below)), max(0, under - len(_dashes(lines[row])))]
+    widths += [under, under + len(_dashes(below)), max(0, under - len(_dashes(lines[row])))]
     own = len(lines[row]) - len(lines[row].lstrip(" \t"))
-    return sorted(dict.fromkeys(found), key=lambda width: abs(width - own))
+    return sorted(dict.fromkeys(widths), key=lambda width: abs(width - own))
 
 
 def _dashes(line: str) -> str:

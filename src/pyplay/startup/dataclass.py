@@ -118,32 +118,32 @@ class _LateFields:
         self._made, self._name = owner, name
 
     def __get__(self, _instance: object, _owner: type) -> Any:
-        found = self._plain.__dict__
+        attributes = self._plain.__dict__
         with _LOOKING:
-            if self._name not in found:
+            if self._name not in attributes:
                 _looked_at(self._plain, kw_only=self._kw_only)
                 for name in _FOUND:
-                    setattr(self._made, name, found[name])
-        return found[self._name]
+                    setattr(self._made, name, attributes[name])
+        return attributes[self._name]
 
     def fields(self) -> tuple[Field[Any], ...]:
         """Give what `dataclasses.fields` gives, mostly without the standard library's looking."""
-        found = {field.name: field for base in reversed(self._made.__mro__[1:]) for field in _fields(base)}
+        inherited = {field.name: field for base in reversed(self._made.__mro__[1:]) for field in _fields(base)}
         hints = self._plain.__annotations__
         with _LOOKING:
             if self._name in self._plain.__dict__ or not all(map(_is_simple, hints.values())):
                 return dataclasses.fields(self._made)
-            return tuple((found | {name: self._field(name) for name in hints}).values())
+            return tuple((inherited | {name: self._field(name) for name in hints}).values())
 
     def _field(self, name: str) -> Field[Any]:
         default: Any = getattr(self._plain, name, MISSING)
         if isinstance(default, MemberDescriptorType):  # a base's slot
             default = MISSING
-        found: Any = default if isinstance(default, _Field) else dataclasses.field(default=default)
-        found.name = name
-        if found.kw_only is MISSING:
-            found.kw_only = self._kw_only
-        return found
+        field: Any = default if isinstance(default, _Field) else dataclasses.field(default=default)
+        field.name = name
+        if field.kw_only is MISSING:
+            field.kw_only = self._kw_only
+        return field
 
 
 def _is_simple(hint: Any) -> bool:
@@ -153,10 +153,10 @@ def _is_simple(hint: Any) -> bool:
 
 def _fields(cls: type) -> tuple[Field[Any], ...]:
     """Give the fields of a class and those that it inherits, if it is itself a dataclass."""
-    found = cls.__dict__.get("__dataclass_fields__", ())
-    if isinstance(found, _LateFields):
-        return found.fields()
-    return dataclasses.fields(cls) if found else ()
+    declared = cls.__dict__.get("__dataclass_fields__", ())
+    if isinstance(declared, _LateFields):
+        return declared.fields()
+    return dataclasses.fields(cls) if declared else ()
 
 
 @cache
@@ -210,21 +210,21 @@ def _first_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
 
 def _values(fields: tuple[Field[Any], ...], args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any] | None:
     """Give the value of each field that is set, None for arguments that do not fit."""
-    given = dict(zip([field.name for field in fields if field.init and not field.kw_only], args, strict=False))
-    if len(given) < len(args) or not given.keys().isdisjoint(kwargs):
+    arguments = dict(zip([field.name for field in fields if field.init and not field.kw_only], args, strict=False))
+    if len(arguments) < len(args) or not arguments.keys().isdisjoint(kwargs):
         return None
-    given |= kwargs
+    arguments |= kwargs
     values: dict[str, Any] = {}
     for field in fields:
-        if field.init and field.name in given:
-            values[field.name] = given.pop(field.name)
+        if field.init and field.name in arguments:
+            values[field.name] = arguments.pop(field.name)
         elif field.default is not MISSING:
             values[field.name] = field.default
         elif field.default_factory is not MISSING:
             values[field.name] = field.default_factory()
         elif field.init:
             return None
-    return None if given else values
+    return None if arguments else values
 
 
 def _written_init(cls: Any, *, frozen: bool) -> Callable[..., None]:

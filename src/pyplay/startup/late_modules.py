@@ -66,9 +66,9 @@ class _LateModule(ModuleType):
         if name.startswith("__"):
             raise AttributeError(name)
         self.give_way()
-        found = getattr(importlib.import_module(self.__name__), name)
-        setattr(self, name, found)
-        return found
+        attribute = getattr(importlib.import_module(self.__name__), name)
+        setattr(self, name, attribute)
+        return attribute
 
 
 def _late_function(module: str, name: str) -> Callable[..., Any]:

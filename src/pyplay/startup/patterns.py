@@ -42,6 +42,6 @@ class _LatePattern:
     def __getattr__(self, name: str) -> Any:
         if name.startswith("__"):
             raise AttributeError(name)
-        found = getattr(_compile(self._text, self._flags), name)
-        setattr(self, name, found)
-        return found
+        attribute = getattr(_compile(self._text, self._flags), name)
+        setattr(self, name, attribute)
+        return attribute

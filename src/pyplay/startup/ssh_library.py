@@ -74,18 +74,18 @@ def _stand_ins(modules: Mapping[str, ModuleType | None]) -> Generator[None]:
 def find_library(name: str, *_: Any) -> str | None:
     """Give the file name of the shared library `name` (`oqs` for liboqs.so.5), None if no loader's directory has it."""
     start = f"lib{name}.so"
-    found = [file for directory in _directories(start) for file in _listed(directory) if file.startswith(start)]
-    return min(found, key=len) if found else None
+    files = [file for directory in _directories(start) for file in _listed(directory) if file.startswith(start)]
+    return min(files, key=len) if files else None
 
 
 def _directories(start: str) -> list[str]:
     """Give where a library whose file's name begins with `start` may be."""
-    given = [directory for directory in os.environ.get("LD_LIBRARY_PATH", "").split(":") if directory]
+    named = [directory for directory in os.environ.get("LD_LIBRARY_PATH", "").split(":") if directory]
     if not _may_be_listed(start.encode()):
-        return given
+        return named
     multiarch = getattr(sys.implementation, "_multiarch", None)
     near = [f"{directory}/{multiarch}" for directory in DIRECTORIES[:3]] if multiarch else []
-    return [*given, *near, *DIRECTORIES]
+    return [*named, *near, *DIRECTORIES]
 
 
 def _may_be_listed(start: bytes) -> bool:

@@ -126,7 +126,7 @@ class ScopeContext(Context):
         """Give an independent context in the same template."""
         context = derive(self.environment, self.name, {}, self.get_all(), locals)
         context.eval_ctx = self.eval_ctx
-        context.blocks.update((name, list(found)) for name, found in self.blocks.items())
+        context.blocks.update((name, list(stack)) for name, stack in self.blocks.items())
         return context
 
 

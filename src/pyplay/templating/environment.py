@@ -299,34 +299,34 @@ class TemplateEnvironment:
 
     def compile_text(self, text: str) -> Compiled | PathTemplate:
         """Give the compiled template `text`, from the cache if it can. Raises jinja2.TemplateSyntaxError."""
-        found = self._compiled.get(text)
-        if found is None:
+        compiled = self._compiled.get(text)
+        if compiled is None:
             if len(self._compiled) >= MAX_COMPILED:
                 self._compiled.clear()
-            found = self._compiled[str.__str__(text)] = self._path(text) or self._compile(self.jinja, text)
-        return found
+            compiled = self._compiled[str.__str__(text)] = self._path(text) or self._compile(self.jinja, text)
+        return compiled
 
     def compile_expression(self, text: str, *, conditional: bool = False) -> Compiled:
         """Give the compiled expression `text`, in a conditional with templates in its constants rendered."""
-        found = self._expressions.get((text, conditional))
-        if found is None:
+        compiled = self._expressions.get((text, conditional))
+        if compiled is None:
             if len(self._expressions) >= MAX_COMPILED:
                 self._expressions.clear()
             tree = embed(parse_expression(self.jinja, text), text, everywhere=conditional)
-            found = self._expressions[str.__str__(text), conditional] = self._link(self.jinja, tree, None)
-        return found
+            compiled = self._expressions[str.__str__(text), conditional] = self._link(self.jinja, tree, None)
+        return compiled
 
     def compile_template(self, text: str, options: Mapping[str, Any], path: str | None) -> Compiled:
         """Give the template file `text`, read from `path`, compiled with Jinja's `options` (`trim_blocks`, …)."""
         environment = self._overlay(options)
         key = (text, path, id(environment))
-        found = self._templates.get(key)
-        if found is None:
+        compiled = self._templates.get(key)
+        if compiled is None:
             if len(self._templates) >= MAX_TEMPLATES:
                 self._templates.clear()
             tree = embed(environment.parse(text, path, path), text, everywhere=False)
-            found = self._templates[str.__str__(text), path, id(environment)] = self._link(environment, tree, path)
-        return found
+            compiled = self._templates[str.__str__(text), path, id(environment)] = self._link(environment, tree, path)
+        return compiled
 
     def compile_file(self, path: str, options: Mapping[str, Any]) -> jinja2.Template:
         """Give the template in the file at `path`, compiled anew when the file has changed.
@@ -336,20 +336,20 @@ class TemplateEnvironment:
         environment = self._overlay({**options, "keep_trailing_newline": False})
         status = os.stat(path)  # noqa: PTH116  # paths are plain strings here
         key = (path, status.st_mtime_ns, status.st_size, id(environment))
-        found = self._files.get(key)
-        if found is None:
+        compiled = self._files.get(key)
+        if compiled is None:
             with open(path, encoding="utf-8", newline="") as stream:  # noqa: PTH123  # as above
                 text = stream.read()
             tree = embed(environment.parse(text, path, path), text, everywhere=False)
-            found = self._files[key] = self._link(environment, tree, path).template
-        return found
+            compiled = self._files[key] = self._link(environment, tree, path).template
+        return compiled
 
     def _overlay(self, options: Mapping[str, Any]) -> JinjaEnvironment:
         key = tuple(sorted(options.items()))
-        found = self._overlays.get(key)
-        if found is None:
-            found = self._overlays[key] = self.jinja.for_files(options)
-        return found
+        overlay = self._overlays.get(key)
+        if overlay is None:
+            overlay = self._overlays[key] = self.jinja.for_files(options)
+        return overlay
 
     def _path(self, text: str) -> PathTemplate | None:
         match = _PATH.fullmatch(text)

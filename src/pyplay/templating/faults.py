@@ -199,12 +199,12 @@ def _template_line(trace: TracebackType) -> int:
 
     Jinja leaves in the compiled code which of its lines come from which of the template's: `1=12&3=20`.
     """
-    found = 0
+    line = 0
     for pair in str(trace.tb_frame.f_globals.get("debug_info") or "").split("&"):
         template_line, _, code_line = pair.partition("=")
         if code_line and int(code_line) <= trace.tb_lineno:
-            found = int(template_line)
-    return found
+            line = int(template_line)
+    return line
 
 
 def _narrowed(origin: Origin | None, text: str | None, name: str | None) -> tuple[Origin | None, int]:

@@ -34,7 +34,7 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
         owner = pwd.getpwuid(status.st_uid).pw_name
     except KeyError:
         owner = str(status.st_uid)
-    found: dict[str, Any] = {
+    variables: dict[str, Any] = {
         "template_host": os.uname().nodename,
         "template_path": src,
         "template_fullpath": path,
@@ -44,8 +44,8 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
         RUN_DATE: dt.datetime.now(),  # noqa: DTZ005  # as above
     }
     if scope.get("ansible_managed") is MISSING:
-        found["ansible_managed"] = _managed(settings.ansible_managed, status.st_mtime)
-    return found
+        variables["ansible_managed"] = _managed(settings.ansible_managed, status.st_mtime)
+    return variables
 
 
 def _managed(text: str, changed: float) -> str:

@@ -37,8 +37,8 @@ class GuardedList(list[Any]):
     __slots__ = ()
 
     def __getitem__(self, index: Any) -> Any:
-        found = super().__getitem__(index)
-        return GuardedList(found) if isinstance(index, slice) else _defined(found)
+        member = super().__getitem__(index)
+        return GuardedList(member) if isinstance(index, slice) else _defined(member)
 
     def __iter__(self) -> Iterator[Any]:
         return map(_defined, super().__iter__())

@@ -80,6 +80,6 @@ class Inspector:
                 yield fault if sure else replace(fault, severity=Severity.WARNING)
 
     def _faults(self, error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None) -> Iterator[Diagnostic]:
-        found: Any = faults.template_error(error, text, origin, self._templar)
-        if isinstance(found, AuthorError):
-            yield from found.diagnostics
+        fault: Any = faults.template_error(error, text, origin, self._templar)
+        if isinstance(fault, AuthorError):
+            yield from fault.diagnostics

@@ -30,12 +30,12 @@ def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
     """Give the lookup of that name, bare or with `ansible.builtin.` before it. Raises LookupFailed."""
     lookups = templar.environment.lookups
     bare = short_name(name)
-    found = lookups.get(name) or lookups.get(bare) or lookups.get(BUILTIN_PREFIX + bare)
-    if found is None:
+    function = lookups.get(name) or lookups.get(bare) or lookups.get(BUILTIN_PREFIX + bare)
+    if function is None:
         raise LookupFailed(
             f"there is no lookup '{name}'", help=home_hint("lookup", name) or did_you_mean(bare, lookups)
         )
-    return found
+    return function
 
 
 def run_lookup(
@@ -82,7 +82,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
         raise LookupFailed(f"lookup '{name}': errors is {errors!r}", help=f"it is one of {', '.join(ERRORS)}")
     try:
         ready = _ready(find_lookup(templar, name))
-        found = run_lookup(templar, name, ready(terms), ready(options), wantlist=wantlist)
+        results = run_lookup(templar, name, ready(terms), ready(options), wantlist=wantlist)
     except UndefinedUse as error:
         return error.undefined  # to be defaulted, or to fail when it is used
     except (PyplayError, LookupFailed) as error:
@@ -92,11 +92,11 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
             message = f"lookup '{name}' failed: {error}"
             templar.notices.append(Diagnostic("lookup-failed", message, severity=Severity.WARNING))
         return [] if wantlist else None
-    if wantlist or not found:
-        return found
-    if len(found) == 1:
-        return found[0]
-    return ",".join(found) if all(isinstance(value, str) for value in found) else found
+    if wantlist or not results:
+        return results
+    if len(results) == 1:
+        return results[0]
+    return ",".join(results) if all(isinstance(value, str) for value in results) else results
 
 
 def _ready(function: Callable[..., Any]) -> Callable[[Any], Any]:
@@ -106,7 +106,7 @@ def _ready(function: Callable[..., Any]) -> Callable[[Any], Any]:
 
 def _undefined_left(value: Any) -> Any:
     """Return terms or options as plain data; what is undefined stays, what is omitted is left out."""
-    found: Any = plain(value)
-    if isinstance(found, dict):
-        return {key: member for key, member in cast("dict[Any, Any]", found).items() if member is not OMIT}
-    return [member for member in found if member is not OMIT]
+    data: Any = plain(value)
+    if isinstance(data, dict):
+        return {key: member for key, member in cast("dict[Any, Any]", data).items() if member is not OMIT}
+    return [member for member in data if member is not OMIT]

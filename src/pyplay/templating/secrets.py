@@ -97,8 +97,8 @@ class SecretTexts:
             self._fresh.clear()
             texts = [secret for secret in self._texts if not isinstance(secret, Word)]
             forms = {form for secret in texts for form in _forms(secret)}
-            found = [*([_either(forms)] if forms else []), *map(_alone, self._texts.keys() - set(texts))]
-            self._pattern = re.compile("|".join(found))
+            alternatives = [*([_either(forms)] if forms else []), *map(_alone, self._texts.keys() - set(texts))]
+            self._pattern = re.compile("|".join(alternatives))
         text = self._pattern.sub(MASK, text)
         for form in sorted(self._fresh, key=len, reverse=True) if self._fresh else ():  # none has an older one in it
             text = text.replace(form, MASK)
@@ -193,12 +193,12 @@ def _within_base64(raw: bytes) -> set[str]:
     """Return what a longer text with `raw` in it has of it in base64: all but its outermost bits."""
     import base64  # noqa: PLC0415  # few runs have secrets
 
-    found: set[str] = set()
+    forms: set[str] = set()
     for before in range(3):
         whole = base64.b64encode(bytes(before) + raw).decode().rstrip("=")
         inner = whole[-(-before * 8 // 6) : (before + len(raw)) * 8 // 6]
-        found |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * SHORTEST else set()
-    return found
+        forms |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * SHORTEST else set()
+    return forms
 
 
 def _forms(secret: str) -> set[str]:

@@ -276,21 +276,21 @@ class Templar:
             return self._finished(value) if has_template(value) else value
         if kind in _MAPS or kind in _LISTS:
             known = {} if known is None else known
-            found = known.get(id(value))
-            if found is None:
-                found = known[id(value)] = self._deep_members(value, known)
-            return found
+            rendered = known.get(id(value))
+            if rendered is None:
+                rendered = known[id(value)] = self._deep_members(value, known)
+            return rendered
         return finish(self._render_rare(value))
 
     def _deep_members(self, value: Any, known: dict[int, Any]) -> Any:
         deep = self._deep
         if isinstance(value, dict):
-            found: dict[Any, Any] = {}
+            rendered: dict[Any, Any] = {}
             for key, member in cast("dict[Any, Any]", value).items():
                 done = member if member.__class__ in ATOMS else deep(member, known)
                 if done is not OMIT:
-                    found[key] = done
-            return found
+                    rendered[key] = done
+            return rendered
         every = [member if member.__class__ in ATOMS else deep(member, known) for member in value]
         return [done for done in every if done is not OMIT] if OMIT in every else every
 

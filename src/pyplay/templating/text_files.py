@@ -111,7 +111,7 @@ def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, 
         return content, {}
     line, _, body = content.partition("\n")
     origin = Origin(path, 1) if path else None
-    found: dict[str, Any] = {}
+    options: dict[str, Any] = {}
     position, text = 0, line[len(HEADER) :].rstrip("\r")
     while position < len(text) and text[position:].strip():
         match = _ENTRY.match(text, position)
@@ -120,9 +120,9 @@ def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, 
                 "bad-header", f"Missing key-value separator: the first line is not `{HEADER} name: value, …`", origin
             )
         name, value = match[1].strip(), match[2]
-        found[name] = _option(name, value, origin)
+        options[name] = _option(name, value, origin)
         position = match.end()
-    return body, found
+    return body, options
 
 
 def _option(name: str, value: str, origin: Origin | None) -> Any:

@@ -73,11 +73,11 @@ def _plain_container(value: Any, make: Make, done: Done | None) -> Any:
     kind = value.__class__
     if isinstance(value, dict):
         done = {} if done is None else done
-        found = _pairs(cast("dict[Any, Any]", value), make, done)
+        members = _pairs(cast("dict[Any, Any]", value), make, done)
         if make is trust_kept:
             keys = cast("Iterable[Any]", value)
-            return {trust_kept(key): member for key, (_, member) in zip(keys, found, strict=True)}
-        return {plain(key): member for key, member in found}
+            return {trust_kept(key): member for key, (_, member) in zip(keys, members, strict=True)}
+        return {plain(key): member for key, member in members}
     if kind is AtomList:
         return list(value)
     if isinstance(value, list):
@@ -152,8 +152,8 @@ def finish(value: Any, done: Done | None = None) -> Any:
     if kind is AtomList:
         return list(value)
     if isinstance(value, list):
-        found = _members(cast("list[Any]", value), finish, {} if done is None else done)
-        return [member for member in found if member is not OMIT] if OMIT in found else found
+        members = _members(cast("list[Any]", value), finish, {} if done is None else done)
+        return [member for member in members if member is not OMIT] if OMIT in members else members
     if isinstance(value, tuple):
         return _finish_members(cast("Iterable[Any]", value), done)
     if isinstance(value, (Undefined, Sealed)):

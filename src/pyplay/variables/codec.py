@@ -80,16 +80,16 @@ class Codec:
 class _Unpickler(pickle.Unpickler):
     """Looks up each global once: `found` are those that were asked for, and the one that finds references."""
 
-    def __init__(self, buffer: io.BytesIO, found: dict[tuple[str, str], Any]) -> None:
+    def __init__(self, buffer: io.BytesIO, replacements: dict[tuple[str, str], Any]) -> None:
         super().__init__(buffer)
-        self._found = found
+        self._found = replacements
 
     def find_class(self, module: str, name: str, /) -> Any:
         """Give the global that a pickle names."""
-        found = self._found.get((module, name))
-        if found is None:
-            found = self._found[module, name] = super().find_class(module, name)
-        return found
+        replacement = self._found.get((module, name))
+        if replacement is None:
+            replacement = self._found[module, name] = super().find_class(module, name)
+        return replacement
 
 
 _PLAIN = Codec()

@@ -43,8 +43,8 @@ class FactCache:
 
     def load(self, host: str) -> dict[str, Any] | None:
         """Give the facts of `host`, None where there are none, or where they are stale or cannot be read."""
-        found = self._files.load(host)
-        return dict(found) if is_map(found) else None
+        facts = self._files.load(host)
+        return dict(facts) if is_map(facts) else None
 
     def save(self, host: str, facts: Mapping[str, Any]) -> None:
         """Keep the facts of `host`; what was kept before is replaced at once."""

@@ -36,7 +36,7 @@ def role_layers(play: Play) -> tuple[RoleLayers, ...]:
 
     Made once for a play, so a play of many roles with few variables costs its tasks nothing.
     """
-    found = (
+    every_role = (
         RoleLayers(
             role,
             tuple(_filled(_own_and_dependencies(role, "vars"))),
@@ -45,7 +45,7 @@ def role_layers(play: Play) -> tuple[RoleLayers, ...]:
         for role in reversed(play.roles)
         if role.public
     )
-    return tuple(layers for layers in found if layers.vars or layers.defaults)
+    return tuple(layers for layers in every_role if layers.vars or layers.defaults)
 
 
 @dataclass(frozen=True, slots=True)

@@ -36,8 +36,8 @@ def _play_hosts(name: str) -> Magic:
     def value(scope: Place) -> Any:
         if scope.play is None:
             return MISSING
-        found: list[str] | Missing = scope.manager.store.play_value(name, MISSING)
-        return AtomList(found) if isinstance(found, list) else _matched_hosts(scope, scope.play)
+        hosts: list[str] | Missing = scope.manager.store.play_value(name, MISSING)
+        return AtomList(hosts) if isinstance(hosts, list) else _matched_hosts(scope, scope.play)
 
     return value
 
@@ -81,8 +81,8 @@ def _collection(scope: Place) -> Any:
 def _parents(attribute: str) -> Magic:
     def value(scope: Place) -> Any:
         role = scope.task.role if scope.task is not None else None
-        found = [getattr(parent, attribute) for parent in _including(role)] if role is not None else []
-        return found or MISSING
+        values = [getattr(parent, attribute) for parent in _including(role)] if role is not None else []
+        return values or MISSING
 
     return value
 
@@ -138,8 +138,8 @@ def _group_names(scope: Place) -> Any:
 
 def _of_host(attribute: str) -> Magic:
     def value(scope: Place) -> Any:
-        found = getattr(scope.host, attribute) if scope.host is not None else None
-        return MISSING if found is None else found
+        setting = getattr(scope.host, attribute) if scope.host is not None else None
+        return MISSING if setting is None else setting
 
     return value
 
@@ -151,9 +151,9 @@ def _sources(scope: Place) -> list[str]:
 
 def _address(other: str) -> Magic:
     def value(scope: Place) -> Any:
-        found = scope.find(other)
-        if found is not MISSING:
-            return found
+        setting = scope.find(other)
+        if setting is not MISSING:
+            return setting
         return "127.0.0.1" if scope.host is not None and scope.host.implicit else _written(scope.name)
 
     return value
@@ -163,9 +163,9 @@ def _user(other: str) -> Magic:
     """Give what stands under the name `other`, else the task's `remote_user`, else the option."""
 
     def value(scope: Place) -> Any:
-        found = scope.find(other)
-        if found is not MISSING:
-            return found
+        setting = scope.find(other)
+        if setting is not MISSING:
+            return setting
         raw = scope.task.remote_user if scope.task is not None else None
         raw = _written(scope.manager.options.user) if raw is None else raw
         return MISSING if raw is None else _own(raw)
@@ -177,9 +177,9 @@ def _password(other: str) -> Magic:
     """Give what stands under the name `other`, else the password of the option: data, whatever is typed."""
 
     def value(scope: Place) -> Any:
-        found = scope.find(other)
+        setting = scope.find(other)
         password = scope.manager.options.connection_password
-        return found if found is not MISSING or password is None else password
+        return setting if setting is not MISSING or password is None else password
 
     return value
 

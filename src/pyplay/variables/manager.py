@@ -89,11 +89,11 @@ class VariableManager:
         return self._scope(host, play, task, self._sight(play, task, with_host=host is not None))
 
     def _scope(self, host: str | None, play: Play | None, task: Task | None, sight: _Sight) -> VariableScope:
-        found = self.inventory.get_host(host) if host is not None else None
+        inventory_host = self.inventory.get_host(host) if host is not None else None
         return VariableScope(
             self,
             host,
-            found,
+            inventory_host,
             play,
             task,
             stack=sight.stack,
@@ -114,10 +114,10 @@ class VariableManager:
     def hostvars_of(self, play: Play | None) -> HostVars:
         """Give the magic variable `hostvars` as it is in `play`."""
         basedir = self.basedir if play is None else play.basedir
-        found = self._hostvars.get(basedir)
-        if found is None:
-            found = self._hostvars[basedir] = HostVars(self, basedir)
-        return found
+        hostvars = self._hostvars.get(basedir)
+        if hostvars is None:
+            hostvars = self._hostvars[basedir] = HostVars(self, basedir)
+        return hostvars
 
     def host_templar(self, name: str, basedir: str) -> Templar:
         """Give the templar of a host without play and task, as `hostvars` needs it in plays of a file in `basedir`.
@@ -125,15 +125,15 @@ class VariableManager:
         Raises KeyError if there is no such host.
         """
         self._refresh()
-        found = self._host_templars.get((name, basedir))
-        if found is None:
+        templar = self._host_templars.get((name, basedir))
+        if templar is None:
             if self.inventory.get_host(name) is None:
                 raise KeyError(name)
             sight = replace(self._sight(None, None, with_host=True), vars_roots=(basedir,))
-            found = self._host_templars[name, basedir] = self._templar(
+            templar = self._host_templars[name, basedir] = self._templar(
                 self.environment, self._scope(name, None, None, sight), search_path=(), basedir=basedir
             )
-        return found
+        return templar
 
     @property
     def groups(self) -> dict[str, AtomList]:
@@ -147,10 +147,10 @@ class VariableManager:
         """Give what is the same for all hosts that `task` of `play` runs on."""
         key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
         roles = len(play.roles) if play is not None else 0  # an include with `public` adds to them
-        found = self._sights.get(key)
-        if found is None or found.roles != roles:
-            found = self._sights[key] = self._looked_at(play, task, roles, with_host=with_host)
-        return found
+        shared = self._sights.get(key)
+        if shared is None or shared.roles != roles:
+            shared = self._sights[key] = self._looked_at(play, task, roles, with_host=with_host)
+        return shared
 
     def _looked_at(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _Sight:
         """Give what `_sight` gives, anew: tasks of a role's file that bring no variables of their own share it."""
@@ -158,10 +158,10 @@ class VariableManager:
             return self._found_out(play, task, roles, with_host=with_host)
         role = task.role.id if task.role is not None else -1
         key = (play.id, role, roles, task.origin.path, task.search_dirs, with_host)
-        found = self._shared.get(key)
-        if found is None:
-            found = self._shared[key] = self._found_out(play, task, roles, with_host=with_host)
-        return found
+        shared = self._shared.get(key)
+        if shared is None:
+            shared = self._shared[key] = self._found_out(play, task, roles, with_host=with_host)
+        return shared
 
     def _found_out(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _Sight:
         written = WrittenVars(self.extra_vars, play, task, self._role_layers(play, roles), self.merging)
@@ -171,21 +171,21 @@ class VariableManager:
     def _role_layers(self, play: Play | None, roles: int) -> tuple[RoleLayers, ...]:
         if play is None:
             return ()
-        found = self._of_roles.get(play.id)
-        if found is None or found[0] != roles:
-            found = self._of_roles[play.id] = (roles, role_layers(play))
-        return found[1]
+        cached = self._of_roles.get(play.id)
+        if cached is None or cached[0] != roles:
+            cached = self._of_roles[play.id] = (roles, role_layers(play))
+        return cached[1]
 
     def _inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Values, ...]:
         """Give the inventory's layers for a host, highest precedence first: those of `all` for one it does not have."""
         self._refresh()
-        found = self._host_layers.get((name, vars_roots))
-        if found is None:
+        cached = self._host_layers.get((name, vars_roots))
+        if cached is None:
             host = self.inventory.get_host(name) or Host(name)
             beside = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
             layers = host_layers(self.inventory, host, beside)
-            found = self._host_layers[name, vars_roots] = tuple(reversed(layers))
-        return found
+            cached = self._host_layers[name, vars_roots] = tuple(reversed(layers))
+        return cached
 
     def _vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
         """Give the directories whose `group_vars` and `host_vars` count, the strongest one last.
@@ -199,14 +199,14 @@ class VariableManager:
         if kind == "top" or task is None:
             return (play.basedir,)
         roles = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role is not None else []
-        found = dict.fromkeys([*roles, os.path.dirname(os.path.abspath(task.origin.path))])  # noqa: PTH100, PTH120  # links stay
-        return tuple(found)[:1] if kind == "bottom" else tuple(found)
+        roots = dict.fromkeys([*roles, os.path.dirname(os.path.abspath(task.origin.path))])  # noqa: PTH100, PTH120  # links stay
+        return tuple(roots)[:1] if kind == "bottom" else tuple(roots)
 
     def _vars_files_of(self, basedir: str) -> VarsFiles:
         """Give the variables in files beside the playbook in `basedir`."""
-        found = self._vars_files.get(basedir)
-        if found is None:
-            found = self._vars_files[basedir] = VarsFiles(
+        files = self._vars_files.get(basedir)
+        if files is None:
+            files = self._vars_files[basedir] = VarsFiles(
                 basedir,
                 vault=self._vault,
                 extensions=self.settings.yaml_valid_extensions,
@@ -214,7 +214,7 @@ class VariableManager:
                 duplicates=self.settings.duplicate_dict_key,
                 merging=self.merging,
             )
-        return found
+        return files
 
     def _refresh(self) -> None:
         """Forget what was computed from an inventory that has changed since."""

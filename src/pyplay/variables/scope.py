@@ -97,14 +97,14 @@ class VariableScope:
 
     def defined(self, names: frozenset[str]) -> set[str]:
         """Give those of `names` that users, facts or the inventory set, with one look per layer."""
-        found: set[str] = set()
+        present: set[str] = set()
         for _, values in self._layers(""):
             if values:
-                found |= values.keys() & names
+                present |= values.keys() & names
         if self.name is not None and self.manager.inject_facts:
             facts = self.manager.store.facts(self.name).keys() & names
-            found.update(name for name in facts if may_be_injected(name))
-        return found
+            present.update(name for name in facts if may_be_injected(name))
+        return present
 
     def above_facts(self, names: AbstractSet[str]) -> set[str]:
         """Return those of `names` that a layer stronger than facts sets."""
@@ -145,19 +145,19 @@ class VariableScope:
 
     def _merged(self, name: str) -> Any:
         """Give `name` with mappings of all layers merged, as `hash_behaviour = merge` asks for."""
-        found: list[Any] = []
+        hits: list[Any] = []
         for _, values in self._layers(name):
             value = values.get(name, MISSING)
             if value is MISSING:
                 continue
-            found.append(value)
+            hits.append(value)
             if not isinstance(value, Mapping):
                 break
-        if not found:
+        if not hits:
             return MISSING
-        if not isinstance(found[0], Mapping):
-            return found[0]
+        if not isinstance(hits[0], Mapping):
+            return hits[0]
         result = SourceMap()
-        for value in reversed(found):
+        for value in reversed(hits):
             result = merge(result, cast("Mapping[Any, Any]", value)) if isinstance(value, Mapping) else SourceMap()
         return result

@@ -118,10 +118,10 @@ class Store:
         """Give the facts of `host` as the variable `ansible_facts` has them: without `ansible_` before their names."""
         with self._lock:
             facts = self.layer("facts", host)
-            found = self._namespaced.get(host)
-            if found is None:
-                found = self._namespaced[host] = namespaced(facts)
-            return found
+            without_prefix = self._namespaced.get(host)
+            if without_prefix is None:
+                without_prefix = self._namespaced[host] = namespaced(facts)
+            return without_prefix
 
     def play_value(self, name: str, default: Any = None) -> Any:
         """Give what the engine said of the play (`ansible_play_hosts` …)."""
@@ -131,10 +131,10 @@ class Store:
         with self._lock:
             if host in self._from_cache:
                 return
-            found = cache.load(host)
-            if found:
-                found.update(self._layers["facts"].get(host, _NONE))
-                self._layers["facts"][host] = found
+            cached = cache.load(host)
+            if cached:
+                cached.update(self._layers["facts"].get(host, _NONE))
+                self._layers["facts"][host] = cached
                 self._namespaced.pop(host, None)
             self._from_cache.add(host)  # only now: until then others wait for the lock
 

@@ -49,10 +49,10 @@ def option_faults(task: Task, table: OptionTable) -> list[Diagnostic]:
     shape = _shape(args, table, open_ended=open_ended)
     if shape in table.clean:
         return []
-    given = {name: value for name, value in args.items() if name in names}
+    known_args = {name: value for name, value in args.items() if name in names}
     others = [name for name in args if name not in names and name not in (RAW, VARIABLE) and not is_unknown(name)]
     found = list(_other_faults(task, table, others))
-    faults = validated(table.spec, given, is_unknown).faults
+    faults = validated(table.spec, known_args, is_unknown).faults
     if any(fault.help.startswith(("did you mean", "write:")) for fault in found):  # what is missing was misspelt
         open_ended = True
     found += [_placed(fault, task, table) for fault in faults if fault.code != "missing-option" or not open_ended]

@@ -50,14 +50,14 @@ def role_faults(
         return  # told when the task is reached
     sources = [role.params, extra_vars, task.vars, *reversed(task.block_vars)]
     names = names_in(options)
-    found = {name: source for source in reversed(sources) for name in names if name in source}
-    given: dict[str, Any] = {name: source[name] for name, source in found.items()}
+    source_of = {name: source for source in reversed(sources) for name in names if name in source}
+    values: dict[str, Any] = {name: source[name] for name, source in source_of.items()}
     for name, option in options.items():
         aliases = [alias for alias, own in names.items() if own == name]
-        if option.get("required") and found.keys().isdisjoint(aliases) and not all(map(is_missing, aliases)):
-            given[name] = _LATER
-    for fault in validated({"options": options}, given, is_unknown).faults:
-        source = found.get(next(iter(_PART.findall(fault.option)), ""), {})
+        if option.get("required") and source_of.keys().isdisjoint(aliases) and not all(map(is_missing, aliases)):
+            values[name] = _LATER
+    for fault in validated({"options": options}, values, is_unknown).faults:
+        source = source_of.get(next(iter(_PART.findall(fault.option)), ""), {})
         certain = not source or source is role.params or source is extra_vars
         yield _diagnostic(fault, task, role, source), not certain
 

@@ -61,7 +61,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 def _host(text: str) -> tuple[str, dict[str, Any]]:
     """Give the name and, where one stands behind it, the port as a variable."""
-    found = _PORT.fullmatch(text)
-    if found is None:
+    match = _PORT.fullmatch(text)
+    if match is None:
         return text, {}
-    return found["name"].strip("[]"), {"ansible_ssh_port": int(found["port"])}
+    return match["name"].strip("[]"), {"ansible_ssh_port": int(match["port"])}

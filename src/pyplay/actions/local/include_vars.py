@@ -92,12 +92,12 @@ async def run(call: ActionCall) -> dict[str, Any]:
         call.templar.notices.append(deprecated("ignore-files-text", {}, origin_of(files)))
     read = _Read()
     try:
-        found = await call.render(_read, call, read)
+        variables = await call.render(_read, call, read)
     except ActionFailed as error:
         raise _failed(error.msg, read) from error
     except AuthorError as error:
         raise _misread(error.diagnostics[0], read) from error
-    return {"ansible_facts": found, "ansible_included_var_files": read.paths, HIDES: read.encrypted}
+    return {"ansible_facts": variables, "ansible_included_var_files": read.paths, HIDES: read.encrypted}
 
 
 def _check_names(args: Mapping[str, Any]) -> None:
@@ -122,15 +122,15 @@ def _read(call: ActionCall, read: _Read) -> dict[str, Any]:
     """
     args = call.args
     read.paths.clear()
-    found: dict[str, Any] = {}
+    variables: dict[str, Any] = {}
     for path in _paths(call):
-        found.update(_load(call, path, read))
+        variables.update(_load(call, path, read))
         read.paths.append(path)
     name = text(args, "name")
     if name:
-        found = {name: found}
+        variables = {name: variables}
     merge = text(args, "hash_behaviour") == "merge" and call.settings.hash_behaviour != "merge"
-    return _with_existing(call, found) if merge else found
+    return _with_existing(call, variables) if merge else variables
 
 
 def _paths(call: ActionCall) -> Iterator[str]:
@@ -213,19 +213,19 @@ def _load(call: ActionCall, path: str, read: _Read) -> Mapping[str, Any]:
 
 def _merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
     """Give `old` with `new` over it, mappings in both merged all the way down."""
-    found = dict(old)
+    merged = dict(old)
     for name, value in new.items():
-        before: Any = found.get(name)
+        before: Any = merged.get(name)
         both = isinstance(before, Mapping) and isinstance(value, Mapping)
-        found[name] = _merged(before, value) if both else value  # pyright: ignore[reportUnknownArgumentType]  # checked
-    return found
+        merged[name] = _merged(before, value) if both else value  # pyright: ignore[reportUnknownArgumentType]  # checked
+    return merged
 
 
-def _with_existing(call: ActionCall, found: dict[str, Any]) -> dict[str, Any]:
+def _with_existing(call: ActionCall, variables: dict[str, Any]) -> dict[str, Any]:
     """Merge mappings with what the variables of their names hold now."""
     scope = call.templar.scope
     merged: dict[str, Any] = {}
-    for name, value in found.items():
+    for name, value in variables.items():
         raw: Any = scope.get(name)
         merged[name] = value
         if isinstance(value, Mapping) and raw is not MISSING:

@@ -71,12 +71,12 @@ async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | Non
 
 def _duration(args: dict[str, Any]) -> tuple[float | None, str]:
     """Give the seconds to wait (None: for a person) and the unit to tell the time in."""
-    given = [name for name in ("seconds", "minutes") if args.get(name) is not None]
-    if len(given) > 1:
+    units = [name for name in ("seconds", "minutes") if args.get(name) is not None]
+    if len(units) > 1:
         raise ActionFailed("parameters are mutually exclusive: minutes|seconds")
-    if not given:
+    if not units:
         return None, "minutes"
-    (name,) = given
+    (name,) = units
     try:
         amount = int(args[name])
     except (TypeError, ValueError):

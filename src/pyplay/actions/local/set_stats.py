@@ -46,7 +46,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 def _named(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
     """Give `data` with the templates in its names rendered, as far as they stand in the task itself."""
-    found: dict[str, Any] = {}
+    named: dict[str, Any] = {}
     written = call.task.args.get("data")
     origins = written.key_origins if isinstance(written, SourceMap) else {}
     for raw, value in data.items():
@@ -54,8 +54,8 @@ def _named(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
         if not is_variable_name(name):
             raise ActionFailed(f"{invalid_name(name)}: {NAMES}")
         if not name.startswith("_ansible_"):
-            found[str(name)] = value
-    return found
+            named[str(name)] = value
+    return named
 
 
 def _flag(args: Mapping[str, Any], option: str, *, default: bool) -> bool:

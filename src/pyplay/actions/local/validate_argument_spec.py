@@ -47,9 +47,9 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if not isinstance(spec, Mapping) or not isinstance(provided, Mapping):
         raise ActionFailed("argument_spec and provided_arguments need to be mappings")
     context: Any = args.get("validate_args_context") or {}
-    given = await call.render(_given, call, spec, provided)
+    values = await call.render(_given, call, spec, provided)
     checked: Any = validate(
-        {"options": options_of(spec), **{rule: args[rule] for rule in _RULES if rule in args}}, given
+        {"options": options_of(spec), **{rule: args[rule] for rule in _RULES if rule in args}}, values
     )
     if not checked.faults:
         return {"msg": "The arg spec validation passed", "validate_args_context": context}
@@ -64,14 +64,14 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 def _given(call: ActionCall, spec: Mapping[str, Any], provided: Mapping[str, Any]) -> dict[str, Any]:
     """Give the values to check: those of variables (and their aliases) that exist, and what was provided."""
-    found: dict[str, Any] = {}
+    values: dict[str, Any] = {}
     for name, option in spec.items():
         for candidate in (name, *(option.get("aliases") or ())):
             raw = call.templar.scope.get(candidate)
             value = MISSING if raw is MISSING else call.templar.resolve(raw)
             if value is not MISSING and value is not OMIT:
-                found[candidate] = value
-    return {**found, **provided}
+                values[candidate] = value
+    return {**values, **provided}
 
 
 def options_of(spec: Any) -> dict[str, Any]:
@@ -79,7 +79,7 @@ def options_of(spec: Any) -> dict[str, Any]:
 
     Raises ActionFailed for what is no mapping of mappings.
     """
-    found: dict[str, Any] = {}
+    options: dict[str, Any] = {}
     if not isinstance(spec, Mapping):
         raise ActionFailed("options of an argument_spec need to be a mapping")
     for name, option in spec.items():  # pyright: ignore[reportUnknownVariableType]  # checked below
@@ -90,5 +90,5 @@ def options_of(spec: Any) -> dict[str, Any]:
             changed["options"] = options_of(option["options"])
         if changed.get("required") or changed.get("default") is not None:
             changed["null_counts"] = True  # an option that something is wanted of, or that has a default
-        found[str(name)] = changed  # pyright: ignore[reportUnknownArgumentType]  # a name
-    return found
+        options[str(name)] = changed  # pyright: ignore[reportUnknownArgumentType]  # a name
+    return options

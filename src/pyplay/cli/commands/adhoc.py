@@ -47,15 +47,15 @@ ADHOC = (
 @o.shared(ADHOC, o.INVENTORY, o.RUN, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 @version_option
 @click.argument("pattern", metavar="PATTERN")
-def command(**given: Any) -> int:
+def command(**params: Any) -> int:
     """Run one module on the hosts that PATTERN matches."""
     from pyplay.cli.running.adhoc_run import list_hosts, reporters, run  # noqa: PLC0415  # --help and --version need none of it
     from pyplay.cli.running.session import Session  # noqa: PLC0415  # as above
 
-    session = Session(given, choose_reporters=partial(reporters, one_line=given["one_line"]))
+    session = Session(params, choose_reporters=partial(reporters, one_line=params["one_line"]))
     with session.screen.keeping_faults():
-        if given["list_hosts"]:
-            session.screen.say(list_hosts(session, given["pattern"]))
+        if params["list_hosts"]:
+            session.screen.say(list_hosts(session, params["pattern"]))
             return 0
         program = click.get_current_context().find_object(Program) or Program()
-        return run(session, given, program.zygote)
+        return run(session, params, program.zygote)

@@ -125,8 +125,8 @@ def _names(options: Iterable[click.Option]) -> Iterator[str]:
 
 def _open_option(word: str, options: Iterable[click.Option]) -> click.Option | None:
     """Return the option that `word` is and whose value comes next; None where it takes none."""
-    found = next((each for each in options if word in each.opts), None)
-    return None if found is None or found.is_flag or found.count else found
+    option = next((each for each in options if word in each.opts), None)
+    return None if option is None or option.is_flag or option.count else option
 
 
 def _values(option: click.Option, before: Sequence[str], word: str) -> list[str]:

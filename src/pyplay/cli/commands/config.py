@@ -60,44 +60,44 @@ def command(**_given: Any) -> None:
 @command.command("list", cls=o.Command, context_settings=HELP)
 @o.shared(WHERE, (LIST,), o.COMMON)
 @PLUGINS
-def list_settings(**given: Any) -> int:
+def list_settings(**params: Any) -> int:
     """Describe all settings."""
     from pyplay.cli.tools.config_text import described  # noqa: PLC0415  # the tables of settings are long
 
-    return _show(described(given["kind"], _plugins(given)), given["form"])
+    return _show(described(params["kind"], _plugins(params)), params["form"])
 
 
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(WHERE, (DUMP, CHANGED), o.COMMON)
 @PLUGINS
-def dump(**given: Any) -> int:
+def dump(**params: Any) -> int:
     """Show what all settings are set to, and where."""
     from pyplay.cli.tools.config_text import dumped, dumped_text  # noqa: PLC0415  # the tables of settings are long
     from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
 
-    settings = _settings(given)
-    if settings.config_file is None and given["verbose"]:
+    settings = _settings(params)
+    if settings.config_file is None and params["verbose"]:
         sys.stdout.write("No config file found; using defaults\n")
-    catalogue = Catalogue(settings, _environ(given), os.getcwd())  # noqa: PTH109  # plain text
-    found = dumped(
+    catalogue = Catalogue(settings, _environ(params), os.getcwd())  # noqa: PTH109  # plain text
+    entries = dumped(
         catalogue,
-        given["kind"],
-        _plugins(given),
+        params["kind"],
+        _plugins(params),
         config_file=settings.config_file,
-        only_changed=given["only_changed"],
+        only_changed=params["only_changed"],
     )
-    if given["form"] == "display":
-        sys.stdout.write(dumped_text(found))
+    if params["form"] == "display":
+        sys.stdout.write(dumped_text(entries))
         return 0
-    return _show(found, given["form"])
+    return _show(entries, params["form"])
 
 
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(WHERE, o.COMMON)
 @PLUGINS
-def view(**given: Any) -> int:
+def view(**params: Any) -> int:
     """Show the configuration file that counts."""
-    path = _settings(given).config_file
+    path = _settings(params).config_file
     if path is None:
         raise AuthorError.of("no-config", "there is no configuration file", help="pyplay config init writes one")
     sys.stdout.write(Path(path).read_text(encoding="utf-8-sig"))
@@ -107,18 +107,18 @@ def view(**given: Any) -> int:
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(WHERE, (INIT, DISABLED), o.COMMON)
 @PLUGINS
-def init(**given: Any) -> int:
+def init(**params: Any) -> int:
     """Write a configuration with every setting at its default."""
     from pyplay.cli.tools.config_text import initial  # noqa: PLC0415  # the tables of settings are long
 
-    sys.stdout.write(initial(given["form"], given["kind"], _plugins(given), disabled=given["disabled"]))
+    sys.stdout.write(initial(params["form"], params["kind"], _plugins(params), disabled=params["disabled"]))
     return 0
 
 
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(WHERE, (VALIDATE,), o.COMMON)
 @PLUGINS
-def validate(**given: Any) -> int:
+def validate(**params: Any) -> int:
     """Tell which names in a configuration set nothing.
 
     Looked at is the configuration file, or the environment. Settings of all plugins count as names.
@@ -126,9 +126,9 @@ def validate(**given: Any) -> int:
     from pyplay.cli.tools.config_check import unknown_in_file, unknown_variables  # noqa: PLC0415  # as above
     from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
 
-    settings = _settings(given)
-    Catalogue(settings, _environ(given), os.getcwd()).base()  # noqa: PTH109  # raises for values that do not fit
-    if given["form"] == "env":
+    settings = _settings(params)
+    Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for values that do not fit
+    if params["form"] == "env":
         faults = unknown_variables(os.environ)
     else:
         faults = unknown_in_file(settings.config_file) if settings.config_file else []
@@ -139,34 +139,34 @@ def validate(**given: Any) -> int:
     return 1 if faults else 0
 
 
-def _plugins(given: Mapping[str, Any]) -> Sequence[PluginOption]:
+def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
     """Return the options of the plugins that the command names, else of the built-in ones. Raises OptionsError."""
     from pyplay.cli.tools.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
     from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
 
-    if given["kind"] in ("base", "all") or not given["plugins"]:
+    if params["kind"] in ("base", "all") or not params["plugins"]:
         return PLUGIN_OPTIONS
     here = str(Path.cwd())
-    return plugin_options(given["kind"], given["plugins"], load_settings(_environ(given), here), here)
+    return plugin_options(params["kind"], params["plugins"], load_settings(_environ(params), here), here)
 
 
-def _environ(given: Mapping[str, Any]) -> dict[str, str]:
+def _environ(params: Mapping[str, Any]) -> dict[str, str]:
     """Give the environment that counts. Raises OptionsError for a configuration file that is not there."""
     environ = dict(os.environ)
-    if given["config_file"]:
-        path = Path(given["config_file"]).expanduser()
+    if params["config_file"]:
+        path = Path(params["config_file"]).expanduser()
         if not path.is_file():
             raise OptionsError.of("no-config", f"there is no configuration file {path}")
         environ["PYPLAY_CONFIG"] = str(path)
     return environ
 
 
-def _settings(given: Mapping[str, Any]) -> Settings:
+def _settings(params: Mapping[str, Any]) -> Settings:
     """Give the settings. Raises OptionsError."""
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # --help needs no table
 
-    settings = load_settings(_environ(given), os.getcwd())  # noqa: PTH109  # plain text
+    settings = load_settings(_environ(params), os.getcwd())  # noqa: PTH109  # plain text
     for warning in settings.warnings:
         click.echo(render_text(warning), err=True)
     return settings

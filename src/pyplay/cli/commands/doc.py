@@ -63,44 +63,46 @@ REFUSED = (
 @version_option
 @click.argument("names", nargs=-1, metavar="[NAME]...")
 @click.pass_context
-def command(context: click.Context, **given: Any) -> int:
+def command(context: click.Context, **params: Any) -> int:
     """Describe what playbooks are made of; without names, all of its kind."""
-    if given["metadata_dump"] or given["no_fail_on_errors"]:
+    if params["metadata_dump"] or params["no_fail_on_errors"]:
         mend = "pyplay doc --list --json tells what there is"
         raise OptionsError.of("metadata-dump", "the dump of all metadata is for Ansible's own pages", help=mend)
-    if sum(given[name] for name in ("as_list", "as_files", "snippet", "schema")) > 1:
+    if sum(params[name] for name in ("as_list", "as_files", "snippet", "schema")) > 1:
         raise click.UsageError("--list, --list_files, --snippet and --schema exclude each other")
-    if given["schema"]:
+    if params["schema"]:
         sys.stdout.write(json.dumps(_schema(), indent=2) + "\n")
         return 0
-    files = _files(given)
-    sys.stdout.write(_listing(files, given) if given["as_list"] or given["as_files"] else _text(context, files, given))
+    files = _files(params)
+    sys.stdout.write(
+        _listing(files, params) if params["as_list"] or params["as_files"] else _text(context, files, params)
+    )
     return 0
 
 
-def _files(given: Mapping[str, Any]) -> DocFiles:
+def _files(params: Mapping[str, Any]) -> DocFiles:
     from pyplay.cli.tools.doc_files import DocFiles  # noqa: PLC0415  # --help needs none of it
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
 
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # plain text
-    directory = os.path.abspath(os.path.expanduser(given["playbook_dir"] or settings.playbook_dir or ""))  # noqa: PTH100, PTH111
-    split = {name: [part for path in given[name] for part in path.split(os.pathsep)] for name in _PATHS}
+    directory = os.path.abspath(os.path.expanduser(params["playbook_dir"] or settings.playbook_dir or ""))  # noqa: PTH100, PTH111
+    split = {name: [part for path in params[name] for part in path.split(os.pathsep)] for name in _PATHS}
     return DocFiles(settings, directory, **split)
 
 
-def _listing(files: DocFiles, given: Mapping[str, Any]) -> str:
+def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
     """Give the text of --list and --list_files."""
     from pyplay.cli.tools.doc_text import filed, listed  # noqa: PLC0415  # --help needs none of it
 
-    kind, names = given["kind"], given["names"]
+    kind, names = params["kind"], params["names"]
     paths = {name: path for name, path in files.paths(kind).items() if _is_chosen(name, names)}
-    if given["as_files"]:
-        return json.dumps(paths, indent=4, default=str) + "\n" if given["as_json"] else filed(paths)
+    if params["as_files"]:
+        return json.dumps(paths, indent=4, default=str) + "\n" if params["as_json"] else filed(paths)
     own = _own(kind)
-    point, all_own = given["entry_point"], BUILTIN_COLLECTION in names
+    point, all_own = params["entry_point"], BUILTIN_COLLECTION in names
     entries = {name: own[name] for name in own if name not in paths and (all_own or _is_chosen(name, names))}
     entries |= {name: entry for name, path in paths.items() if (entry := files.entry(kind, name, path, point))}
-    if given["as_json"]:
+    if params["as_json"]:
         return json.dumps({name: entry.summary for name, entry in entries.items()}, indent=2) + "\n"
     return listed(entries)
 
@@ -115,17 +117,17 @@ def _is_chosen(name: str, names: Collection[str]) -> bool:
     return not names or any(name == each or name.startswith(f"{each}.") for each in map(short_name, names))
 
 
-def _text(context: click.Context, files: DocFiles, given: Mapping[str, Any]) -> str:
+def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) -> str:
     """Give the descriptions that are asked for, as text, snippets or JSON."""
     from pyplay.cli.tools.doc_text import rendered, snippet  # noqa: PLC0415  # --help needs none of it
 
-    kind = given["kind"]
-    if given["snippet"] and kind not in SNIPPETS:
+    kind = params["kind"]
+    if params["snippet"] and kind not in SNIPPETS:
         raise OptionsError.of("no-snippet", f"there are no snippets of a {kind}", help=f"of {', '.join(SNIPPETS)}")
-    entries = _described(files, kind, given["names"], given["entry_point"])
-    if given["snippet"]:
+    entries = _described(files, kind, params["names"], params["entry_point"])
+    if params["snippet"]:
         return "\n".join(map(snippet, entries.values()))
-    if given["as_json"]:
+    if params["as_json"]:
         as_core = (context.find_object(Program) or Program()).is_ansible
         data = {name: entry.as_core_data() if as_core else entry.as_data() for name, entry in entries.items()}
         return json.dumps(data, indent=4 if as_core else 2, default=str) + "\n"
@@ -138,7 +140,7 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
     if not names:
         return own
     paths = files.paths(kind)
-    found: dict[str, Entry] = {}
+    described: dict[str, Entry] = {}
     for written in names:
         name = written if written in paths else short_name(written).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
@@ -147,8 +149,8 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
         entry = own[name] if path is None else files.entry(kind, name, path, point)
         if entry is None:
             raise OptionsError.of("no-doc", f"the {kind} '{name}' describes no entry point '{point}'")
-        found[name] = entry
-    return found
+        described[name] = entry
+    return described
 
 
 def _mend(name: str, kind: str, entries: Mapping[str, Any]) -> str:

@@ -75,8 +75,8 @@ def command(topic: str | None, man: bool) -> int:  # noqa: FBT001  # click's
 
 
 def _command(name: str) -> click.Command:
-    found: click.Command = importlib.import_module(COMMANDS[name]).command
-    return found
+    subcommand: click.Command = importlib.import_module(COMMANDS[name]).command
+    return subcommand
 
 
 def _summary(name: str) -> str:
@@ -89,8 +89,8 @@ def _called(name: str) -> str:
 
 
 def _help_of(name: str) -> str:
-    found = _command(name)
-    return found.get_help(click.Context(found, info_name=_called(name), **found.context_settings))
+    subcommand = _command(name)
+    return subcommand.get_help(click.Context(subcommand, info_name=_called(name), **subcommand.context_settings))
 
 
 def _overview() -> str:
@@ -112,10 +112,10 @@ def man_page() -> str:
         ".SH COMMANDS",
     ]
     for name in sorted(COMMANDS):
-        found = _command(name)
-        context = click.Context(found, info_name=_called(name), **found.context_settings)
+        subcommand = _command(name)
+        context = click.Context(subcommand, info_name=_called(name), **subcommand.context_settings)
         parts += [f".SS {_escaped(_called(name))}", _escaped(_summary(name))]
-        for parameter in found.get_params(context):
+        for parameter in subcommand.get_params(context):
             record = parameter.get_help_record(context)
             if record is not None:
                 parts += [".TP", f".B {_escaped(record[0])}", _escaped(record[1]) or "\\&"]

@@ -34,16 +34,16 @@ SHOW = (
 @o.shared(SHOW, o.INVENTORY, o.VAULT, o.COMMON)
 @version_option
 @click.argument("group", required=False, metavar="[GROUP]")
-def command(**given: Any) -> int:
+def command(**params: Any) -> int:
     """Show hosts, groups and variables of an inventory."""
     from pyplay.cli.running.session import Session  # noqa: PLC0415  # --help and --version need none of it
 
-    chosen = [name for name in ("as_list", "host", "graph") if given[name]]
+    chosen = [name for name in ("as_list", "host", "graph") if params[name]]
     if len(chosen) != 1:
         raise OptionsError.of("no-action", "give one of --list, --host NAME, --graph")
-    text = _text(Session(given), given)
-    if given["output"]:
-        Path(given["output"]).write_text(text)
+    text = _text(Session(params), params)
+    if params["output"]:
+        Path(params["output"]).write_text(text)
     else:
         sys.stdout.write(text)
     return 0
@@ -67,7 +67,7 @@ def _playbook_vars(session: Any) -> list[VarsFiles]:
     return [files]
 
 
-def _text(session: Any, given: dict[str, Any]) -> str:
+def _text(session: Any, params: dict[str, Any]) -> str:
     from pyplay.inventory import show  # noqa: PLC0415  # as above
     from pyplay.inventory.export import InventoryView  # noqa: PLC0415  # as above
     from pyplay.inventory.patterns import names_within  # noqa: PLC0415  # as above
@@ -76,15 +76,15 @@ def _text(session: Any, given: dict[str, Any]) -> str:
     hosts = names_within(session.inventory, limit, session.warn) if limit else None
     view = InventoryView(
         session.inventory,
-        export=given["export"] or session.settings.inventory_export,
+        export=params["export"] or session.settings.inventory_export,
         hosts=hosts,
         playbook_vars=_playbook_vars(session),
         extra_vars=session.extra_vars,
     )
-    reveal = given["reveal"]
-    if given["graph"]:
-        return show.graph_text(view, given["group"], show_vars=given["show_vars"]) + "\n"
-    form = "toml" if given["as_toml"] else "yaml" if given["as_yaml"] else "json"
-    if given["host"]:
-        return show.host_text(view, given["host"], form, reveal=reveal) + "\n"
+    reveal = params["reveal"]
+    if params["graph"]:
+        return show.graph_text(view, params["group"], show_vars=params["show_vars"]) + "\n"
+    form = "toml" if params["as_toml"] else "yaml" if params["as_yaml"] else "json"
+    if params["host"]:
+        return show.host_text(view, params["host"], form, reveal=reveal) + "\n"
     return show.list_text(view, form, reveal=reveal) + "\n"

@@ -33,25 +33,25 @@ def command() -> None:
 @o.option("--python", "interpreter", metavar="PATH", help="The Python to run it (default: as on hosts).")
 @o.shared(WHERE, o.COMMON)
 @click.argument("module")
-def run(**given: Any) -> int:
+def run(**params: Any) -> int:
     """Run MODULE, a name or the path of a file, on this machine and show its result as JSON.
 
     Arguments are taken as they are: templates are not rendered.
     """
     from pyplay.cli.tools.module_files import run_module  # noqa: PLC0415  # --help needs none of it
 
-    return run_module(given)
+    return run_module(params)
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
 @o.option("-o", "--output", metavar="FILE", help="Where to write it (default: NAME.pyz in this directory).")
 @o.shared(WHERE, o.COMMON)
 @click.argument("module")
-def pack(**given: Any) -> int:
+def pack(**params: Any) -> int:
     """Write MODULE, with all that it imports of ours and its collection, into one file that any Python 3 runs.
 
     Its arguments are JSON, on standard input or in a file that is named: {"ANSIBLE_MODULE_ARGS": {"option": "value"}}.
     """
     from pyplay.cli.tools.module_files import pack_module  # noqa: PLC0415  # --help needs none of it
 
-    return pack_module(given)
+    return pack_module(params)

@@ -40,17 +40,17 @@ TELL = (
 @o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, TELL, o.COMMON)
 @version_option
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
-def command(**given: Any) -> int:
+def command(**params: Any) -> int:
     """Run playbooks written for Ansible: walk the hosts through them in lock-step and report."""
     from pyplay.cli.running.session import Session  # noqa: PLC0415  # --help and --version need none of it
 
-    session = Session(given)
+    session = Session(params)
     with session.screen.keeping_faults():
-        plays = load_together(session, run=not any(given[name] for name in _TELL))
+        plays = load_together(session, run=not any(params[name] for name in _TELL))
         session.check_hosts()
         session.check_limit()
-        if any(given[name] for name in _TELL):
-            return _tell(session, given, plays)
+        if any(params[name] for name in _TELL):
+            return _tell(session, params, plays)
         from pyplay.cli.running.run import run_playbooks  # noqa: PLC0415  # asyncio and all that a run needs
 
         program = click.get_current_context().find_object(Program) or Program()
@@ -70,8 +70,8 @@ def load_together(session: Session, *, run: bool) -> list[tuple[str, list[Play]]
         raise with_later_faults(session, error, run=run) from error
 
 
-def _tell(session: Any, given: dict[str, Any], plays: Any) -> int:
+def _tell(session: Any, params: dict[str, Any], plays: Any) -> int:
     from pyplay.cli.running.listing import listing_text  # noqa: PLC0415  # only for the options that list
 
-    session.screen.say(listing_text(session, given, plays))
+    session.screen.say(listing_text(session, params, plays))
     return 0

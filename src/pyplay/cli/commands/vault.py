@@ -50,10 +50,10 @@ FILES = click.argument("names", nargs=-1, metavar="[FILE]...")
 class Vault:
     """What a subcommand works with: settings, the passwords, and how to say something."""
 
-    def __init__(self, given: dict[str, Any]) -> None:
-        self.given = given
-        self.words = SimpleNamespace(**given)
-        if given.get("new_vault_id") and given.get("new_vault_password_file"):
+    def __init__(self, params: dict[str, Any]) -> None:
+        self.given = params
+        self.words = SimpleNamespace(**params)
+        if params.get("new_vault_id") and params.get("new_vault_password_file"):
             raise click.UsageError("--new-vault-password-file and --new-vault-id exclude each other")
         self.settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # plain text
         for warning in self.settings.warnings:
@@ -142,15 +142,15 @@ def command(**_given: Any) -> None:
 @o.shared(ENCRYPT_ID, o.VAULT, o.COMMON)
 @NO_TERMINAL
 @FILES
-def create(**given: Any) -> int:
+def create(**params: Any) -> int:
     """Write a new encrypted file in an editor."""
-    vault, name = Vault(given), _one(given["names"])
+    vault, name = Vault(params), _one(params["names"])
     if name is None:
         raise OptionsError.of("one-file", "create makes one file", help="give its name")
     if Path(name).expanduser().exists():
         raise files.VaultFileError.of("file-exists", f"{name} is there already", help=f"pyplay vault edit {name}")
     secret = vault.new()
-    if not sys.stdout.isatty() and not given["skip_tty_check"]:
+    if not sys.stdout.isatty() and not params["skip_tty_check"]:
         raise OptionsError.of(
             "no-terminal", "there is no terminal for an editor", help="--skip-tty-check opens it anyway"
         )
@@ -162,18 +162,18 @@ def create(**given: Any) -> int:
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(ENCRYPT_ID, o.VAULT, o.COMMON)
 @FILES
-def edit(**given: Any) -> int:
+def edit(**params: Any) -> int:
     """Change encrypted files in an editor.
 
     Identity and password stay.
     """
-    vault = Vault(given)
+    vault = Vault(params)
     secrets = vault.old()
-    for name in _some(given["names"]):
+    for name in _some(params["names"]):
         unlocked = files.opened(files.read(name), secrets, name=name)
         plain = vault.edit(unlocked.plain, name)
         if plain != unlocked.plain:
-            secret = vault.pick(secrets) if given["encrypt_vault_id"] else unlocked.secret
+            secret = vault.pick(secrets) if params["encrypt_vault_id"] else unlocked.secret
             files.write(name, files.encrypted(plain, secret, name=name, salt=vault.salt))
     return 0
 
@@ -181,10 +181,10 @@ def edit(**given: Any) -> int:
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(o.VAULT, o.COMMON)
 @FILES
-def view(**given: Any) -> int:
+def view(**params: Any) -> int:
     """Show what encrypted files hold."""
-    secrets = Vault(given).old()
-    for name in given["names"] or (files.STANDARD,):
+    secrets = Vault(params).old()
+    for name in params["names"] or (files.STANDARD,):
         files.write(files.STANDARD, files.opened(files.read(name), secrets, name=name).plain)
     return 0
 
@@ -192,36 +192,36 @@ def view(**given: Any) -> int:
 @command.command("encrypt", cls=o.Command, context_settings=HELP)
 @o.shared(o.VAULT, o.COMMON, OUTPUT, ENCRYPT_ID)
 @FILES
-def encrypt_files(**given: Any) -> int:
+def encrypt_files(**params: Any) -> int:
     """Encrypt files; without a file, standard input."""
-    vault, names = Vault(given), given["names"] or (files.STANDARD,)
-    files.one_output(names, given["output"])
+    vault, names = Vault(params), params["names"] or (files.STANDARD,)
+    files.one_output(names, params["output"])
     secret = vault.new()
     for name in names:
-        files.write(given["output"] or name, files.encrypted(files.read(name), secret, name=name, salt=vault.salt))
+        files.write(params["output"] or name, files.encrypted(files.read(name), secret, name=name, salt=vault.salt))
     return done("Encryption successful")
 
 
 @command.command("decrypt", cls=o.Command, context_settings=HELP)
 @o.shared(OUTPUT, o.VAULT, o.COMMON)
 @FILES
-def decrypt_files(**given: Any) -> int:
+def decrypt_files(**params: Any) -> int:
     """Decrypt files; without a file, standard input."""
-    vault, names = Vault(given), given["names"] or (files.STANDARD,)
-    files.one_output(names, given["output"])
+    vault, names = Vault(params), params["names"] or (files.STANDARD,)
+    files.one_output(names, params["output"])
     secrets = vault.old()
     for name in names:
-        files.write(given["output"] or name, files.opened(files.read(name), secrets, name=name).plain)
+        files.write(params["output"] or name, files.opened(files.read(name), secrets, name=name).plain)
     return done("Decryption successful")
 
 
 @command.command(cls=o.Command, context_settings=HELP)
 @o.shared(o.VAULT, o.COMMON, ENCRYPT_ID, NEW)
 @FILES
-def rekey(**given: Any) -> int:
+def rekey(**params: Any) -> int:
     """Give encrypted files another password."""
-    vault = Vault(given)
-    names, secrets = _some(given["names"]), vault.old()
+    vault = Vault(params)
+    names, secrets = _some(params["names"]), vault.old()
     plain = {name: files.opened(files.read(name), secrets, name=name).plain for name in names}
     secret = vault.rekeyed()
     for name, data in plain.items():
@@ -232,25 +232,25 @@ def rekey(**given: Any) -> int:
 @command.command("encrypt_string", cls=o.Command, context_settings=HELP)
 @o.shared(o.VAULT, o.COMMON, OUTPUT, ENCRYPT_ID, STRING)
 @click.argument("texts", nargs=-1, metavar="[TEXT]...")
-def encrypt_string(**given: Any) -> int:
+def encrypt_string(**params: Any) -> int:
     """Encrypt values for use in YAML files."""
-    vault = Vault(given)
+    vault = Vault(params)
     secret = vault.new()
-    values = _values(given)
+    values = _values(params)
     shown = "\n".join(_yaml(name, encrypt(text.encode(), secret, salt=vault.salt)) for name, text in values)
-    files.write(given["output"] or files.STANDARD, f"{shown}\n".encode())
+    files.write(params["output"] or files.STANDARD, f"{shown}\n".encode())
     return done("Encryption successful")
 
 
-def _values(given: dict[str, Any]) -> list[tuple[str | None, str]]:
+def _values(params: dict[str, Any]) -> list[tuple[str | None, str]]:
     """Give the values to encrypt with their names: the one asked for, the one from standard input, those given."""
     values: list[tuple[str | None, str]] = []
-    names, texts = list(given["names"]), [text for text in given["texts"] if text != files.STANDARD]
-    if given["prompt"]:
-        name = given["stdin_name"] or (names.pop(0) if names else None)
-        values.append((name, _asked(show=given["show_input"])))
-    elif not texts or len(texts) < len(given["texts"]):
-        values.append((given["stdin_name"], _from_stdin()))
+    names, texts = list(params["names"]), [text for text in params["texts"] if text != files.STANDARD]
+    if params["prompt"]:
+        name = params["stdin_name"] or (names.pop(0) if names else None)
+        values.append((name, _asked(show=params["show_input"])))
+    elif not texts or len(texts) < len(params["texts"]):
+        values.append((params["stdin_name"], _from_stdin()))
     values += [(names.pop(0) if names else None, text) for text in texts]
     if any(not text for _, text in values):
         raise OptionsError.of("empty-value", "the value to encrypt is empty")

@@ -40,8 +40,8 @@ def placed(fault: Diagnostic, words: str) -> Diagnostic:
     if origin.path == ARGUMENTS and origin.line:
         line, column, length = origin.line, origin.column, fault.length
     else:
-        found = re.search(rf"(?<![\w.]){re.escape(fault.key)}(?=['\"]?\s*[=:])", words) if fault.key else None
-        start, length = (found.start(), len(fault.key)) if found else (0, 0)
+        match = re.search(rf"(?<![\w.]){re.escape(fault.key)}(?=['\"]?\s*[=:])", words) if fault.key else None
+        start, length = (match.start(), len(fault.key)) if match else (0, 0)
         line = words.count("\n", 0, start) + 1
         column = start - words.rfind("\n", 0, start)
     source = words.split("\n")[line - 1]

@@ -45,22 +45,22 @@ def list_hosts(session: Session, pattern: str) -> str:
     return "".join([f"  hosts ({len(hosts)}):\n", *(f"    {host.name}\n" for host in hosts)])
 
 
-def run(session: Session, given: Mapping[str, Any], zygote: Zygote | None = None) -> int:
+def run(session: Session, params: Mapping[str, Any], zygote: Zygote | None = None) -> int:
     """Run the module on the hosts and give the exit code; `zygote` as for `run_playbooks`. Raises AuthorError."""
-    name = _rendered(session, given["module_name"] or session.settings.module_name)
-    arguments = given["module_args"] or session.settings.module_args or ""
-    given = {**given, "pattern": _rendered(session, given["pattern"]), "module_args": arguments}
-    _check(name, given)
-    session.check_hosts(given["pattern"])
-    if not select(session.inventory, given["pattern"], limit=session.options.limit, on_warning=session.warn):
+    name = _rendered(session, params["module_name"] or session.settings.module_name)
+    arguments = params["module_args"] or session.settings.module_args or ""
+    params = {**params, "pattern": _rendered(session, params["pattern"]), "module_args": arguments}
+    _check(name, params)
+    session.check_hosts(params["pattern"])
+    if not select(session.inventory, params["pattern"], limit=session.options.limit, on_warning=session.warn):
         session.warn(Diagnostic("no-hosts", "No hosts matched, nothing to do", severity=Severity.WARNING))
         return 0
-    if given["tree"]:
+    if params["tree"]:
         reporter = session.screen.reporter
-        reporter.add(TreeReporter(session.screen.output, given["tree"], reporter.warn))
+        reporter.add(TreeReporter(session.screen.output, params["tree"], reporter.warn))
     session.place_warnings(lambda fault: placed(fault, arguments))
     with placing(arguments):
-        plays = session.loader.load_text(_playbook(name, given), AD_HOC, basedir=session.directory)
+        plays = session.loader.load_text(_playbook(name, params), AD_HOC, basedir=session.directory)
         return run_playbooks(session, [("", plays)], zygote)
 
 
@@ -69,14 +69,14 @@ def _rendered(session: Session, text: str) -> str:
     return str(session.render(Trusted(text, Origin(AD_HOC)), session.extra_vars))
 
 
-def _check(name: str, given: Mapping[str, Any]) -> None:
+def _check(name: str, params: Mapping[str, Any]) -> None:
     short = short_name(name)
     if short in REFUSED:
         fault = Diagnostic(
             "adhoc-module", f"`{name}` cannot be run on its own", Origin("<command line>"), help="write a playbook"
         )
         raise OptionsError([fault])
-    if _is_command(short) and not given["module_args"]:
+    if _is_command(short) and not params["module_args"]:
         fault = Diagnostic(
             "adhoc-args",
             f"no argument passed to the {short} module",
@@ -86,22 +86,22 @@ def _check(name: str, given: Mapping[str, Any]) -> None:
         raise OptionsError([fault])
 
 
-def _playbook(name: str, given: Mapping[str, Any]) -> str:
+def _playbook(name: str, params: Mapping[str, Any]) -> str:
     task: dict[str, Any] = {"name": name, "action": name}
-    words = given["module_args"].strip()
+    words = params["module_args"].strip()
     if words.startswith("{") and (not _is_command(name) or _is_json(words)):
-        task["args"] = json.loads(words) if _is_json(words) else load_text(given["module_args"], ARGUMENTS)
+        task["args"] = json.loads(words) if _is_json(words) else load_text(params["module_args"], ARGUMENTS)
     elif words:
         if not _is_command(name):
-            parse_kv(Trusted(given["module_args"], Origin(ARGUMENTS, 1, 1)))  # raises with the place in these words
+            parse_kv(Trusted(params["module_args"], Origin(ARGUMENTS, 1, 1)))  # raises with the place in these words
         task["action"] = f"{name} {words}"
-    if given["background"]:
-        task["async"] = given["background"]
-    if given["background"] and given["poll"] is not None:
-        task["poll"] = given["poll"]
-    if given["task_timeout"]:
-        task["timeout"] = given["task_timeout"]
-    play = {"name": "Ad-hoc", "hosts": given["pattern"], "gather_facts": False, "tasks": [task]}
+    if params["background"]:
+        task["async"] = params["background"]
+    if params["background"] and params["poll"] is not None:
+        task["poll"] = params["poll"]
+    if params["task_timeout"]:
+        task["timeout"] = params["task_timeout"]
+    play = {"name": "Ad-hoc", "hosts": params["pattern"], "gather_facts": False, "tasks": [task]}
     return json.dumps([play])
 
 

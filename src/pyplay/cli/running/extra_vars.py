@@ -37,28 +37,28 @@ def parse_extra_vars(
     Words between assignments are warned of.
     Raises OptionsError, PlaybookError for a broken file, AuthorError for one that is not there.
     """
-    found: dict[str, Any] = {}
+    variables: dict[str, Any] = {}
     tell = on_warning or _pass_over
     for word in words:
-        add_vars(found, _parse(word, vault, tell), merging=merging)
-    for warning in reserved_variables(found):
+        add_vars(variables, _parse(word, vault, tell), merging=merging)
+    for warning in reserved_variables(variables):
         tell(warning)
-    return found
+    return variables
 
 
 def _revived(value: Any, vault: VaultSecrets | None) -> Any:
     """Give `value` with the marks that JSON has for text that is no template, and for encrypted text, made real."""
-    found: Any = value
+    revived: Any = value
     if is_list(value):
-        found[:] = [_revived(item, vault) for item in found]
+        revived[:] = [_revived(item, vault) for item in revived]
     elif is_map(value):
-        if set(found) == {UNSAFE} and isinstance(found[UNSAFE], str):
-            return str.__str__(found[UNSAFE])
-        if set(found) == {VAULT} and isinstance(found[VAULT], str):
-            return VaultText(found[VAULT], Origin(PLACE), vault)
-        for key, item in found.items():
-            found[key] = _revived(item, vault)
-    return found
+        if set(revived) == {UNSAFE} and isinstance(revived[UNSAFE], str):
+            return str.__str__(revived[UNSAFE])
+        if set(revived) == {VAULT} and isinstance(revived[VAULT], str):
+            return VaultText(revived[VAULT], Origin(PLACE), vault)
+        for key, item in revived.items():
+            revived[key] = _revived(item, vault)
+    return revived
 
 
 def _pass_over(_warning: Diagnostic) -> None:

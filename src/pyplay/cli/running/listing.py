@@ -14,17 +14,17 @@ if TYPE_CHECKING:
     from pyplay.engine.run import Loaded
 
 
-def listing_text(session: Session, given: Mapping[str, Any], plays: Sequence[Loaded]) -> str:
+def listing_text(session: Session, params: Mapping[str, Any], plays: Sequence[Loaded]) -> str:
     """Give what is listed of the `plays` of each playbook. Raises AuthorError."""
-    return "".join(_lines(session, given, plays))
+    return "".join(_lines(session, params, plays))
 
 
-def _lines(session: Session, given: Mapping[str, Any], plays: Sequence[Loaded]) -> Iterator[str]:
-    what = {"hosts": given["list_hosts"], "tasks": given["list_tasks"], "tags": given["list_tags"]}
+def _lines(session: Session, params: Mapping[str, Any], plays: Sequence[Loaded]) -> Iterator[str]:
+    what = {"hosts": params["list_hosts"], "tasks": params["list_tasks"], "tags": params["list_tags"]}
     everything = [play for _, each in plays for play in each]
     variables = LateVariables(session, everything)
     check_plays(everything, variables)
-    if given["syntax_check"]:
+    if params["syntax_check"]:
         from pyplay.cli.running import checks as early  # noqa: PLC0415  # it reads every module's options
 
         early.check_plays(session, everything, variables, run=False)

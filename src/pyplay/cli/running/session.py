@@ -50,13 +50,13 @@ class Session:
     """
 
     def __init__(
-        self, given: Mapping[str, Any], *, choose_reporters: Callable[[Settings], Choice] | None = None
+        self, params: Mapping[str, Any], *, choose_reporters: Callable[[Settings], Choice] | None = None
     ) -> None:
-        self.words = Words(given)
+        self.words = Words(params)
         self.settings: Settings = load_settings(dict(os.environ), os.getcwd())  # noqa: PTH109  # plain text
         self.secrets = SecretTexts()
         self._place: Callable[[Diagnostic], Diagnostic] = lambda fault: fault  # where else a warning should be shown
-        warnings = [*self.settings.warnings, *deprecations(given)]
+        warnings = [*self.settings.warnings, *deprecations(params)]
         self.vault: VaultSecrets = vault_secrets(self.words, self.settings, warnings.append)
         merging = self.settings.hash_behaviour == "merge"
         self.extra_vars = parse_extra_vars(self.words.extra_vars or (), self.vault, warnings.append, merging=merging)
@@ -169,11 +169,11 @@ class Session:
         One that nobody named and that is in the hands of others brings no plugins and modules.
         """
         playbooks: Sequence[str] = [path for path in self.words.playbooks or () if not _is_full_name(path)]
-        found = [os.path.dirname(os.path.abspath(path)) for path in playbooks]  # noqa: PTH100, PTH120  # links stay as written
-        if not found and (self.words.playbook_dir or self.settings.playbook_dir):
+        beside = [os.path.dirname(os.path.abspath(path)) for path in playbooks]  # noqa: PTH100, PTH120  # links stay as written
+        if not beside and (self.words.playbook_dir or self.settings.playbook_dir):
             return [self.directory]
         here = os.getcwd()  # noqa: PTH109  # plain text
-        return list(dict.fromkeys([*found, *([here] if here in found or self._is_ours(here) else ())]))
+        return list(dict.fromkeys([*beside, *([here] if here in beside or self._is_ours(here) else ())]))
 
     @property
     def all_directories(self) -> Sequence[str]:

@@ -44,7 +44,7 @@ def _types(type_: str) -> tuple[str, ...]:
 
 def described(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
     """Give every setting of a type with its kind, default, description and the names that it is set by."""
-    found = {ansible_name(row): _described(row) for row in BASE} if type_ in (BASE_TYPE, ALL) else {}
+    descriptions = {ansible_name(row): _described(row) for row in BASE} if type_ in (BASE_TYPE, ALL) else {}
     options: dict[str, Any] = {}
     for option in plugins:
         if option.type in _types(type_):
@@ -52,12 +52,12 @@ def described(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
             if option.variables:
                 entry["vars"] = [{"name": name} for name in option.variables]
             options.setdefault(option.type, {}).setdefault(option.plugin, {})[option.name] = entry
-    return found | ({"PLUGINS": options} if type_ != BASE_TYPE else {})
+    return descriptions | ({"PLUGINS": options} if type_ != BASE_TYPE else {})
 
 
 def _described(row: Setting) -> dict[str, Any]:
     own = [row.own_env] if row.own else []
-    found: dict[str, Any] = {
+    description: dict[str, Any] = {
         "name": row.name,
         "description": row.doc,
         "type": TYPES[row.kind],
@@ -69,12 +69,12 @@ def _described(row: Setting) -> dict[str, Any]:
         ],
     }
     if row.variables:
-        found["vars"] = [{"name": name} for name in row.variables]
+        description["vars"] = [{"name": name} for name in row.variables]
     if row.choices:
-        found["choices"] = list(row.choices)
+        description["choices"] = list(row.choices)
     if row.idle:
-        found["without_effect"] = row.idle
-    return found
+        description["without_effect"] = row.idle
+    return description
 
 
 # -- what it is set to -------------------------------------------------------------------------------------------------
@@ -84,13 +84,17 @@ def dumped(
     catalogue: Catalogue, type_: str, plugins: Sequence[PluginOption], *, config_file: str | None, only_changed: bool
 ) -> list[Any]:
     """Give name, value and origin of every setting of a type; with `only_changed` of those that are no default."""
-    found: list[Any] = []
+    entries: list[Any] = []
     if type_ in (BASE_TYPE, ALL):
         if config_file or not only_changed:
-            found.append({"name": "CONFIG_FILE", "value": config_file, "origin": ""})
-        found = sorted(found + _entries(catalogue.base(), only_changed=only_changed), key=lambda entry: entry["name"])
+            entries.append({"name": "CONFIG_FILE", "value": config_file, "origin": ""})
+        entries = sorted(
+            entries + _entries(catalogue.base(), only_changed=only_changed), key=lambda entry: entry["name"]
+        )
         servers = catalogue.galaxy_servers()
-        found.append({"GALAXY_SERVERS": {name: _entries(servers[name], only_changed=only_changed) for name in servers}})
+        entries.append(
+            {"GALAXY_SERVERS": {name: _entries(servers[name], only_changed=only_changed) for name in servers}}
+        )
     for each in _types(type_):
         of_type: list[Any] = [
             {plugin: _entries(options, only_changed=only_changed)}
@@ -99,10 +103,10 @@ def dumped(
         if only_changed:
             of_type = [entry for entry in of_type if any(entry.values())]
         if type_ != ALL:
-            found += of_type
+            entries += of_type
         elif of_type or not only_changed:
-            found.append({f"{each.upper()}_PLUGINS": of_type})
-    return found
+            entries.append({f"{each.upper()}_PLUGINS": of_type})
+    return entries
 
 
 def _entries(entries: Iterable[Entry], *, only_changed: bool) -> list[Any]:
@@ -117,10 +121,10 @@ def _entries(entries: Iterable[Entry], *, only_changed: bool) -> list[Any]:
     return found
 
 
-def dumped_text(found: Sequence[Any]) -> str:
+def dumped_text(entries: Sequence[Any]) -> str:
     """Give `dumped` as lines `NAME(origin) = value` below the names of plugins; what changes nothing says why."""
     lines: list[str] = []
-    for entry in found:
+    for entry in entries:
         if "name" in entry:
             lines.append(_line(entry))
             continue

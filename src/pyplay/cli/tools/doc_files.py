@@ -45,13 +45,13 @@ class DocFiles:
 
     def paths(self, kind: str) -> dict[str, Path]:
         """Give the files of all of `kind` by name, a collection's under full names."""
-        found: dict[str, Path] = {}
+        by_name: dict[str, Path] = {}
         for name, path in self._users(kind):
-            found.setdefault(name, path)
+            by_name.setdefault(name, path)
         for collection in self._collections.installed().values():
             for name, path in _of_collection(collection, kind):
-                found.setdefault(f"{collection.name}.{name}", path)
-        return dict(sorted(found.items()))
+                by_name.setdefault(f"{collection.name}.{name}", path)
+        return dict(sorted(by_name.items()))
 
     def entry(self, kind: str, name: str, path: Path, point: str = "main") -> Entry | None:
         """Describe what is in the file `path`; of a role the entry point `point`, None if it has none of this name."""

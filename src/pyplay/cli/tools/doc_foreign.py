@@ -26,8 +26,8 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
 
     `find_fragment` gives the file of a documentation fragment by its full name, and the part of it that is meant.
     """
-    found = _parts(path)
-    doc = _mapping(found.get("DOCUMENTATION"))
+    parts = _parts(path)
+    doc = _mapping(parts.get("DOCUMENTATION"))
     options, missing = _with_fragments(doc, find_fragment)
     facts = {"file": str(path)}
     if missing:
@@ -39,8 +39,8 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
         "\n".join(plain_text(line) for line in _lines(doc.get("description"))),
         facts,
         _options(options),
-        examples=str(found.get("EXAMPLES") or "").strip("\n"),
-        returns=_mapping(found.get("RETURN")),
+        examples=str(parts.get("EXAMPLES") or "").strip("\n"),
+        returns=_mapping(parts.get("RETURN")),
     )
 
 
@@ -124,14 +124,14 @@ def _load(text: str) -> Any:
 
 def _options(options: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
     """Give options of others in the form of ours."""
-    found: dict[str, dict[str, Any]] = {}
+    by_name: dict[str, dict[str, Any]] = {}
     for name, option in options.items():
         told = dict(_mapping(option))
         text = " ".join(plain_text(line) for line in _lines(told.pop("description", None)))
         inner = _options(_mapping(told.pop("suboptions", None) or told.pop("options", None)))
         kept = {key: told[key] for key in _KEPT if key in told}
-        found[str(name)] = {**kept, **({"doc": text} if text else {}), **({"options": inner} if inner else {})}
-    return found
+        by_name[str(name)] = {**kept, **({"doc": text} if text else {}), **({"options": inner} if inner else {})}
+    return by_name
 
 
 def _lines(value: Any) -> list[Any]:

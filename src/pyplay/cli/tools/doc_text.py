@@ -97,10 +97,10 @@ def function_entry(name: str, kind: str, function: Callable[..., Any]) -> Entry:
 
 def _call(name: str, kind: str, function: Callable[..., Any]) -> str:
     try:
-        given = list(inspect.signature(function).parameters.values())
+        all_parameters = list(inspect.signature(function).parameters.values())
     except (TypeError, ValueError):  # written in C
-        given = []
-    shown = [_parameter(each) for each in given[(2 if kind == "lookup" else 1) :]]
+        all_parameters = []
+    shown = [_parameter(each) for each in all_parameters[(2 if kind == "lookup" else 1) :]]
     words = ", ".join(word for word in shown if word)
     if kind == "lookup":
         return f"lookup('{name}', term, …{', ' if words else ''}{words})"

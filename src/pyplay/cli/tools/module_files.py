@@ -34,31 +34,31 @@ _SHEBANG = b"#!/usr/bin/env python3\n"
 _HERE = "localhost"
 
 
-def run_module(given: Mapping[str, Any]) -> int:
+def run_module(params: Mapping[str, Any]) -> int:
     """Run the module on this machine, print its result and give 0, or 2 where it failed. Raises AuthorError."""
     settings = _settings()
-    module = find_module(given, settings)
-    args = read_arguments(module.name, given["words"])
+    module = find_module(params, settings)
+    args = read_arguments(module.name, params["words"])
     internal = {
-        "_ansible_check_mode": given["check"],
-        "_ansible_diff": given["diff"],
-        "_ansible_verbosity": given["verbose"],
+        "_ansible_check_mode": params["check"],
+        "_ansible_diff": params["diff"],
+        "_ansible_verbosity": params["verbose"],
         "_ansible_module_name": module.name,
         "_ansible_version": settings.compatible_version,
         "_ansible_no_log": False,
     }
-    result = asyncio.run(_call(module, {**args, **internal}, given["interpreter"]))
+    result = asyncio.run(_call(module, {**args, **internal}, params["interpreter"]))
     sys.stdout.write(json.dumps(result, indent=4, ensure_ascii=False) + "\n")
     return FAILED if result.get("failed") else 0
 
 
-def pack_module(given: Mapping[str, Any]) -> int:
+def pack_module(params: Mapping[str, Any]) -> int:
     """Write the module as a file that Python runs, tell where, and give 0. Raises AuthorError."""
-    module = find_module(given, _settings())
+    module = find_module(params, _settings())
     if module.style not in ("pyplay", "python"):
         message = f"'{module.name}' is not in Python: its file is all there is of it"
         raise OptionsError.of("no-pack", message, help=f"copy {module.main.path}")
-    path = Path(given["output"] or f"{module.name.rpartition('.')[2]}.pyz")
+    path = Path(params["output"] or f"{module.name.rpartition('.')[2]}.pyz")
     try:
         path.write_bytes(_SHEBANG + module.zip_bytes)
         path.chmod(0o755)
@@ -73,13 +73,13 @@ def _settings() -> Settings:
     return load_settings(os.environ, os.getcwd())  # noqa: PTH109  # plain text
 
 
-def find_module(given: Mapping[str, Any], settings: Settings) -> BuiltModule:
+def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
     """Return the module that a command names, by its path or as tasks find it. Raises AuthorError."""
-    directory = Path(given["playbook_dir"] or settings.playbook_dir or ".").expanduser().absolute()
-    places = [part for path in given["module_path"] for part in path.split(os.pathsep)]
+    directory = Path(params["playbook_dir"] or settings.playbook_dir or ".").expanduser().absolute()
+    places = [part for path in params["module_path"] for part in path.split(os.pathsep)]
     collections = Collections.of(settings, [str(directory)])
     search = ModuleSearch(settings, [str(directory)], module_path=places, collections=collections)
-    name: str = given["module"]
+    name: str = params["module"]
     is_path = "/" in name or (name.endswith(".py") and Path(name).is_file())
     roles = sorted(str(role) for role in directory.glob("roles/*") if (role / "library").is_dir())
     try:

@@ -37,8 +37,8 @@ class Doas:
             return missing_password(self.name)
         if re.search(rb"(?i)authorization failed|authentication failed", said):
             return wrong_password(self.name)
-        found = re.search(rb"(?im)^doas: (?:unknown user|operation not permitted|doas is not enabled)[^\n]*", said)
-        return found.group().decode("utf-8", "replace").strip() if found else None
+        match = re.search(rb"(?im)^doas: (?:unknown user|operation not permitted|doas is not enabled)[^\n]*", said)
+        return match.group().decode("utf-8", "replace").strip() if match else None
 
     def wants_pty(self, said: bytes) -> bool:
         """It has one from the start."""

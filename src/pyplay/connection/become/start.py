@@ -225,9 +225,9 @@ async def _converse(
                 elif data:
                     error = asyncio.ensure_future(process.read_error(65536))
                     waiting.add(error)
-            found = talk.found()
-            if found is not None:
-                return found
+            started = talk.found()
+            if started is not None:
+                return started
             if talk.heard > GREETING:
                 raise _not_begun(method, options, talk, f"it wrote more than {GREETING} bytes before it began")
             if method is not None and options is not None:

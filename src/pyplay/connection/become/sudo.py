@@ -62,9 +62,9 @@ class Sudo:
         if re.search(rb"incorrect password attempt|Sorry, try again|Authentication failed, try again", said):
             return wrong_password(self.name)
         for pattern, reason in REFUSALS:
-            found = re.search(pattern, said)
-            if found:
-                return f"{reason}: {line_around(said, found.start()).decode('utf-8', 'replace').strip()}"
+            match = re.search(pattern, said)
+            if match:
+                return f"{reason}: {line_around(said, match.start()).decode('utf-8', 'replace').strip()}"
         return None
 
     def wants_pty(self, said: bytes) -> bool:

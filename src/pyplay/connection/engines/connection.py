@@ -40,8 +40,10 @@ ARRIVED_RAW = f"stty raw -echo; {ARRIVED}"  # a terminal that passes every byte 
 
 def entry_of(options: ConnectionOptions, *, pty: bool = False) -> Entry:
     """Give how the engine that `options` name enters where they say."""
-    given = dict(options.engine_options)
-    return ENGINES[options.kind].entry(Target(address=options.address, user=options.user, options=given, pty=pty))
+    engine_options = dict(options.engine_options)
+    return ENGINES[options.kind].entry(
+        Target(address=options.address, user=options.user, options=engine_options, pty=pty)
+    )
 
 
 class EngineConnection:
@@ -85,8 +87,8 @@ class EngineConnection:
         file = _private_file(entry.private)
         try:
             path = f"/dev/fd/{file}"
-            given = {name: value.replace(PRIVATE, path) for name, value in entry.environment.items()}
-            return await self._local.start(argv, pty=pty, environment={**os.environ, **given}, descriptors=(file,))
+            variables = {name: value.replace(PRIVATE, path) for name, value in entry.environment.items()}
+            return await self._local.start(argv, pty=pty, environment={**os.environ, **variables}, descriptors=(file,))
         finally:
             os.close(file)
 

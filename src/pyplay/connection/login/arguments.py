@@ -46,7 +46,7 @@ def parse_words(line: str, name: str) -> SshWords:
         words = shlex.split(line)
     except ValueError as error:
         raise SshConfigError(f"{name}: {error}: {line}") from None
-    found = SshWords()
+    parsed = SshWords()
     while words:
         word = words.pop(0)
         if not word.startswith("-") or word in ("-", "--"):
@@ -59,8 +59,8 @@ def parse_words(line: str, name: str) -> SshWords:
                 value, letters = letters or (words.pop(0) if words else ""), ""
                 if not value:
                     raise SshConfigError(f"{name}: -{flag.letter} lacks its value")
-            _take(found, flag, value, name)
-    return found
+            _take(parsed, flag, value, name)
+    return parsed
 
 
 def _flag(letter: str, name: str) -> Flag:
@@ -72,17 +72,17 @@ def _flag(letter: str, name: str) -> Flag:
     return flag
 
 
-def _take(found: SshWords, flag: Flag, value: str, name: str) -> None:
+def _take(parsed: SshWords, flag: Flag, value: str, name: str) -> None:
     if flag.letter == "F":
-        found.config_file = value
+        parsed.config_file = value
     elif flag.letter == "o":
         setting = parse_line(value, f"{name} -o {value}")
-        found.settings += [setting] if setting else []
+        parsed.settings += [setting] if setting else []
     elif flag.keyword:
-        found.settings.append(Setting(flag.keyword.lower(), value, f"{name} -{flag.letter}"))
+        parsed.settings.append(Setting(flag.keyword.lower(), value, f"{name} -{flag.letter}"))
     honoured = flag.keyword and WORDS[flag.keyword.lower()].way is not Way.IDLE
     if honoured or flag.letter in _KEPT:
-        found.argv += [f"-{flag.letter}"] if flag.value is not None else [f"-{flag.letter}", value]
+        parsed.argv += [f"-{flag.letter}"] if flag.value is not None else [f"-{flag.letter}", value]
 
 
 def judge_keyword(keyword: str, value: str, place: str, ignored: str = "") -> str | None:

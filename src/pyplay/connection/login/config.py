@@ -77,13 +77,13 @@ class Answers:
 
 def parse_line(line: str, place: str) -> Setting | None:
     """Give the setting of one line (`Keyword value` or `Keyword=value`), None for comments and empty lines."""
-    found = re.match(r"\s*([A-Za-z0-9]+)(?:\s*=\s*|\s+)(.*?)\s*$", line)
+    match = re.match(r"\s*([A-Za-z0-9]+)(?:\s*=\s*|\s+)(.*?)\s*$", line)
     if line.strip() == "" or line.lstrip().startswith("#"):
         return None
-    if found is None:
+    if match is None:
         raise SshConfigError(f"{place}: keyword without a value: {line.strip()}")
-    keyword = found.group(1).lower()
-    return Setting(ALIASES.get(keyword, keyword), found.group(2), place)
+    keyword = match.group(1).lower()
+    return Setting(ALIASES.get(keyword, keyword), match.group(2), place)
 
 
 def words_of(value: str) -> list[str]:
@@ -181,11 +181,11 @@ class SshConfigs:
 
     def get(self, file: str | None) -> SshConfig:
         """Give the configuration of -F `file` (`none`: nothing), None: of the usual files. Raises SshConfigError."""
-        found = self._read.get(file)
-        if found is None:
+        config = self._read.get(file)
+        if config is None:
             files = None if file is None else ([] if file == "none" else [(file, True)])
-            found = self._read[file] = SshConfig(files)
-        return found
+            config = self._read[file] = SshConfig(files)
+        return config
 
 
 def _holds(block: Block, host: str, answers: Answers, *, final: bool) -> bool:
@@ -198,14 +198,14 @@ def _holds(block: Block, host: str, answers: Answers, *, final: bool) -> bool:
 
 def matches(name: str, patterns: Sequence[str]) -> bool:
     """Tell whether one of the patterns (`*`, `?`) fits and none that begins with `!` does."""
-    found = False
+    matched = False
     for pattern in patterns:
         if pattern.startswith("!"):
             if fnmatchcase(name.lower(), _plain(pattern[1:])):
                 return False
         elif fnmatchcase(name.lower(), _plain(pattern)):
-            found = True
-    return found
+            matched = True
+    return matched
 
 
 def _plain(pattern: str) -> str:
@@ -291,8 +291,8 @@ def expand(text: str, host: str, answers: Answers) -> str:
         "j": jump,
     }
 
-    def replace(found: re.Match[str]) -> str:
-        token = found.group(1)
+    def replace(match: re.Match[str]) -> str:
+        token = match.group(1)
         if token not in tokens:
             raise SshConfigError(f"unknown token %{token} in {text}")
         return tokens[token]

@@ -26,13 +26,13 @@ def read_class(value: str, place: str) -> int | None:
     name = (value.lower().split() or ["none"])[:2][-1]
     if name == "none":
         return None
-    found = CLASSES.get(name)
-    if found is None:
+    number = CLASSES.get(name)
+    if number is None:
         try:
-            found = int(name, 0)
+            number = int(name, 0)
         except ValueError:
             raise SshConfigError(f"{place}: {name} is no class of service") from None
-    return found
+    return number
 
 
 def set_class(sock: socket.socket, wanted: int | None) -> None:

@@ -201,8 +201,8 @@ class _Reader:
 
     def paths(self, keyword: str, default: str) -> tuple[str, ...]:
         text = self.text(keyword)
-        found = tuple(self.expanded(word) for word in words_of(text if text is not None else default))
-        return () if found == ("none",) else found
+        expanded = tuple(self.expanded(word) for word in words_of(text if text is not None else default))
+        return () if expanded == ("none",) else expanded
 
     def target(self) -> SshTarget:
         values = self._values
@@ -267,8 +267,8 @@ class _Reader:
         return self._answers.places.get(keyword, keyword)
 
     def _gathered(self, keyword: str) -> tuple[str, ...]:
-        found = [self.expanded(value) for value in self._answers.lists.get(keyword, ())]
-        return tuple(path for path in found if path.lower() != "none")
+        expanded = [self.expanded(value) for value in self._answers.lists.get(keyword, ())]
+        return tuple(path for path in expanded if path.lower() != "none")
 
     def _agent(self, keyword: str) -> str | None:
         value = self.text(keyword)
@@ -311,18 +311,18 @@ class _Reader:
         return FAMILIES[value]
 
     def _environment(self) -> tuple[tuple[str, str], ...]:
-        found: dict[str, str] = {}
+        variables: dict[str, str] = {}
         for pattern in (word for line in self._answers.lists.get("sendenv", ()) for word in words_of(line)):
             if pattern.startswith("-"):
-                found = {name: value for name, value in found.items() if not matches(name, [pattern[1:]])}
+                variables = {name: value for name, value in variables.items() if not matches(name, [pattern[1:]])}
             elif "*" in pattern or "?" in pattern:
-                found.update(_environment_like(pattern))
+                variables.update(_environment_like(pattern))
             elif pattern in os.environ:
-                found[pattern] = os.environ[pattern]
+                variables[pattern] = os.environ[pattern]
         for word in words_of(self._values.get("setenv", "")):
             name, _, value = word.partition("=")
-            found[name] = value
-        return tuple(found.items())
+            variables[name] = value
+        return tuple(variables.items())
 
 
 def _environment_like(pattern: str) -> dict[str, str]:
@@ -335,10 +335,10 @@ def _environment_like(pattern: str) -> dict[str, str]:
 def _with_variables(text: str) -> str:
     """Put in the environment's variables: `${NAME}`. Raises SshConfigError for one that is not set, as ssh does."""
 
-    def replace(found: re.Match[str]) -> str:
-        value = os.environ.get(found.group(1))
+    def replace(match: re.Match[str]) -> str:
+        value = os.environ.get(match.group(1))
         if value is None:
-            raise SshConfigError(f"the environment has no {found.group(1)} for {text}")
+            raise SshConfigError(f"the environment has no {match.group(1)} for {text}")
         return value
 
     return re.sub(r"\$\{(\w+)\}", replace, text)

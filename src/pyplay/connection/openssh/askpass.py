@@ -129,9 +129,9 @@ class Answers:
 
     def _is_elsewhere(self, prompt: str) -> bool:
         """Tell whether another host (a jump host) asks for its password: ours is none of its business."""
-        found = _ASKED_OF.search(prompt)
+        match = _ASKED_OF.search(prompt)
         ours = (self.target.address, self.target.name, self.target.key_name)
-        return found is not None and not any(name[:100] == found["host"][:100] for name in ours)
+        return match is not None and not any(name[:100] == match["host"][:100] for name in ours)
 
     async def _host_key(self, prompt: str) -> str:
         named, shown = _HOST_KEY.search(prompt), _FINGERPRINT.search(prompt)

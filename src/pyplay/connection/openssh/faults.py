@@ -47,54 +47,54 @@ def explain_end(lines: Sequence[str], status: int, answers: Answers) -> Fault:
     told = telling(lines)
     text = "\n".join(told)
     for pattern, explain in _KNOWN:
-        found = re.search(pattern, text, re.MULTILINE)
-        if found:
-            return explain(found, answers)
+        match = re.search(pattern, text, re.MULTILINE)
+        if match:
+            return explain(match, answers)
     return Fault("; ".join(told[-LAST:]) or f"ssh ended with status {status} without a word", passing=not told)
 
 
-def _changed(found: re.Match[str], answers: Answers) -> Fault:
-    offending = re.search(r"Offending (?:\S+ )?key in (\S+:\d+)", found.string)
-    key = re.search(r"(SHA256:\S+?|MD5:\S+?)\.?$", found.string, re.MULTILINE)
-    kind = re.search(r"for the (\S+) key", found.string)
-    shown = " ".join(part[1] for part in (kind, key) if part) or found[0]
+def _changed(match: re.Match[str], answers: Answers) -> Fault:
+    offending = re.search(r"Offending (?:\S+ )?key in (\S+:\d+)", match.string)
+    key = re.search(r"(SHA256:\S+?|MD5:\S+?)\.?$", match.string, re.MULTILINE)
+    kind = re.search(r"for the (\S+) key", match.string)
+    shown = " ".join(part[1] for part in (kind, key) if part) or match[0]
     return Fault(changed_key(answers.target, offending[1] if offending else "known_hosts", shown))
 
 
-def _unknown(found: re.Match[str], answers: Answers) -> Fault:
-    if "revoked" in found.string.lower():
+def _unknown(match: re.Match[str], answers: Answers) -> Fault:
+    if "revoked" in match.string.lower():
         return Fault("the host key was REVOKED: somebody may be in between")
     return Fault(unknown_key(answers.target, answers.key))
 
 
-def _denied(found: re.Match[str], answers: Answers) -> Fault:
+def _denied(match: re.Match[str], answers: Answers) -> Fault:
     wrong = next(iter(sorted(answers.wrong or answers.given)), "")
     more = f"; the {wrong} is wrong" if wrong else ""
     if not wrong and answers.unanswered:
         more = f"; nobody could answer `{' '.join(answers.unanswered.split())}`"
-    who = found["who"] or answers.target.user
-    return Fault(f"login as {who.partition('@')[0]} was refused (the server takes {found['methods']}){more}")
+    who = match["who"] or answers.target.user
+    return Fault(f"login as {who.partition('@')[0]} was refused (the server takes {match['methods']}){more}")
 
 
-def _no_port(found: re.Match[str], answers: Answers) -> Fault:
-    reason = found["why"].strip()
-    port = found["port"]
+def _no_port(match: re.Match[str], answers: Answers) -> Fault:
+    reason = match["why"].strip()
+    port = match["port"]
     if "timed out" in reason:
         return Fault(f"no answer from port {port} within {answers.target.connect_timeout:g} s", passing=True)
     return Fault(f"port {port}: {reason}", passing=True)
 
 
-def _no_name(found: re.Match[str], _: Answers) -> Fault:
-    return Fault(f"the name {found['name']} cannot be resolved: {found['why']}")
+def _no_name(match: re.Match[str], _: Answers) -> Fault:
+    return Fault(f"the name {match['name']} cannot be resolved: {match['why']}")
 
 
-def _passing(found: re.Match[str], _: Answers) -> Fault:
-    early = "kex_exchange_identification" in found[0] and ("closed" in found[0] or "reset" in found[0])
-    return Fault(found[0].strip(), passing=True, early=early)
+def _passing(match: re.Match[str], _: Answers) -> Fault:
+    early = "kex_exchange_identification" in match[0] and ("closed" in match[0] or "reset" in match[0])
+    return Fault(match[0].strip(), passing=True, early=early)
 
 
-def _too_many(found: re.Match[str], _: Answers) -> Fault:
-    return Fault(f"port {found['port']}: {TOO_MANY}; {FEWER_KEYS}")
+def _too_many(match: re.Match[str], _: Answers) -> Fault:
+    return Fault(f"port {match['port']}: {TOO_MANY}; {FEWER_KEYS}")
 
 
 _KNOWN: tuple[tuple[str, Callable[[re.Match[str], Answers], Fault]], ...] = (

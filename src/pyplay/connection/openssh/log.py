@@ -41,13 +41,13 @@ class SshLog(asyncio.Protocol):
         """Take lines."""
         # ssh ends its records with CR LF; a debug record may hold a command of several lines.
         *whole, self._rest = (self._rest + data).split(b"\r\n" if self._trace else b"\n")
-        found = [line.decode("utf-8", "replace").rstrip("\r") for line in whole]
-        for record in found:
+        decoded = [line.decode("utf-8", "replace").rstrip("\r") for line in whole]
+        for record in decoded:
             if self._trace:
                 self._trace(record, logged_in=self.authenticated.is_set())
             if record.startswith(AUTHENTICATED):
                 self.authenticated.set()
-        kept = [line for record in found if not record.startswith("debug") for line in record.split("\n")]
+        kept = [line for record in decoded if not record.startswith("debug") for line in record.split("\n")]
         self.lines = [*self.lines, *kept][-KEPT:]
 
     def connection_lost(self, exc: Exception | None) -> None:  # noqa: ARG002  # an end like any other

@@ -127,27 +127,27 @@ class OpensshConnection:
             raise self._unreachable("the connection was closed")
         command = shlex.join(argv)
         for attempt in range(self._options.retries + 1):
-            found = await self._transport.doors.enter(
+            logged_in = await self._transport.doors.enter(
                 door_of(self._plan.target), partial(self._log_in, command, pty=pty), self._plan.target.connect_timeout
             )
-            if isinstance(found, OpensshProcess):
+            if isinstance(logged_in, OpensshProcess):
                 self._running = {process for process in self._running if not process.ended}
-                self._running.add(found)
-                return found
-            if not found.passing or attempt == self._options.retries:
-                raise self._unreachable(found.reason)
+                self._running.add(logged_in)
+                return logged_in
+            if not logged_in.passing or attempt == self._options.retries:
+                raise self._unreachable(logged_in.reason)
             await asyncio.sleep(min(2**attempt, 30) * random.uniform(0.5, 1))  # noqa: S311  # spreads hosts, no secret
         raise AssertionError
 
     async def _log_in(self, command: str, *, pty: bool) -> OpensshProcess | Fault:
         """Log in once. Raises HostUnreachable with TurnedAway as its cause."""
         async with self._transport.slots:
-            found = await _Login(self._options, self._plan, self._transport, self._lost).run(command, pty=pty)
+            logged_in = await _Login(self._options, self._plan, self._transport, self._lost).run(command, pty=pty)
         target = self._plan.target
-        if isinstance(found, Fault) and found.early and not target.jumps and not target.proxy_command:
+        if isinstance(logged_in, Fault) and logged_in.early and not target.jumps and not target.proxy_command:
             turned = TurnedAway()
             raise self._unreachable(f"port {target.port}: {turned}") from turned
-        return found
+        return logged_in
 
     @property
     def far(self) -> bool:

@@ -53,16 +53,16 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
     matched = [each for name in names for each in known if matches(each, [name])]
     match mark:
         case "+":
-            found = [*default, *matched]
+            algorithms = [*default, *matched]
         case "^":
-            found = [*matched, *default]
+            algorithms = [*matched, *default]
         case "-":
-            found = [name for name in default if name not in matched]
+            algorithms = [name for name in default if name not in matched]
         case _:
-            found = matched
-    if not found:
+            algorithms = matched
+    if not algorithms:
         raise NeedsSsh(f"{keyword} {text}: it leaves nothing that asyncssh knows")
-    return tuple(dict.fromkeys(found))
+    return tuple(dict.fromkeys(algorithms))
 
 
 def fit_algorithms(keyword: str, text: str | None) -> str | None:

@@ -25,7 +25,7 @@ def is_far(connection: asyncssh.SSHClientConnection) -> bool:
     if link is None or connection.get_extra_info("remote_peername") is not None:
         return True
     try:
-        found = link.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _INFO)
+        tcp_info = link.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, _INFO)
     except (OSError, AttributeError):
         return True
-    return len(found) < _INFO or struct.unpack_from("I", found, _SHORTEST)[0] >= FAR * 1e6
+    return len(tcp_info) < _INFO or struct.unpack_from("I", tcp_info, _SHORTEST)[0] >= FAR * 1e6

@@ -16,9 +16,9 @@ async def connect_socket(target: SshTarget) -> socket.socket:
     """Connect to the first address that answers. Raises OSError, TimeoutError."""
     loop = asyncio.get_running_loop()
     async with asyncio.timeout(target.connect_timeout):
-        found = await _addresses(loop, target)
+        addresses = await _addresses(loop, target)
         fault: OSError | None = None
-        for family, kind, protocol, _, address in found:
+        for family, kind, protocol, _, address in addresses:
             sock = socket.socket(family, kind, protocol)
             sock.setblocking(False)  # noqa: FBT003  # the library's signature
             try:

@@ -415,8 +415,8 @@ def _jump_text(jump: Jump) -> str:
 def _rekeying(limit: str | None) -> dict[str, Any]:
     """Read RekeyLimit: an amount of data and a time, each of which may be `default` or `none`."""
     size, seconds = [*(limit or "").split(), "none", "none"][:2]
-    found = {} if size.lower() in ("default", "none") else {"rekey_bytes": size}
-    return found if seconds.lower() in ("default", "none") else {**found, "rekey_seconds": seconds}
+    limits = {} if size.lower() in ("default", "none") else {"rekey_bytes": size}
+    return limits if seconds.lower() in ("default", "none") else {**limits, "rekey_seconds": seconds}
 
 
 def _try_ssh(error: HostUnreachable, target: SshTarget) -> None:

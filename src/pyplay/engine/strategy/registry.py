@@ -46,9 +46,9 @@ def find_strategy(name: str, origin: Origin | None, warn: Callable[[Diagnostic],
         short = short.rpartition(".")[2].removeprefix(_FOREIGN)
         message = f"strategy {name} is taken as {short}: connections are kept open here anyway"
         warn(Diagnostic("foreign-strategy", message, origin, severity=Severity.WARNING))
-    found = STRATEGIES.get(short)
-    if found is None:
+    strategy = STRATEGIES.get(short)
+    if strategy is None:
         close = nearest(short, STRATEGIES)
         help_ = f"did you mean {close!r}?" if close else "one of " + ", ".join(sorted(STRATEGIES))
         raise PlaybookError.of("unknown-strategy", f"strategy is not known: {name}", origin, help=help_)
-    return found
+    return strategy

@@ -259,9 +259,9 @@ class BusyBox(ShadowUtils):
         _edit("/etc/shadow", name, {7: "" if seconds < 0 else str(int(seconds // _SECONDS_PER_DAY))})
 
     def _refuse(self, *options: str) -> None:
-        given = [name for name in options if self.args[name] not in (None, False)]
-        if given:
-            self.module.fail("busybox cannot honour %s: install the package shadow" % ", ".join(given))
+        unsupported = [name for name in options if self.args[name] not in (None, False)]
+        if unsupported:
+            self.module.fail("busybox cannot honour %s: install the package shadow" % ", ".join(unsupported))
 
 
 class Pw(ShadowUtils):

@@ -64,13 +64,13 @@ def installed(names: list) -> dict:
     """Give {name and name:arch: (version, status)} of the packages that dpkg knows among `names` (globs allowed)."""
     form = "${Package}\\t${Architecture}\\t${Version}\\t${db:Status-Status}\\n"
     _, out, _ = process.run(["dpkg-query", "-W", "-f", form, "--"] + list(names))
-    found = {}
+    by_name = {}
     for line in out.splitlines():
         name, architecture, version, status = line.split("\t")
-        found["%s:%s" % (name, architecture)] = (version, status)
-        if found.get(name, ("", ""))[1] != "installed":
-            found[name] = (version, status)
-    return found
+        by_name["%s:%s" % (name, architecture)] = (version, status)
+        if by_name.get(name, ("", ""))[1] != "installed":
+            by_name[name] = (version, status)
+    return by_name
 
 
 def provided(names: list) -> set:
@@ -99,11 +99,11 @@ def available(names: list, release: object = None) -> dict:
     """Give {name: Available} for the real packages among `names`; `release` is preferred as by apt-get -t."""
     options = ["-o", "APT::Default-Release=%s" % release] if release else []
     _, out, _ = process.run(["apt-cache"] + options + ["policy"] + list(names))
-    found = {}
+    by_name = {}
     current = None
     for line in out.splitlines():
         if line and not line.startswith(" "):
-            current = found.setdefault(line.rstrip(":"), Available())
+            current = by_name.setdefault(line.rstrip(":"), Available())
         elif current is not None:
             candidate = re.match(r"  Candidate: (\S+)", line)
             version = re.match(r"(?: \*\*\*|    ) (\S+) -?\d+$", line)
@@ -111,7 +111,7 @@ def available(names: list, release: object = None) -> dict:
                 current.candidate = candidate.group(1)
             elif version:
                 current.versions.append(version.group(1))
-    return found
+    return by_name
 
 
 def virtual(name: str) -> bool:

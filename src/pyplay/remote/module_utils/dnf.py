@@ -38,7 +38,7 @@ class Transaction:
 
 def read_table(text: str) -> Transaction:
     """Read the table that dnf prints before it does anything; long names wrap lines there."""
-    found, section, words = Transaction(), "", []
+    transaction, section, words = Transaction(), "", []
     for line in text.splitlines():
         head = _SECTION.match(line)
         if head:
@@ -48,13 +48,13 @@ def read_table(text: str) -> Transaction:
         elif section and line.startswith(" "):
             parts = line.split()
             if parts[0] == "replacing":
-                found.removed.append(_nevra(*parts[1:4]) if len(parts) > 3 else _dotted(*parts[1:3]))
+                transaction.removed.append(_nevra(*parts[1:4]) if len(parts) > 3 else _dotted(*parts[1:3]))
                 continue
             words += parts
             if len(words) >= 5:
-                _add(found, section, words)
+                _add(transaction, section, words)
                 words = []
-    return found
+    return transaction
 
 
 def _dotted(name: str, version: str) -> str:
@@ -67,17 +67,17 @@ def _nevra(name: str, arch: str, version: str) -> str:
     return "%s-%s.%s" % (name, re.sub(r"^0:", "", version), arch)
 
 
-def _add(found: Transaction, section: str, words: list) -> None:
+def _add(transaction: Transaction, section: str, words: list) -> None:
     name, arch, version = words[:3]
     text = _nevra(name, arch, version)
     if section == "Removing":
-        found.removed.append(text)
+        transaction.removed.append(text)
         return
-    found.installed.append(text)
+    transaction.installed.append(text)
     if section == "Downgrading":
-        found.downgraded.append(name)
+        transaction.downgraded.append(name)
     if section in ("Upgrading", "Downgrading", "Reinstalling"):
-        found.replaced.append((name, arch))
+        transaction.replaced.append((name, arch))
 
 
 class Dnf:
@@ -121,14 +121,14 @@ class Dnf:
 
     def _settings(self) -> list:
         args = self.args
-        found = [] if self.five else ["exit_on_lock=1"]
+        settings = [] if self.five else ["exit_on_lock=1"]
         check = "0" if args["disable_gpg_check"] else "1"
-        found += [("pkg_gpgcheck" if self.five else "gpgcheck") + "=" + check, "localpkg_gpgcheck=" + check]
+        settings += [("pkg_gpgcheck" if self.five else "gpgcheck") + "=" + check, "localpkg_gpgcheck=" + check]
         if not args["install_weak_deps"]:
-            found.append("install_weak_deps=0")
+            settings.append("install_weak_deps=0")
         if not args["sslverify"] or (not args["validate_certs"] and any("://" in name for name in args["name"])):
-            found.append("sslverify=0")
-        return found
+            settings.append("sslverify=0")
+        return settings
 
     def solving(self, removes: bool) -> list:
         """Give the words that say how a transaction may be solved."""
@@ -187,26 +187,26 @@ class Dnf:
 
 def refused(out: str, err: str) -> list:
     """Give the arguments that dnf found no package for, as sentences."""
-    found = []
+    refusals = []
     for line in (out + err).splitlines():
         text = line.replace("Error: ", "").strip()
         match = _REFUSED.match(text)
         if match:
             name = match.group(1) or match.group(2) or match.group(3)
             sentence = _UNKNOWN % name
-            if sentence not in found and not (match.group(3) and found):
-                found.append(sentence)
+            if sentence not in refusals and not (match.group(3) and refusals):
+                refusals.append(sentence)
         elif text.startswith("All matches were filtered out"):
-            found.append(text)
-    return found
+            refusals.append(text)
+    return refusals
 
 
 def old_versions(dnf: Dnf, transaction: Transaction) -> list:
     """Give the installed packages that others of their name take the place of."""
-    found = []
+    outdated = []
     for name, arch in transaction.replaced:
-        found += dnf.rpm(["-q", "%s.%s" % (name, arch), "--qf", "%{NEVRA}\\n"])[1].split()
-    return [text for text in found if text not in transaction.removed]
+        outdated += dnf.rpm(["-q", "%s.%s" % (name, arch), "--qf", "%{NEVRA}\\n"])[1].split()
+    return [text for text in outdated if text not in transaction.removed]
 
 
 class Outcome:

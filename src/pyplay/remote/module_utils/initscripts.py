@@ -101,10 +101,10 @@ class RcScript(InitScript):
     def _variable(self) -> tuple:
         """Give the variable that enables it, and what it says."""
         _, out, _ = super()._call("rcvar")
-        found = re.search(r'^(\w+)="?(\w*)"?', out, re.MULTILINE)
-        if not found:
+        match = re.search(r'^(\w+)="?(\w*)"?', out, re.MULTILINE)
+        if not match:
             self.module.fail("the service %s names no variable that would enable it" % self.name, stdout=out)
-        return found.groups()
+        return match.groups()
 
     def enabled(self) -> bool:
         """Tell whether its variable says yes."""

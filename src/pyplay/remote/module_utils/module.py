@@ -46,19 +46,19 @@ class ModuleSkipped(Exception):
 class Module:
     """One call of a module: its checked arguments and the ways to answer."""
 
-    def __init__(self, name: str, spec: dict, given: dict) -> None:
-        """Check `given` against the table `spec`; raises ModuleFailed naming every fault.
+    def __init__(self, name: str, spec: dict, raw_args: dict) -> None:
+        """Check `raw_args` against the table `spec`; raises ModuleFailed naming every fault.
 
-        `given` holds the arguments together with the internal ones (`_ansible_check_mode`, `_ansible_diff` …).
+        `raw_args` holds the arguments together with the internal ones (`_ansible_check_mode`, `_ansible_diff` …).
         """
-        self.name = given.get("_ansible_module_name") or name
-        self.check_mode = bool(given.get("_ansible_check_mode", False))
-        self.diff = bool(given.get("_ansible_diff", False))
-        self.verbosity = int(given.get("_ansible_verbosity") or 0)
-        self.tmpdir = given.get("_ansible_tmpdir") or None
-        self.shell = given.get("_ansible_shell_executable") or "/bin/sh"
+        self.name = raw_args.get("_ansible_module_name") or name
+        self.check_mode = bool(raw_args.get("_ansible_check_mode", False))
+        self.diff = bool(raw_args.get("_ansible_diff", False))
+        self.verbosity = int(raw_args.get("_ansible_verbosity") or 0)
+        self.tmpdir = raw_args.get("_ansible_tmpdir") or None
+        self.shell = raw_args.get("_ansible_shell_executable") or "/bin/sh"
         self.spec = spec
-        checked = options.validate(spec, given)
+        checked = options.validate(spec, raw_args)
         self.args = checked.args
         self.secrets = set(checked.secrets)
         self.warnings = list(checked.warnings)
@@ -189,15 +189,15 @@ def _secrets_of_refused_call(spec: dict, args: dict) -> list:
 _KEEP = ("changed", "failed", "skipped", "rc")
 
 
-def finish(result: dict, module: object, spec: dict, given: dict) -> dict:
+def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
     """Complete a result: `changed`, `invocation`, warnings; secrets hidden. `module` is None if its making failed."""
     result = dict(result)
     result.setdefault("changed", False)
     if module is None or not module.check_mode:
         result.pop(LACKS, None)
     if module is None:
-        secrets = _secrets_of_refused_call(spec, given)
-        shown = {name: value for name, value in given.items() if not name.startswith("_ansible_")}
+        secrets = _secrets_of_refused_call(spec, raw_args)
+        shown = {name: value for name, value in raw_args.items() if not name.startswith("_ansible_")}
         warnings, deprecations = [], []
     else:
         secrets, shown = module.secrets, module.args
@@ -217,11 +217,11 @@ def finish(result: dict, module: object, spec: dict, given: dict) -> dict:
     return result
 
 
-def call(run: object, spec: dict, given: dict, name: str = "module") -> dict:
+def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
     """Run a module in this process and give its complete result, a failure included."""
     module = None
     try:
-        module = Module(name, spec, given)
+        module = Module(name, spec, raw_args)
         result = run(module)
     except (ModuleFailed, ModuleSkipped) as ended:
         result = ended.result
@@ -230,7 +230,7 @@ def call(run: object, spec: dict, given: dict, name: str = "module") -> dict:
 
         text = "%s (%s)" % (error, type(error).__name__) if str(error) else type(error).__name__
         result = {"failed": True, "msg": "Task failed: Module failed: %s" % text, "exception": traceback.format_exc()}
-    return finish(result or {}, module, spec, given)
+    return finish(result or {}, module, spec, raw_args)
 
 
 def _spell(value: object) -> object:
@@ -254,10 +254,10 @@ def read_arguments(argv: list) -> dict:
     data = json_text.read(text.decode("utf-8"))
     if not isinstance(data, dict):
         raise ValueError("the arguments are not a JSON object")
-    given = data.get("ANSIBLE_MODULE_ARGS", data)
-    if not isinstance(given, dict):
+    raw_args = data.get("ANSIBLE_MODULE_ARGS", data)
+    if not isinstance(raw_args, dict):
         raise ValueError("ANSIBLE_MODULE_ARGS is not a JSON object")
-    return given
+    return raw_args
 
 
 def _stop(number: int, frame: object) -> None:  # noqa: ARG001  # the signature of a signal handler
@@ -270,9 +270,9 @@ def unwind() -> None:
     _signal.signal(_signal.SIGHUP, _stop)
 
 
-def answer(run: object, spec: dict, given: dict) -> tuple:
+def answer(run: object, spec: dict, raw_args: dict) -> tuple:
     """Run a module and give what is to be written (bytes) and the exit status."""
-    return _spelled(call(run, spec, given, _name_of(run)))
+    return _spelled(call(run, spec, raw_args, _name_of(run)))
 
 
 def _name_of(run: object) -> str:
@@ -284,16 +284,16 @@ def _spelled(result: dict) -> tuple:
     return json_text.write(result, _spell).encode("ascii") + b"\n", 1 if failed else 0
 
 
-def main(run: object, spec: dict, given: object = None) -> None:
-    """Be the module: read the arguments (unless they are `given`), run, write the result, exit."""
+def main(run: object, spec: dict, raw_args: object = None) -> None:
+    """Be the module: read the arguments (unless they are `raw_args`), run, write the result, exit."""
     unwind()
     try:
-        given = read_arguments(sys.argv[1:]) if given is None else given
+        raw_args = read_arguments(sys.argv[1:]) if raw_args is None else raw_args
     except (ValueError, OSError) as error:
         msg = "cannot read the module's arguments: %s" % error
         text, status = _spelled({"failed": True, "changed": False, "msg": msg})
     else:
-        text, status = answer(run, spec, given)
+        text, status = answer(run, spec, raw_args)
     sys.stdout.flush()
     sys.stdout.buffer.write(text)
     sys.stdout.buffer.flush()

@@ -43,13 +43,13 @@ def keys_in(data: bytes) -> list:
             text = b"".join(line for line in lines if line and not line.startswith(b"="))
             blocks.append(base64.b64decode(text))
         data = b"".join(blocks)
-    found = []
+    keys = []
     for tag, body in _packets(data):
         if tag in (_PUBLIC, _SUBKEY):
-            found.append(Key(_fingerprint(body), body[0], tag == _SUBKEY))
-    if not found:
+            keys.append(Key(_fingerprint(body), body[0], tag == _SUBKEY))
+    if not keys:
         raise ValueError("it holds no public key")
-    return found
+    return keys
 
 
 def _packets(data: bytes) -> object:

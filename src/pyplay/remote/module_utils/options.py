@@ -153,11 +153,11 @@ def to_dict(value: object) -> dict:
 
             for read in (json.loads, ast.literal_eval):
                 try:
-                    found = read(text)
+                    parsed = read(text)
                 except (ValueError, SyntaxError):
                     continue
-                if isinstance(found, dict):
-                    return found
+                if isinstance(parsed, dict):
+                    return parsed
             raise ConversionError("the text is neither JSON nor a literal mapping")
         if "=" in text:
             return _pairs(text)
@@ -298,10 +298,10 @@ class _Check:
         self.warnings = []
         self.secrets = []
 
-    def table(self, spec: dict, given: dict, where: str) -> dict:
-        """Check `given` against one table and give its arguments: canonical names, converted, defaults filled."""
+    def table(self, spec: dict, raw_args: dict, where: str) -> dict:
+        """Check `raw_args` against one table and give its arguments: canonical names, converted, defaults filled."""
         options = options_of(spec)
-        args = self._names(options, given, where)
+        args = self._names(options, raw_args, where)
         values = {}
         for name, value in args.items():
             values[name] = self._value(options[name], value, where + name)
@@ -312,12 +312,12 @@ class _Check:
                     values[name] = self._default(option, where + name)
         return values
 
-    def _names(self, options: dict, given: dict, where: str) -> dict:
+    def _names(self, options: dict, raw_args: dict, where: str) -> dict:
         aliases = {}
-        if not all(key in options for key in given):
+        if not all(key in options for key in raw_args):
             aliases = rules.aliases_of(options)
         args = {}
-        for key, value in given.items():
+        for key, value in raw_args.items():
             name = aliases.get(key, key)
             if name not in options:
                 if not self.dynamic(key):
@@ -460,14 +460,14 @@ class Validated:
         self.secrets = secrets
 
 
-def validate(spec: dict, given: dict, dynamic: object = _never, complete: bool = True) -> Validated:
+def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: bool = True) -> Validated:
     """Check arguments against a module's table.
 
-    `given` are the arguments without the internal ones (`_ansible_…`, which are left out here). `dynamic(value)` tells
+    `raw_args` are the arguments without the internal ones (`_ansible_…`, which are left out here). `dynamic(value)` tells
     that a value is not known yet (a template), so that its type and choice are not judged: for checks before a run.
     Without `complete` no defaults are filled in.
     """
     check = _Check(dynamic, complete)
-    plain = {key: value for key, value in given.items() if not str(key).startswith("_ansible_")}
+    plain = {key: value for key, value in raw_args.items() if not str(key).startswith("_ansible_")}
     args = check.table(spec, plain, "")
     return Validated(args, check.faults, check.warnings, check.secrets)

@@ -31,10 +31,10 @@ class Program:
     def _reap(self, how: int) -> object:
         if self.returncode is None:
             try:
-                found, status = os.waitpid(self.pid, how)
+                reaped_pid, status = os.waitpid(self.pid, how)
             except ChildProcessError:  # somebody else has waited for it
-                found, status = self.pid, 0
-            if found:
+                reaped_pid, status = self.pid, 0
+            if reaped_pid:
                 self.returncode = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
         return self.returncode
 
@@ -148,12 +148,12 @@ def _resolve(name: str, env: dict) -> str:
 
 def _inherited() -> list:
     """Give the descriptors of ours that a program would get, but for the standard streams."""
-    found = []
+    descriptors = []
     for name in os.listdir("/proc/self/fd"):
         number = int(name)
         try:
             if number > 2 and os.get_inheritable(number):
-                found.append(number)
+                descriptors.append(number)
         except OSError:
             continue  # that of the listing
-    return found
+    return descriptors

@@ -154,15 +154,15 @@ def run(module):
         module.fail("%s is a pattern: this module works on one unit" % systemd.unit)
     status = systemd.show()
     result["status"] = status
-    found = status.get("LoadState") != "not-found" or bool(status.get("UnitFileState"))
-    if wanted and not found and args["scope"] != "global":
+    exists = status.get("LoadState") != "not-found" or bool(status.get("UnitFileState"))
+    if wanted and not exists and args["scope"] != "global":
         if (
             args["state"] == "stopped"
             and not args["enabled"]
             and not args["masked"]
             and status.get("ActiveState") == "active"
         ):
-            found = True
+            exists = True
         elif args["masked"] is None:
             module.fail("there is no unit %s on the host" % systemd.unit, lacks=("unit", systemd.unit))
     if args["masked"] is not None and mask(systemd, status, args["masked"]):

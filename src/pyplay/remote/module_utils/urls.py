@@ -174,11 +174,11 @@ def _credentials(request: Request) -> tuple:
         import netrc  # noqa: PLC0415  # only without given credentials
 
         try:
-            found = netrc.netrc(os.environ.get("NETRC")).authenticators(request.host)
+            entry = netrc.netrc(os.environ.get("NETRC")).authenticators(request.host)
         except (OSError, netrc.NetrcParseError):
             return ()
-        if found:
-            return found[0] or "", found[2] or ""
+        if entry:
+            return entry[0] or "", entry[2] or ""
     return ()
 
 

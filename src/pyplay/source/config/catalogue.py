@@ -84,11 +84,11 @@ class Catalogue:
 
     def plugins(self, type_: str, options: Sequence[PluginOption] = PLUGIN_OPTIONS) -> dict[str, list[Entry]]:
         """Give the options of the plugins of a type, by plugin; both by name."""
-        found: dict[str, list[Entry]] = {}
+        by_plugin: dict[str, list[Entry]] = {}
         for option in sorted(options, key=lambda option: (option.plugin, option.name)):
             if option.type == type_:
-                found.setdefault(option.plugin, []).append(self._option(option))
-        return found
+                by_plugin.setdefault(option.plugin, []).append(self._option(option))
+        return by_plugin
 
     def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> Entry | None:
         """Give an option of a plugin for a host with `variables`; None if there is no such option."""
@@ -118,8 +118,10 @@ class Catalogue:
             )
             for name, (kind, doc) in _SERVER_OPTIONS.items()
         ]
-        found = read_settings(rows, self._environ, self._cwd, whole=False)
-        return [Entry(row.name, row, found.values[row.name], self._origin(found.origins.get(row.name))) for row in rows]
+        loaded = read_settings(rows, self._environ, self._cwd, whole=False)
+        return [
+            Entry(row.name, row, loaded.values[row.name], self._origin(loaded.origins.get(row.name))) for row in rows
+        ]
 
     @cached_property
     def _foreign(self) -> Any:
@@ -137,10 +139,10 @@ class Catalogue:
         if row.own:
             value, source = getattr(self._settings, row.name), self._settings.origins.get(row.name)
         else:
-            found = self._foreign if row.ansible else self._plugin_rows
+            loaded = self._foreign if row.ansible else self._plugin_rows
             if not row.ansible and row not in PLUGIN_ROWS:  # of a plugin of users or collections
-                found = read_settings([row], self._environ, self._cwd, whole=False)
-            value, source = found.values[row.name], found.origins.get(row.name)
+                loaded = read_settings([row], self._environ, self._cwd, whole=False)
+            value, source = loaded.values[row.name], loaded.origins.get(row.name)
         return Entry(name, row, value, self._origin(source))
 
     def _origin(self, source: str | None) -> str:

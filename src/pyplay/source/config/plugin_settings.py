@@ -60,8 +60,8 @@ def _foreign(kind: Kind, default: Any, doc: str, idle: str, *, env: str = "", in
 def _option(path: str, *rows: str | Setting, by: str = "") -> PluginOption:
     """Give an option `type.plugin.name`. `by`: the host's variables, without `ansible_`, that set it."""
     type_, plugin, name = path.split(".")
-    found = tuple(_ROWS[row] if isinstance(row, str) else row for row in rows)
-    return PluginOption(type_, plugin, name, found, tuple(f"ansible_{word}" for word in by.split()))
+    settings = tuple(_ROWS[row] if isinstance(row, str) else row for row in rows)
+    return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{word}" for word in by.split()))
 
 
 def _url(name: str, kind: Kind, default: Any, doc: str, word: str = "") -> PluginOption:

@@ -57,7 +57,7 @@ def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str
     """
     path, warnings = find_config(environ, cwd)
     config = read_config(path) if path else {}
-    found = Found(config_file=path)
+    loaded = Found(config_file=path)
     faults: list[Diagnostic] = []
     idle: list[str] = []
     reader = _Reader(environ, cwd, path)
@@ -67,9 +67,9 @@ def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str
         except InvalidValueError as error:
             faults.append(_invalid(row, error, path))
             continue
-        found.values[row.name] = value
+        loaded.values[row.name] = value
         if source:
-            found.origins[row.name] = source
+            loaded.origins[row.name] = source
             if row.idle and value != row.default:
                 idle.append(source)
                 if row.unmet:
@@ -81,7 +81,7 @@ def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str
     if faults:
         raise OptionsError(faults)
     warnings += _deprecated_settings(environ, config, path)
-    return replace(found, warnings=tuple(warnings), idle=tuple(idle))
+    return replace(loaded, warnings=tuple(warnings), idle=tuple(idle))
 
 
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:

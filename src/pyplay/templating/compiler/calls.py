@@ -241,7 +241,7 @@ class CallTable(dict[str, Any]):
     def __init__(
         self,
         kind: str,
-        found: Mapping[str, Any],
+        functions: Mapping[str, Any],
         fallback: Mapping[str, Any],
         elsewhere: Elsewhere | None = None,
         *,
@@ -251,7 +251,7 @@ class CallTable(dict[str, Any]):
         super().__init__()
         self._secrets = secrets
         self._outside = outside
-        self._kind, self._found, self._fallback, self._elsewhere = kind, found, fallback, elsewhere
+        self._kind, self._found, self._fallback, self._elsewhere = kind, functions, fallback, elsewhere
 
     def __missing__(self, name: str) -> Function:
         function = self._find(name)

@@ -71,14 +71,14 @@ class NativeCodeGenerator(CodeGenerator):
 
     def _knows(self, node: nodes.Template) -> bool:
         """Name the filters and tests of a template; tell whether there are all of them."""
-        known, found = cast("Any", self.environment), DependencyFinderVisitor()
+        known, finder = cast("Any", self.environment), DependencyFinderVisitor()
         for part in node.body:
-            found.visit(part)
-        for names, table in ((found.filters, known.filters), (found.tests, known.tests)):
+            finder.visit(part)
+        for names, table in ((finder.filters, known.filters), (finder.tests, known.tests)):
             if not all(name in table for name in names):
                 return False
-        self.filters.update((name, self.temporary_identifier()) for name in sorted(found.filters))
-        self.tests.update((name, self.temporary_identifier()) for name in sorted(found.tests))
+        self.filters.update((name, self.temporary_identifier()) for name in sorted(finder.filters))
+        self.tests.update((name, self.temporary_identifier()) for name in sorted(finder.tests))
         return True
 
     @staticmethod

@@ -25,7 +25,7 @@ def check_extensions(names: Iterable[str]) -> None:
 
 def _fault(name: str) -> str:
     try:
-        found: object = import_string(name)
+        extension: object = import_string(name)
     except Exception as error:  # noqa: BLE001  # the code of others
         return f"{type(error).__name__}: {error}"
-    return "" if isinstance(found, type) and issubclass(found, Extension) else "it is no extension of Jinja"
+    return "" if isinstance(extension, type) and issubclass(extension, Extension) else "it is no extension of Jinja"

@@ -81,20 +81,20 @@ def subelements(value: Any, subelement: Any, skip_missing: Any = False) -> list[
 
 
 def _children(item: Any, path: list[Any], *, skip_missing: bool) -> list[Any]:
-    found = item
+    member = item
     for key in path:
-        if not is_mapping(found):
-            raise FilterError(f"the path to {key!r} should point to a dictionary, not to {shown(found)}")
-        if key not in found:
+        if not is_mapping(member):
+            raise FilterError(f"the path to {key!r} should point to a dictionary, not to {shown(member)}")
+        if key not in member:
             if skip_missing:
                 return []
             raise FilterError(
                 f"could not find {key!r} in {shown(item)}", help="skip_missing=true leaves such items out"
             )
-        found: Any = found[key]
-    if not isinstance(found, list):
-        raise FilterError(f"{'.'.join(map(str, path))!r} should point to a list, not to {shown(found)}")
-    return found  # type: ignore[no-any-return]
+        member: Any = member[key]
+    if not isinstance(member, list):
+        raise FilterError(f"{'.'.join(map(str, path))!r} should point to a list, not to {shown(member)}")
+    return member  # type: ignore[no-any-return]
 
 
 @pass_environment

@@ -24,7 +24,7 @@ def strftime(string_format: Any, second: Any = None, utc: Any = False) -> str:  
         raise FilterError(
             f"Invalid value for epoch value: {shown(second)} is no number of seconds since 1970"
         ) from error
-    return moment.strftime(re.sub(r"(%%)|%:z", lambda found: found[1] or _offset(moment), string_format))
+    return moment.strftime(re.sub(r"(%%)|%:z", lambda match: match[1] or _offset(moment), string_format))
 
 
 def _offset(moment: datetime) -> str:

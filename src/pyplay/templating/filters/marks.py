@@ -18,8 +18,8 @@ from pyplay.templating.tests.marks import KINDS, tagged_with
 @lazy
 def origin(value: Any) -> str | None:
     """Give where a value was written, as file:line:column; None where that is not known."""
-    found = getattr(value, "origin", None)
-    return None if found is None else str(found)
+    place = getattr(value, "origin", None)
+    return None if place is None else str(place)
 
 
 def apply_trust(value: Any) -> Any:

@@ -121,15 +121,15 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
     if profile not in (None, _TAGLESS, *_MARKED):
         raise FilterError(f"Unknown profile name {shown(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}")
     try:
-        found = json.loads(value, **options)
+        parsed = json.loads(value, **options)
     except json.JSONDecodeError as error:
         raise FilterError(
             f"{shown(value)} is no JSON: {_lower(error.msg)} at line {error.lineno}, column {error.colno}"
         ) from error
-    check_bounds(found)
+    check_bounds(parsed)
     if _may_hold_surrogates(value):
-        _refuse_surrogates(found)
-    return plain(found) if profile in _MARKED else found
+        _refuse_surrogates(parsed)
+    return plain(parsed) if profile in _MARKED else parsed
 
 
 _ESCAPED_SURROGATE = re.compile(r"\\u[dD][89a-fA-F]")

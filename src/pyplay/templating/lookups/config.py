@@ -47,7 +47,7 @@ def config(
 
     catalogue = Catalogue(cast("Settings", call.settings), os.environ, os.getcwd())  # noqa: PTH109  # plain text
     with_origin = boolean(show_origin, "config", "show_origin")
-    found: list[Any] = []
+    values: list[Any] = []
     for term in as_terms(terms):
         if not isinstance(term, str):
             raise LookupFailed(f"lookup 'config': Invalid setting identifier {term!r}", help="a name is text")
@@ -56,8 +56,8 @@ def config(
             _missing(str(term), plugin_name, on_missing, call)
             continue
         value, origin = plain(known[0]), known[1]
-        found.append([value, origin] if with_origin else value)
-    return found
+        values.append([value, origin] if with_origin else value)
+    return values
 
 
 def _value(
@@ -85,8 +85,8 @@ def _documented(type_: str, plugin: str, call: LookupCall) -> Mapping[str, Any] 
     from pyplay.templating.lookup_call import find_lookup  # noqa: PLC0415  # it imports what lookups are called with
 
     try:
-        found = find_lookup(cast("Any", call.templar), plugin)
-        return getattr(found, "definitions", None)
+        lookup = find_lookup(cast("Any", call.templar), plugin)
+        return getattr(lookup, "definitions", None)
     except LookupFailed as error:
         raise LookupFailed(f"lookup 'config': Unable to load lookup plugin {plugin!r}: {error}") from error
 

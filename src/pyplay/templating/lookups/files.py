@@ -53,15 +53,15 @@ def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     The first directory of the search path with a match is the one that counts.
     """
     warn_unknown(unknown, "fileglob", call)
-    found: list[str] = []
+    paths: list[str] = []
     for term in as_terms(terms):
         pattern = os.path.expanduser(text(term, "fileglob", "a pattern"))  # noqa: PTH111
         for directory in search_directories(call.templar.search_path, call.templar.basedir, "files"):
             matches = sorted(path for path in glob.glob(os.path.join(directory, pattern)) if os.path.isfile(path))
             if matches:
-                found.extend(matches)
+                paths.extend(matches)
                 break
-    return found
+    return paths
 
 
 _SEPARATORS = {"files": re.compile("[,;]"), "paths": re.compile("[,:;]")}

@@ -85,10 +85,10 @@ def _credentials(url: str, how: Request) -> tuple[str, str | None, str]:
 
 def _from_netrc(host: str) -> tuple[str, str] | None:
     try:
-        found = netrc.netrc().authenticators(host)
+        entry = netrc.netrc().authenticators(host)
     except (OSError, netrc.NetrcParseError):
         return None
-    return (found[0], found[2] or "") if found else None
+    return (entry[0], entry[2] or "") if entry else None
 
 
 def _headed(url: str, user: str | None, password: str, how: Request) -> urllib.request.Request:

@@ -81,11 +81,11 @@ def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[A
     `{skip_missing: true}`, leaves out mappings without that path. Mappings marked `skipped` are left out.
     """
     warn_unknown(unknown, "subelements", call)
-    given = as_terms(terms)
-    if len(given) not in {2, 3}:
+    arguments = as_terms(terms)
+    if len(arguments) not in {2, 3}:
         raise LookupFailed("lookup 'subelements' needs a list and the path of the lists inside, and may have options")
-    source, path = given[0], given[1]
-    flags: Any = given[2] if len(given) == 3 else {}
+    source, path = arguments[0], arguments[1]
+    flags: Any = arguments[2] if len(arguments) == 3 else {}
     if not isinstance(path, str) or not is_mapping(flags):
         raise LookupFailed("lookup 'subelements': the path must be a text, the options a mapping")
     skip = boolean(flags.get("skip_missing", False), "subelements", "skip_missing")
@@ -133,13 +133,13 @@ def _take(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tuple[dict
     return copy, children  # type: ignore[return-value]
 
 
-def _missing(item: Mapping[str, Any], path: list[str], found: Any, *, skip: bool) -> list[Any]:
+def _missing(item: Mapping[str, Any], path: list[str], holder: Any, *, skip: bool) -> list[Any]:
     if skip:
         return []
     dotted = ".".join(path)
-    if found is not None:
+    if holder is not None:
         raise LookupFailed(
-            f"lookup 'subelements': the way to {dotted} should point to a dictionary, not {shown(found)}"
+            f"lookup 'subelements': the way to {dotted} should point to a dictionary, not {shown(holder)}"
         )
     raise LookupFailed(
         f"lookup 'subelements' could not find '{dotted}' key in {shown(item)}",

@@ -95,12 +95,12 @@ def split_term(term: Any, lookup: str, known: Mapping[str, Any]) -> tuple[str, d
     if "=" not in line:
         return line.strip(), {}
     try:
-        found: dict[str, Any] = {str(key): value for key, value in parse_kv(line).items()}
+        settings: dict[str, Any] = {str(key): value for key, value in parse_kv(line).items()}
     except ValueError as error:
         raise LookupFailed(f"lookup '{lookup}': {shown(line)}: {error}") from error
-    what = str(found.pop("_raw_params", ""))
-    check_known(found, lookup, known)
-    return what, {key: str(value) for key, value in found.items()}
+    what = str(settings.pop("_raw_params", ""))
+    check_known(settings, lookup, known)
+    return what, {key: str(value) for key, value in settings.items()}
 
 
 def check_known(options: Mapping[str, Any], lookup: str, known: Mapping[str, Any]) -> None:

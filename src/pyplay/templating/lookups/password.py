@@ -66,8 +66,8 @@ class Kept:
 
 def _cut(line: str, mark: str) -> tuple[str, str | None]:
     """Give what is before the last `mark`, and the word after it."""
-    head, found, tail = line.rpartition(mark)
-    return (head, tail) if found and " " not in tail else (line, None)
+    head, separator, tail = line.rpartition(mark)
+    return (head, tail) if separator and " " not in tail else (line, None)
 
 
 def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:

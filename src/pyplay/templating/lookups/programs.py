@@ -20,14 +20,14 @@ if TYPE_CHECKING:
 def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -> list[Any]:
     """Give environment variables of the controller; `default` (empty) for those not set, which may be undefined."""
     warn_unknown(unknown, "env", call)
-    found: list[Any] = []
+    values: list[Any] = []
     for term in as_terms(terms):
         name = text(term, "env", "a name").strip()
         value: Any = os.environ.get(name, default)
         if type(value) is Undefined and not getattr(value, "_undefined_name", None):  # undef(), no variable
             value = Undefined(f"the environment variable '{name}' is not set")
-        found.append("" if value is None else value)
-    return found
+        values.append("" if value is None else value)
+    return values
 
 
 def pipe(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:

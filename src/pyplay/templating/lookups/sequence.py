@@ -42,12 +42,12 @@ def sequence(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "sequence", call)
     base = _with(Counting(), {name: value for name, value in options.items() if name in _OPTIONS})
-    given = as_terms(terms)
-    if not given and not options:
+    arguments = as_terms(terms)
+    if not arguments and not options:
         return []
-    if not given:
+    if not arguments:
         return _numbers(base)
-    return [number for term in given for number in _numbers(_parse(term, base))]
+    return [number for term in arguments for number in _numbers(_parse(term, base))]
 
 
 def _parse(term: Any, base: Counting) -> Counting:

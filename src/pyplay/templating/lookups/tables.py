@@ -33,7 +33,7 @@ def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
     """
     warn_unknown(options.keys() - _CSV_OPTIONS.keys(), "csvfile", call)
     base = {**_CSV_OPTIONS, **{name: value for name, value in options.items() if name in _CSV_OPTIONS}}
-    found: list[Any] = []
+    values: list[Any] = []
     every = as_terms(terms)
     if not every:
         raise LookupFailed("lookup 'csvfile': there is no key to look for")
@@ -43,8 +43,8 @@ def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
             raise LookupFailed("lookup 'csvfile': a term has no key to look for")
         value = _cell(key, {**base, **own}, call)
         if value is not None:
-            found.extend(value if is_listlike(value) else [value])
-    return found
+            values.extend(value if is_listlike(value) else [value])
+    return values
 
 
 def _cell(key: str, options: dict[str, Any], call: LookupCall) -> Any:
@@ -89,13 +89,13 @@ def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
         options["allow_no_value"] = options.pop("allow_none")
     warn_unknown(options.keys() - _INI_OPTIONS.keys(), "ini", call)
     base = {**_INI_OPTIONS, **{name: value for name, value in options.items() if name in _INI_OPTIONS}}
-    found: list[Any] = []
+    values: list[Any] = []
     for term in as_terms(terms):
         key, own = split_term(term, "ini", {**_INI_OPTIONS, "allow_none": None})
         if "allow_none" in own:
             own["allow_no_value"] = own.pop("allow_none")
-        found.extend(_values(key, {**base, **own}, call))
-    return found
+        values.extend(_values(key, {**base, **own}, call))
+    return values
 
 
 def _values(key: str, options: dict[str, Any], call: LookupCall) -> list[Any]:

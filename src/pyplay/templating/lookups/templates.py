@@ -36,7 +36,7 @@ def template(
         if option in options:
             call.deprecate("template-lookup-option", option=option)
     marks = {name: options[name] for name in _STRINGS if options.get(name) is not None}
-    found: list[Any] = []
+    rendered: list[Any] = []
     for term in as_terms(terms):
         name = text(term, "template", "a file name")
         path = call.require_file("templates", name, "template")
@@ -44,5 +44,5 @@ def template(
         templar = call.templar.with_vars({**seen, **(template_vars or {})})
         source = call.read_file(path).decode("utf-8", "surrogateescape")
         trim = boolean(trim_blocks, "template", "trim_blocks")
-        found.append(templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **marks)))
-    return found
+        rendered.append(templar.resolve(templar.render_native(source, path=path, trim_blocks=trim, **marks)))
+    return rendered

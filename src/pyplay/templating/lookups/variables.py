@@ -20,22 +20,22 @@ _NOTHING = object()
 def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     """Give the names of the variables in which a regular expression is found."""
     warn_unknown(unknown, "varnames", call)
-    found: list[str] = []
+    matching: list[str] = []
     for term in as_terms(terms):
         pattern = text(term, "varnames", "a regular expression")
         try:
             compiled = re.compile(pattern)
         except re.error as error:
             raise LookupFailed(f"lookup 'varnames': regular expression {shown(pattern)}: {error}") from error
-        found.extend(name for name in call.variables if compiled.search(name))
+        matching.extend(name for name in call.variables if compiled.search(name))
     scope = call.templar.scope
-    return [Trusted(name) if name.isidentifier() and not scope.is_fact(name) else name for name in found]
+    return [Trusted(name) if name.isidentifier() and not scope.is_fact(name) else name for name in matching]
 
 
 def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown: Any) -> list[Any]:
     """Give the values of variables by name; for those not defined `default`, if given, else an undefined value."""
     warn_unknown(unknown, "vars", call)
-    found: list[Any] = []
+    values: list[Any] = []
     for term in as_terms(terms):
         if not isinstance(term, str):
             raise LookupFailed(f"lookup 'vars': Variable name must be 'str' not '{type_name(term)}': {shown(term)}")
@@ -45,8 +45,8 @@ def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown
             value = _from_hostvars(name, call)
         if value is _NOTHING or isinstance(value, Undefined):
             value = _default(name, value, default)
-        found.append(value)
-    return found
+        values.append(value)
+    return values
 
 
 def _from_hostvars(name: str, call: LookupCall) -> Any:

@@ -40,13 +40,13 @@ class CollectionPlugins:
         if parts is None:
             return None
         try:
-            found = self._collections.resolve(self._kind, name)
+            resolved = self._collections.resolve(self._kind, name)
         except AuthorError as error:
             raise TemplateError(error.diagnostics) from error
-        if found is not None:
-            for notice in found.notices:
+        if resolved is not None:
+            for notice in resolved.notices:
                 self._warn_once(notice)
-            parts = split_name(found.name) or parts
+            parts = split_name(resolved.name) or parts
         return self._search(*parts)
 
     def find_short(self, name: str) -> Function | None:

@@ -84,11 +84,11 @@ class PluginParser:
 
 def _with_settings(definitions: Mapping[str, Any], settings: Settings) -> dict[str, Any]:
     """Give `definitions` with the defaults that the settings of the inventory cache say."""
-    found = dict(definitions)
+    merged = dict(definitions)
     for name in CACHE_OPTIONS & definitions.keys():
         if f"inventory_{name}" in settings.origins:
-            found[name] = {**definitions[name], "default": getattr(settings, f"inventory_{name}")}
-    return found
+            merged[name] = {**definitions[name], "default": getattr(settings, f"inventory_{name}")}
+    return merged
 
 
 class InventoryPlugins:
@@ -116,11 +116,11 @@ class InventoryPlugins:
                 if os.path.isfile(path):  # noqa: PTH113  # plain text
                     return self._load(name, path, "ansible.plugins.inventory", name)
         full = name if split_name(name) else full_name("inventory", name)
-        found = self._collections.resolve("inventory", full) if full else None
-        parts = split_name(found.name) if found is not None and found.path else None
-        if found is None or parts is None:
+        resolved = self._collections.resolve("inventory", full) if full else None
+        parts = split_name(resolved.name) if resolved is not None and resolved.path else None
+        if resolved is None or parts is None:
             return None
-        return self._load(found.name, found.path, f"{HOME}.{parts[0]}.plugins.inventory", parts[1])
+        return self._load(resolved.name, resolved.path, f"{HOME}.{parts[0]}.plugins.inventory", parts[1])
 
     def _load(self, name: str, path: str, package: str, stem: str) -> PluginParser:
         try:

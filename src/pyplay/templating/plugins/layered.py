@@ -24,10 +24,10 @@ class _Elsewhere(Mapping[str, "Callable[..., Any]"]):
         self._find = find
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
-        found = None if "." in name else self._find(name)
-        if found is None:
+        function = None if "." in name else self._find(name)
+        if function is None:
             raise KeyError(name)
-        return found
+        return function
 
     def __iter__(self) -> Iterator[str]:
         return iter(())

@@ -60,13 +60,13 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
                 (self._last if last else self._pending).append(directory)
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
-        found = self._loaded().get(name)
-        if found is None and "." in name:
+        function = self._loaded().get(name)
+        if function is None and "." in name:
             with self._lock:
-                found = self.of_collections.find(name)
-        if found is None:
+                function = self.of_collections.find(name)
+        if function is None:
             raise KeyError(name)
-        return found
+        return function
 
     def __contains__(self, name: object) -> bool:
         return name in self._loaded() or (isinstance(name, str) and "." in name and self.get(name) is not None)

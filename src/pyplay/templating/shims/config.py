@@ -29,8 +29,8 @@ class PluginConfig:
         self, plugin_type: str | None = None, name: str | None = None, ignore_private: bool = False  # noqa: FBT001, FBT002
     ) -> dict[str, Any]:  # fmt: skip
         """Return what the documentation of a plugin says of its options; nothing for those that are not loaded."""
-        found = self._definitions.get((str(plugin_type), str(name)), {})
-        return {key: value for key, value in found.items() if not (ignore_private and key.startswith("_"))}
+        definitions = self._definitions.get((str(plugin_type), str(name)), {})
+        return {key: value for key, value in definitions.items() if not (ignore_private and key.startswith("_"))}
 
     def get_configuration_definition(
         self, name: str, plugin_type: str | None = None, plugin_name: str | None = None

@@ -93,8 +93,8 @@ def _documentation(module: Any, path: str) -> Mapping[str, Any]:
         beside = path.removesuffix(".py") + extension
         if os.path.isfile(beside):  # noqa: PTH113  # plain text
             with open(beside, encoding="utf-8") as stream:  # noqa: PTH123  # plain text
-                found = _loaded(stream.read()).get("DOCUMENTATION")
-                return found if is_map(found) else {}
+                documentation = _loaded(stream.read()).get("DOCUMENTATION")
+                return documentation if is_map(documentation) else {}
     return _loaded(text)
 
 

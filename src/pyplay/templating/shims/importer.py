@@ -84,8 +84,8 @@ class Importer:
         full = importlib.util.resolve_name("." * level + name, package) if level and package else name
         root = full.partition(".")[0]
         if root not in ROOTS:
-            found = builtins.__import__(name, globals, locals, fromlist or (), level)
-            return self._importlib if found is importlib else found
+            imported = builtins.__import__(name, globals, locals, fromlist or (), level)
+            return self._importlib if imported is importlib else imported
         with self._lock:
             module = self.module(full)
             if not fromlist:
@@ -105,9 +105,9 @@ class Importer:
 
     def module(self, name: str) -> ModuleType:
         """Give the module called `name`, `ansible.` or `ansible_collections.` first. Raises ImportError."""
-        found = self._modules.get(name)
-        if found is not None:
-            return found
+        imported = self._modules.get(name)
+        if imported is not None:
+            return imported
         parent, _, last = name.rpartition(".")
         owner = self.module(parent) if parent else None
         module = self._make(name)

@@ -164,10 +164,10 @@ class InventoryData:
 
     def get_groups_dict(self) -> dict[str, list[str]]:
         """Give the names of hosts by group."""
-        found = {name: list(hosts) for name, hosts in self._context.inventory.groups_map().items()}
+        by_group = {name: list(hosts) for name, hosts in self._context.inventory.groups_map().items()}
         for name, part in self._fragment.groups.items():
-            found[name] = list(dict.fromkeys([*found.get(name, ()), *part.hosts]))
-        return found
+            by_group[name] = list(dict.fromkeys([*by_group.get(name, ()), *part.hosts]))
+        return by_group
 
     def remove_host(self, host: Any) -> None:
         """Forget a host that this plugin added."""
@@ -355,8 +355,8 @@ class Constructable:
         return str(getattr(self, "_source", "<inventory plugin>"))
 
     def _seen(self, host: str, variables: Mapping[str, Any] | None, fetch_hostvars: bool) -> dict[str, Any]:  # noqa: FBT001
-        found = self.inventory.get_host(host) if fetch_hostvars else None
-        return {**(variables or {}), **(found.get_vars() if found is not None else {})}
+        known_host = self.inventory.get_host(host) if fetch_hostvars else None
+        return {**(variables or {}), **(known_host.get_vars() if known_host is not None else {})}
 
     def _compose(self, template: str, variables: Mapping[str, Any], disable_lookups: bool | None = None) -> Any:  # noqa: FBT001
         del disable_lookups

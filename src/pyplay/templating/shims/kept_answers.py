@@ -22,10 +22,10 @@ class KeptAnswers(MutableMapping[str, Any]):
     def __getitem__(self, key: str) -> Any:
         """Give the answer for `key`. Raises KeyError."""
         if key not in self._values:
-            found = self._files.load(key) if self._files is not None else None
-            if found is None:
+            cached = self._files.load(key) if self._files is not None else None
+            if cached is None:
                 raise KeyError(key)
-            self._values[key] = found
+            self._values[key] = cached
         return self._values[key]
 
     def __setitem__(self, key: str, value: Any) -> None:

@@ -59,15 +59,15 @@ class PluginLoader:
         if split_name(name) is None:
             return self._context(name, f"{CORE_PREFIXES[0]}{name}", self._finder.builtin_path(self.type, name))
         try:
-            found = self._finder.collections.resolve(self._kind, name) if self._finder.collections else None
+            resolved = self._finder.collections.resolve(self._kind, name) if self._finder.collections else None
         except AuthorError as error:
             raise AnsiblePluginRemovedError(str(error)) from error
-        if found is None:
+        if resolved is None:
             return self._context(name, name, None)
-        path = found.path
-        if not path and found.name.startswith(CORE_PREFIXES):
-            path = self._finder.builtin_path(self.type, found.name.rpartition(".")[2])
-        return self._context(name, found.name, path or None)
+        path = resolved.path
+        if not path and resolved.name.startswith(CORE_PREFIXES):
+            path = self._finder.builtin_path(self.type, resolved.name.rpartition(".")[2])
+        return self._context(name, resolved.name, path or None)
 
     @staticmethod
     def _context(asked: str, name: str, path: str | None) -> PluginContext:
@@ -109,7 +109,9 @@ class PluginLoader:
         plugin_class: Any = getattr(function, "plugin_class", None)
         if class_only:
             return plugin_class or LookupObject
-        call = next((found for word in (*words, *named.values()) if (found := _call_of(word)) is not None), None)
+        call = next(
+            (candidate for word in (*words, *named.values()) if (candidate := _call_of(word)) is not None), None
+        )
         if call is None:
             raise AnsibleError(f"the lookup {name} needs the loader of the plugin that calls it")
         return LookupObject(function, call)

@@ -54,10 +54,10 @@ class DataLoader:
     def path_dwim_relative_stack(self, paths: list[str], dirname: str, source: str, is_role: bool = False) -> str:  # noqa: FBT001, FBT002
         """Give the path of `source`, searched in `dirname` below each of `paths`. Raises AnsibleFileNotFound."""
         del is_role
-        found = find_file(paths, self.get_basedir(), dirname, source)
-        if found is None:
+        path = find_file(paths, self.get_basedir(), dirname, source)
+        if path is None:
             raise AnsibleFileNotFound(f"there is no file {source}")
-        return found
+        return path
 
     def path_exists(self, path: str) -> bool:
         """Tell whether there is something at a path."""
@@ -283,14 +283,14 @@ class LookupBase(AnsiblePlugin):
         """Give the path of a file, searched as tasks do. A missing one is warned about, unless `ignore_missing`."""
         name = str(needle) if needle is None else os.fsdecode(needle)
         if self._call is not None:
-            found = self._call.find_file(subdir, name)
+            path = self._call.find_file(subdir, name)
         else:
             paths = myvars.get("ansible_search_path") or [self.get_basedir(myvars)]
-            found = find_file(paths, self.get_basedir(myvars), subdir, name)
-        if found is None and not ignore_missing and self._call is not None:
+            path = find_file(paths, self.get_basedir(myvars), subdir, name)
+        if path is None and not ignore_missing and self._call is not None:
             message = f"there is no file {name} in {subdir}/ of the search path"
             self._call.on_warning(Diagnostic("file-not-found", message, severity=Severity.WARNING))
-        return found
+        return path
 
     @staticmethod
     def _flatten(terms: Any) -> list[Any]:
@@ -335,10 +335,10 @@ class PluginLookup:
             _options=PluginOptions(self.definitions, lambda: read_ini(config)),
         )
         plugin.__init__(loader=loader, templar=PluginTemplar(loader, call.variables, templar=call.templar))
-        found: Any = plugin.run(as_terms(terms), variables=call.variables, **options)
-        if not is_listlike(found):
-            raise LookupFailed(f"lookup '{self.__name__}' must give a list, not {type_name(found)}")
-        return list(found)
+        results: Any = plugin.run(as_terms(terms), variables=call.variables, **options)
+        if not is_listlike(results):
+            raise LookupFailed(f"lookup '{self.__name__}' must give a list, not {type_name(results)}")
+        return list(results)
 
 
 def as_lookup(module: Any, name: str, full_name: str, definitions: Mapping[str, Any]) -> PluginLookup:

@@ -110,8 +110,8 @@ class PluginOptions:
             return None, origin
         value = _converted(name, value, definition)
         choices: Any = definition.get("choices")
-        given = list(value) if is_listlike(value) else [value]
-        if choices and not all(item in choices for item in given):
+        members = list(value) if is_listlike(value) else [value]
+        if choices and not all(item in choices for item in members):
             raise AnsibleError(
                 f"Invalid value {shown(value)} for the option {name}",
                 help_text=f"it must be one of {', '.join(map(str, choices))}",

@@ -151,10 +151,10 @@ def get_bin_path(arg: str, opt_dirs: Sequence[str] | None = None, required: Any 
     """Give the path of a program. Raises ValueError if there is none."""
     del required
     path = os.pathsep.join([*(opt_dirs or ()), os.environ.get("PATH", ""), "/sbin", "/usr/sbin", "/usr/local/sbin"])
-    found = shutil.which(arg, path=path)
-    if found is None:
+    program = shutil.which(arg, path=path)
+    if program is None:
         raise ValueError(f"there is no program {arg} in {path}")
-    return found
+    return program
 
 
 def missing_required_lib(library: str, reason: str | None = None, url: str | None = None) -> str:
@@ -177,11 +177,11 @@ def get_unique_id() -> str:
 
 def native_type_name(value: Any, /) -> str:
     """Return the name of the type of a value or of a type, as it is without marks such as trust."""
-    given = value if isinstance(value, type) else type(value)
+    value_type = value if isinstance(value, type) else type(value)
     for base in (str, dict, list, tuple, set, bytes, bool, int, float):
-        if issubclass(given, base):
+        if issubclass(value_type, base):
             return base.__name__
-    return given.__name__
+    return value_type.__name__
 
 
 def transform_to_native_types(value: Any, redact: bool = True) -> Any:  # noqa: FBT001, FBT002  # its known signature

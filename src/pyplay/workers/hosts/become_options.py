@@ -69,14 +69,14 @@ def read_become(words: OptionWords, kind: str) -> BecomeOptions | None:
 def _prompts(words: OptionWords, method: str) -> tuple[str, ...]:
     if method != "su":
         return ()
-    given = words.variable("ansible_su_prompt_l10n")
-    return words.settings.su_prompt_l10n if given is None else texts(given)
+    value = words.variable("ansible_su_prompt_l10n")
+    return words.settings.su_prompt_l10n if value is None else texts(value)
 
 
 def _timeout(words: OptionWords, kind: str) -> float | None:
     """Give how long becoming may take on the controller; as core, what is less than a second counts for nothing."""
-    given = words.variable("ansible_local_become_success_timeout") if kind == "local" else None
-    seconds = 0.0 if given is None else number(given, "ansible_local_become_success_timeout")
+    value = words.variable("ansible_local_become_success_timeout") if kind == "local" else None
+    seconds = 0.0 if value is None else number(value, "ansible_local_become_success_timeout")
     return seconds if seconds >= 1 else None
 
 

@@ -192,15 +192,15 @@ class OptionReader:
 
     def candidates(self) -> tuple[str, ...]:
         """Give the Pythons to search for, in order. Raises OptionsError for what is no program's name."""
-        given: Any = self.words.variable("ansible_interpreter_python_fallback")
-        if given is None:
+        value: Any = self.words.variable("ansible_interpreter_python_fallback")
+        if value is None:
             return CANDIDATES
-        found = texts(given)
-        wrong = next((name for name in found if not is_candidate(name)), None)
+        programs = texts(value)
+        wrong = next((name for name in programs if not is_candidate(name)), None)
         if wrong is not None:
             message = f"{self._host}: ansible_interpreter_python_fallback names no program: {wrong!r}"
             raise OptionsError.of("interpreter-fallback", message)
-        return found
+        return programs
 
     def _kind(self) -> str:
         named = first(self.words.variable("ansible_connection"), self.words.keyword(self._task.connection),
@@ -224,8 +224,8 @@ class OptionReader:
         return f" -o {shlex.quote(f'ProxyCommand={command}')}" if command else ""
 
     def _timeout(self) -> float:
-        given = self._read("ansible_timeout", "ansible_connection_timeout", "ansible_ssh_timeout")
-        return number(first(given, self._options.timeout, self._settings.timeout), "timeout")
+        value = self._read("ansible_timeout", "ansible_connection_timeout", "ansible_ssh_timeout")
+        return number(first(value, self._options.timeout, self._settings.timeout), "timeout")
 
     def _port(self) -> int | None:
         port = self._read("ansible_port", "ansible_ssh_port")

@@ -230,8 +230,8 @@ class Connections:
         kept = await self._kept(options, user)
         if kept is not None:
             return kept
-        found = self._connections[options] = await _unbroken(self._transport.open(options), options)
-        return found
+        connection = self._connections[options] = await _unbroken(self._transport.open(options), options)
+        return connection
 
     async def _paced(self, ready: Callable[[], Awaitable[T]]) -> T:
         """Have a host made ready in its turn; once more, if it fell silent while there were many."""

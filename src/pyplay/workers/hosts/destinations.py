@@ -34,15 +34,15 @@ class Destinations:
     def read(self, reader: OptionReader) -> Destination:
         """Give what `reader` reads. Raises as it does."""
         key = _key(reader.words, delegated=reader.delegated)
-        found = None if key is None else self._known.get(key)
-        if found is not None:
-            return found
-        found = reader.destination()
+        destination = None if key is None else self._known.get(key)
+        if destination is not None:
+            return destination
+        destination = reader.destination()
         if key is not None and not reader.reads_more:
             if len(self._known) > _KEPT:
                 self._known.clear()
-            self._known[key] = found
-        return found
+            self._known[key] = destination
+        return destination
 
 
 def _key(words: OptionWords, *, delegated: bool) -> Hashable:

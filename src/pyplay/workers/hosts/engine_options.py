@@ -45,14 +45,14 @@ def read_engine(
     """
     engine = ENGINES[kind]
     settings = known.of(engine)
-    found: dict[str, str] = {}
+    values: dict[str, str] = {}
     for row in engine.options:
         value = words.variable(*row.variables)
         value = settings.get(row.name) if value is None else value
         if value is not None:
-            found[row.name] = _mapping(row, value) if row.name in engine.mappings else _as_text(row, value)
-    if "timeout" in found:
-        timeout = number(found.pop("timeout"), "timeout")
+            values[row.name] = _mapping(row, value) if row.name in engine.mappings else _as_text(row, value)
+    if "timeout" in values:
+        timeout = number(values.pop("timeout"), "timeout")
     named = words.variable(*engine.users) if engine.users else None
     address = str(words.variable("ansible_host", *engine.hosts) or words.host)
     login = text(user if named is None else named) if engine.takes_user else None
@@ -65,7 +65,7 @@ def read_engine(
         user=login,
         timeout=timeout,
         shell_executable=str((words.variable(*engine.shells) if engine.shells else None) or shell),
-        engine_options=tuple(found.items()),
+        engine_options=tuple(values.items()),
     )
 
 

@@ -21,10 +21,10 @@ class EngineSettings:
 
     def of(self, engine: Engine) -> Mapping[str, Any]:
         """Give the values of options by name, None for those that are not set. Raises OptionsError for bad values."""
-        found = self._known.get(engine.name)
-        if found is None:
+        values = self._known.get(engine.name)
+        if values is None:
             rows = [row for row in engine.options if row.env or row.ini]
             cwd = os.getcwd()  # noqa: PTH109  # plain text
-            found = read_settings(rows, os.environ, cwd, whole=False).values if rows else {}
-            self._known[engine.name] = found
-        return found
+            values = read_settings(rows, os.environ, cwd, whole=False).values if rows else {}
+            self._known[engine.name] = values
+        return values

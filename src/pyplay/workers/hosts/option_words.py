@@ -48,10 +48,10 @@ def defined_names(scope: Scope, overlay: Mapping[str, Any]) -> set[str]:
     What a scope makes up for templates where nothing is set (`ansible_host` …) does not count.
     """
     if isinstance(scope, VariableScope):
-        found = scope.defined(NAMES)
+        names = scope.defined(NAMES)
     else:
-        found = {name for name in NAMES if scope.get(name) is not MISSING}
-    return found | (overlay.keys() & NAMES)
+        names = {name for name in NAMES if scope.get(name) is not MISSING}
+    return names | (overlay.keys() & NAMES)
 
 
 @dataclass(frozen=True, slots=True)

@@ -68,7 +68,7 @@ class LookAhead:
             stretch.end()
 
     def _computes(self, task: Task) -> bool:
-        found = self._computing.get(task)
-        if found is None:
-            found = self._computing[task] = may_be_done_at_once(task, self._context.settings)
-        return found
+        only_computes = self._computing.get(task)
+        if only_computes is None:
+            only_computes = self._computing[task] = may_be_done_at_once(task, self._context.settings)
+        return only_computes

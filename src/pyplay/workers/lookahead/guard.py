@@ -49,12 +49,12 @@ def stamp(path: str, began: int) -> list[object]:
     Raises NotAhead if it is not there, or has changed since `began` (nanoseconds), and so may change again.
     """
     try:
-        found = os.stat(path)  # noqa: PTH116  # a plain string
+        status = os.stat(path)  # noqa: PTH116  # a plain string
     except OSError:
         raise NotAhead from None
-    if found.st_ctime_ns >= began - LAG:
+    if status.st_ctime_ns >= began - LAG:
         raise NotAhead
-    return [path, found.st_ctime_ns, found.st_size, found.st_ino]
+    return [path, status.st_ctime_ns, status.st_size, status.st_ino]
 
 
 def is_ahead() -> bool:

@@ -431,11 +431,11 @@ class Stretch:
         PATIENCE for.
         """
         lane = TaskLane(0)
-        found: list[TaskResult] = []
+        foreseen: list[TaskResult] = []
         for known, result in zip((task, *ahead), told, strict=False):
             lane.take(known)
             if not lane.take_values(result):
-                return found
+                return foreseen
         until = time.monotonic() + PATIENCE - self._spent
         with counted_ahead(), suppress(NotAhead):
             for following in ahead[len(told) - 1 :]:
@@ -445,27 +445,27 @@ class Stretch:
                 result = self._foreseen(self._run_of(following, turn), following, turn)
                 if result is None:
                     break
-                found.append(result)
-        return found
+                foreseen.append(result)
+        return foreseen
 
     def _foreseen(self, run: TaskRun, task: Task, turn: TaskTurn) -> TaskResult | None:
         """Give what comes of a task, ahead of its turn: it is skipped, or only computes. None for others.
 
         Raises NotAhead for what would fail, or may be changed by those before it.
         """
-        found = run.skipped()
-        if found is not None:
-            return found
+        result = run.skipped()
+        if result is not None:
+            return result
         if task.id in self._held or not computes(task):
             return None
-        found = at_once(run.run())
-        if found is None or found.failed or found.unreachable or not turn.of.take_values(found):
+        result = at_once(run.run())
+        if result is None or result.failed or result.unreachable or not turn.of.take_values(result):
             raise NotAhead
         try:
-            pickle.dumps(found.result)
+            pickle.dumps(result.result)
         except Exception:  # noqa: BLE001  # values come from plugins: what cannot travel is a failure
             raise NotAhead from None
-        return found
+        return result
 
 
 def _heard(running: asyncio.Task[Any]) -> None:

@@ -52,13 +52,13 @@ class Ground:
     @cached_property
     def plugins(self) -> UserPlugins:
         """Users' filters, tests and lookups: beside the playbooks, then where the settings say; roles add theirs."""
-        found = UserPlugins(
+        plugins = UserPlugins(
             self._settings, on_warning=self._warn, verbosity=self._options.verbosity, collections=self.collections
         )
         for directory in self.directories:
-            found.add_beside(directory)
-        found.add_configured()
-        return found
+            plugins.add_beside(directory)
+        plugins.add_configured()
+        return plugins
 
     @cached_property
     def lookups(self) -> Mapping[str, Callable[..., Any]]:

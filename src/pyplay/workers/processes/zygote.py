@@ -267,10 +267,10 @@ def _reap(pid: int) -> str:
     deadline = time.monotonic() + _REAP_SECONDS
     while True:
         try:
-            found, status = os.waitpid(pid, os.WNOHANG)
+            reaped_pid, status = os.waitpid(pid, os.WNOHANG)
         except ChildProcessError:
             return "it is gone"
-        if found:
+        if reaped_pid:
             return _ended(os.waitstatus_to_exitcode(status))
         if time.monotonic() > deadline:
             os.kill(pid, signal.SIGKILL)

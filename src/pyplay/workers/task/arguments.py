@@ -30,15 +30,15 @@ def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[s
     Own arguments win over those of a templated mapping, these over `module_defaults`, in which `names` knows modules.
     Raises PlaybookError and what rendering raises.
     """
-    found: dict[str, Any] = defaults_of(task, templar, task.action, names, task.args)
+    args: dict[str, Any] = defaults_of(task, templar, task.action, names, task.args)
     if VARIABLE in task.args:
-        found.update(_mapping(task.args[VARIABLE], templar, task))
+        args.update(_mapping(task.args[VARIABLE], templar, task))
     sets_variables = traits_of(task.resolved_action).args_are_variables
     for name, raw in task.args.items():
         if name != VARIABLE:
-            found[name] = rendered_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
-    _spread_raw(found, task)
-    return {name: value for name, value in found.items() if value is not OMIT}
+            args[name] = rendered_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
+    _spread_raw(args, task)
+    return {name: value for name, value in args.items() if value is not OMIT}
 
 
 def rendered_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
@@ -51,14 +51,14 @@ def rendered_apply(task: Task, templar: Templar) -> dict[str, Any] | None:
     if rendered == written:
         return None
     pairs = ((keyword, value if value != written[keyword] else written[keyword]) for keyword, value in rendered.items())
-    found = {keyword: value for keyword, value in pairs if value is not OMIT}
-    tags: Any = found.get("tags")
+    keywords = {keyword: value for keyword, value in pairs if value is not OMIT}
+    tags: Any = keywords.get("tags")
     if isinstance(tags, list):  # a template among them may give a list
         parts = cast("list[Any]", tags)
-        found["tags"] = [
+        keywords["tags"] = [
             tag for part in parts for tag in (cast("list[Any]", part) if isinstance(part, list) else [part])
         ]
-    return found
+    return keywords
 
 
 def _mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
@@ -72,23 +72,23 @@ def _mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
     )
 
 
-def _spread_raw(found: dict[str, Any], task: Task) -> None:
+def _spread_raw(args: dict[str, Any], task: Task) -> None:
     """Take apart the free-form text of a module that takes none: a mapping, or `key=value` words.
 
     Raises PlaybookError for other text.
     """
-    raw = found.get(RAW)
+    raw = args.get(RAW)
     if raw is None or takes_free_form(task.resolved_action):
         return
     if isinstance(raw, Mapping):
-        del found[RAW]
-        found.update({name: value for name, value in raw.items() if name not in found})  # pyright: ignore[reportUnknownVariableType]  # checked by the module
+        del args[RAW]
+        args.update({name: value for name, value in raw.items() if name not in args})  # pyright: ignore[reportUnknownVariableType]  # checked by the module
     elif isinstance(raw, str) and "=" in raw:
-        del found[RAW]
+        del args[RAW]
         origin = origin_of(task.args.get(RAW)) or task.origin
         parsed = parse_kv(Trusted(raw, origin))
-        found.update({name: str(value) for name, value in parsed.items() if name not in found})
-    if RAW in found and is_builtin(task.resolved_action):
+        args.update({name: str(value) for name, value in parsed.items() if name not in args})
+    if RAW in args and is_builtin(task.resolved_action):
         raise PlaybookError.of("free-form", f"{task.action} takes no free text: '{raw}' is no option", task.origin)
 
 

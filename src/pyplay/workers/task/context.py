@@ -94,7 +94,7 @@ class TaskContext:
 
     def is_unsure(self, task: Task) -> bool:
         """Tell whether values of the keywords of `task` must be looked at for each host; found out once."""
-        found = self.unsure.get(task)
-        if found is None:
-            found = self.unsure[task] = is_unsure(task)
-        return found
+        unsure = self.unsure.get(task)
+        if unsure is None:
+            unsure = self.unsure[task] = is_unsure(task)
+        return unsure

@@ -36,19 +36,19 @@ def delegate_words(delegate: str, here: Collection[str], there: Collection[str],
     `here` and `there` are the names of those that are set for the task's host and for the delegate; `transport` is
     how the delegate is reached where nothing is.
     """
-    found: dict[str, Any] = {}
+    words: dict[str, Any] = {}
     for pair in _PAIRS:
         source = next((name for name in pair if name in there), None)
         for name in pair:
             if name not in here and (source or name not in _ELSE_OPTIONS):
-                found[name] = _of(delegate, source or name)
+                words[name] = _of(delegate, source or name)
     if not any(name in there for name in _PAIRS[0]):
-        found.update((name, delegate) for name in _PAIRS[0] if name not in here)
+        words.update((name, delegate) for name in _PAIRS[0] if name not in here)
     if "ansible_connection" not in here:
-        found["ansible_connection"] = (
+        words["ansible_connection"] = (
             _of(delegate, "ansible_connection") if "ansible_connection" in there else Trusted(transport)
         )
-    return found
+    return words
 
 
 def _of(host: str, name: str) -> Trusted:

@@ -48,15 +48,17 @@ def without_blocking(function: Callable[..., T], *args: Any) -> T:
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
     """Lookups by name; those that may block refuse to run within `without_blocking`. `found` may load plugins."""
 
-    def __init__(self, found: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
-        self._found, self._before_call = found, before_call
+    def __init__(self, lookups: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
+        self._found, self._before_call = lookups, before_call
         self._guarded: dict[str, GuardedLookup] = {}
 
     def __getitem__(self, name: str) -> Callable[..., Any]:
         run = self._guarded.get(name)
         if run is None:
-            found = self._found[name]
-            run = self._guarded[name] = GuardedLookup(found, self._before_call, quick=short_name(name) in QUICK_LOOKUPS)
+            lookup = self._found[name]
+            run = self._guarded[name] = GuardedLookup(
+                lookup, self._before_call, quick=short_name(name) in QUICK_LOOKUPS
+            )
         return run
 
     def __iter__(self) -> Iterator[str]:

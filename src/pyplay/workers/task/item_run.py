@@ -76,14 +76,14 @@ class ItemOutcome:
 
 def joined(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
     """Give what several outcomes say together of what is shown and notified; the last delegate is the one shown."""
-    delegated = next((found for found in reversed(outcomes) if found.delegate), None)
+    delegated = next((each for each in reversed(outcomes) if each.delegate), None)
     return ItemOutcome(
         {},
-        private=any(found.private for found in outcomes),
+        private=any(each.private for each in outcomes),
         delegate=delegated.delegate if delegated else None,
         delegate_address=delegated.delegate_address if delegated else None,
-        notify=tuple(name for found in outcomes for name in found.notify),
-        diff=any(found.diff for found in outcomes),
+        notify=tuple(name for each in outcomes for name in each.notify),
+        diff=any(each.diff for each in outcomes),
     )
 
 

@@ -213,7 +213,7 @@ def notifications_of(templar: Templar, task: Task) -> tuple[str, ...]:
 
 def environment_of(templar: Templar, task: Task) -> dict[str, str]:
     """Give the environment of the task's module: outer levels first, inner ones win."""
-    found: dict[str, str] = {}
+    variables: dict[str, str] = {}
     for level in task.environment:
         value = _level(templar, level, task)
         for entry in value if isinstance(value, (list, tuple)) else [value]:  # pyright: ignore[reportUnknownVariableType]  # checked below
@@ -224,8 +224,8 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
                 origin = origin_of(level) or task.origin
                 templar.notices.append(Diagnostic("environment", message, origin, severity=Severity.WARNING))
                 continue
-            found.update(_words(entry))  # pyright: ignore[reportUnknownArgumentType]  # checked there
-    return found
+            variables.update(_words(entry))  # pyright: ignore[reportUnknownArgumentType]  # checked there
+    return variables
 
 
 def _level(templar: Templar, level: Any, task: Task) -> Any:

@@ -44,17 +44,17 @@ class Loop:
     def variables(self) -> Iterator[dict[str, Any]]:
         """Give for each item the variables it sees: the item, its index, `ansible_loop`."""
         for index, item in enumerate(self.items):
-            found: dict[str, Any] = {self.loop_var: item, "ansible_loop_var": self.loop_var}
+            variables: dict[str, Any] = {self.loop_var: item, "ansible_loop_var": self.loop_var}
             if self.index_var:
-                found["ansible_index_var"] = self.index_var
-                found[self.index_var] = index
+                variables["ansible_index_var"] = self.index_var
+                variables[self.index_var] = index
             if self.extended:
-                found["ansible_loop"] = self._extended(index)
-            yield found
+                variables["ansible_loop"] = self._extended(index)
+            yield variables
 
     def _extended(self, index: int) -> dict[str, Any]:
         length = len(self.items)
-        found: dict[str, Any] = {
+        details: dict[str, Any] = {
             "index": index + 1,
             "index0": index,
             "first": index == 0,
@@ -64,12 +64,12 @@ class Loop:
             "revindex0": length - index - 1,
         }
         if self.allitems:
-            found["allitems"] = self.items
+            details["allitems"] = self.items
         if index:
-            found["previtem"] = self.items[index - 1]
+            details["previtem"] = self.items[index - 1]
         if index + 1 < length:
-            found["nextitem"] = self.items[index + 1]
-        return found
+            details["nextitem"] = self.items[index + 1]
+        return details
 
 
 def has_loop(task: Task) -> bool:
@@ -139,22 +139,22 @@ def _shadowing(loop_var: str, templar: Templar) -> list[str]:
 
 
 def _lookup_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    given, resolve = task.loop, templar.resolve_defined if _passes_over(str(task.loop_with)) else templar.resolve
-    terms = _mapping_terms(given, templar) if task.loop_with == "dict" else resolve(given)
-    if isinstance(given, list) and isinstance(terms, list):
-        raws, values = cast("list[Any]", given), cast("list[Any]", terms)
+    raw_terms, resolve = task.loop, templar.resolve_defined if _passes_over(str(task.loop_with)) else templar.resolve
+    terms = _mapping_terms(raw_terms, templar) if task.loop_with == "dict" else resolve(raw_terms)
+    if isinstance(raw_terms, list) and isinstance(terms, list):
+        raws, values = cast("list[Any]", raw_terms), cast("list[Any]", terms)
         if len(raws) != len(values):
             return templar.lookup(str(task.loop_with), values)
         read = [_read(raw, value) for raw, value in zip(raws, values, strict=False)]
         texts = any(map(operator.is_not, read, values))
     else:
-        read = _read(given, terms)
+        read = _read(raw_terms, terms)
         texts = read is not terms
     if texts:
         warnings.append(_SPELLED.format(f"with_{task.loop_with}"))
         terms = read
-    found = templar.lookup(str(task.loop_with), cast("list[Any]", terms) if isinstance(terms, list) else [terms])
-    return [list(cast("tuple[Any, ...]", item)) if isinstance(item, tuple) else item for item in found]
+    items = templar.lookup(str(task.loop_with), cast("list[Any]", terms) if isinstance(terms, list) else [terms])
+    return [list(cast("tuple[Any, ...]", item)) if isinstance(item, tuple) else item for item in items]
 
 
 def _passes_over(lookup: str) -> bool:
@@ -165,22 +165,22 @@ def _passes_over(lookup: str) -> bool:
 def _read(raw: Any, value: Any) -> Any:
     """Give what the text of a template spells, as ansible-core up to 2.18 took it; anything else as it is."""
     if isinstance(value, str) and isinstance(raw, str) and has_template(raw):
-        found = _spelled(value)
-        return value if found is None else found
+        parsed = _spelled(value)
+        return value if parsed is None else parsed
     return value
 
 
 def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
-    found = templar.resolve(task.loop)
-    if isinstance(found, (list, tuple)):
-        return list(found)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
-    spelled = _spelled(found) if isinstance(found, str) else None
+    items = templar.resolve(task.loop)
+    if isinstance(items, (list, tuple)):
+        return list(items)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
+    spelled = _spelled(items) if isinstance(items, str) else None
     if isinstance(spelled, list):
         warnings.append(_SPELLED.format("loop"))
         return spelled
     listed = "write a list, or one template that gives a list"
-    mend = "its items are `… | dict2items`" if isinstance(found, dict) else listed
-    message = f"loop needs a list, this is a {_kind(found)}"
+    mend = "its items are `… | dict2items`" if isinstance(items, dict) else listed
+    message = f"loop needs a list, this is a {_kind(items)}"
     raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=mend)
 
 

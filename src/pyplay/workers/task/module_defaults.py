@@ -79,13 +79,13 @@ def defaults_of(
                     groups[written] = raw
             elif _full(written, task, names) == wanted:
                 own = raw
-    found: dict[str, Any] = {}
+    defaults: dict[str, Any] = {}
     for raw in (*groups.values(), own):
         needed: Any = raw
         if isinstance(raw, Mapping):
             needed = {name: value for name, value in cast("Mapping[str, Any]", raw).items() if name not in overridden}
-        found.update(_mapping(templar.resolve(needed) or {}, "options to values", raw, task))
-    return found
+        defaults.update(_mapping(templar.resolve(needed) or {}, "options to values", raw, task))
+    return defaults
 
 
 def _mapping(value: Any, what: str, raw: Any, task: Task) -> Mapping[str, Any]:

@@ -96,7 +96,7 @@ class TaskRemote:
         gate.before_call(module, destination, args)
         runner = await self._means.connections.runner(destination, self._request.owner)
         await self._make_way(module.name, args, destination)
-        given = {**_for_json(args), **self._internal(module, destination, check_mode=check_mode)}
+        module_args = {**_for_json(args), **self._internal(module, destination, check_mode=check_mode)}
         interpreters = (
             await self._context.evaluator.run(self._interpreters, module, destination.connection.kind)
             if module.runs_with
@@ -105,7 +105,13 @@ class TaskRemote:
         background = self._request.background if main else None
         job = background.job() if background is not None else None
         call = runner.prepare(
-            module, given, blobs=blobs, sink=sink, environment=self._environment, interpreters=interpreters, job=job
+            module,
+            module_args,
+            blobs=blobs,
+            sink=sink,
+            environment=self._environment,
+            interpreters=interpreters,
+            job=job,
         )
         try:
             answer = await gate.call(runner, call)
@@ -201,10 +207,12 @@ class TaskRemote:
     async def _prepare(self) -> Destination:
         """Read where the task runs and with which environment, once."""
         if self._destination is None:
-            found, self._environment = await self._context.evaluator.run(self._read)
+            destination, self._environment = await self._context.evaluator.run(self._read)
             if self._connect_timeout is not None:
-                found = replace(found, connection=replace(found.connection, timeout=self._connect_timeout))
-            self._destination = found
+                destination = replace(
+                    destination, connection=replace(destination.connection, timeout=self._connect_timeout)
+                )
+            self._destination = destination
         return self._destination
 
     def _interpreters(self, module: BuiltModule, kind: str) -> dict[str, str] | None:
@@ -256,16 +264,18 @@ class TaskRemote:
 
     def _note_interpreter(self, result: dict[str, Any], runner: RunnerClient, destination: Destination) -> None:
         """Tell which Python was found, as a fact, where it was searched for: once, and when it was cleared."""
-        found, request = runner.interpreter, self._request
-        if not found.discovered or request.target != request.owner:
+        interpreter, request = runner.interpreter, self._request
+        if not interpreter.discovered or request.target != request.owner:
             return
         if not self._means.connections.to_be_noted(request.owner, request.task.id, self._interpreter_known):
             return
         facts: dict[str, Any] = result.setdefault("ansible_facts", {})
-        facts.setdefault("discovered_interpreter_python", found.path)
-        if found.last_resort and not destination.silent:
+        facts.setdefault("discovered_interpreter_python", interpreter.path)
+        if interpreter.last_resort and not destination.silent:
             tried = ", ".join(destination.candidates)
-            warning = f"No python interpreters found for host '{request.target}' among {tried}: {found.path} is taken"
+            warning = (
+                f"No python interpreters found for host '{request.target}' among {tried}: {interpreter.path} is taken"
+            )
             result["warnings"] = [*(result.get("warnings") or ()), warning]
 
     def _interpreter_known(self) -> bool:

@@ -18,7 +18,7 @@ class _JsonWords(ast.NodeTransformer):
 def literal(text: str) -> list[Any] | dict[Any, Any] | None:
     """Give the list or mapping that `text` spells as a literal of Python or JSON, None if it spells none."""
     try:
-        found = ast.literal_eval(_JsonWords().visit(ast.parse(text, mode="eval")))
+        value = ast.literal_eval(_JsonWords().visit(ast.parse(text, mode="eval")))
     except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError):
         return None
-    return found if isinstance(found, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any
+    return value if isinstance(value, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any

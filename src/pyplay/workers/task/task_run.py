@@ -123,9 +123,9 @@ class TaskRun:
 
     async def run(self) -> TaskResult:
         """Run the task to its end. What goes wrong is in the result; only cancellation is raised."""
-        found = self.skipped()
-        if found is not None:
-            return found
+        skipped = self.skipped()
+        if skipped is not None:
+            return skipped
         try:
             self._register = self._rendered_name(self._task.register)
             result, label = await self._run()
@@ -135,9 +135,9 @@ class TaskRun:
 
     async def _run(self) -> tuple[dict[str, Any], Any]:
         if not has_loop(self._task):
-            found = await self.item({}, self._gate).run()
-            self._outcomes.append(found)
-            return found.result, None
+            ended = await self.item({}, self._gate).run()
+            self._outcomes.append(ended)
+            return ended.result, None
         loop = await self._loop()
         if loop is None:
             return self._outcomes[0].result, None
@@ -176,17 +176,17 @@ class TaskRun:
         earlier = dict(self._session.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
             async for item_vars, bare in outcomes:
-                found = replace(bare, result=_with_item(bare.result, item_vars, loop))
-                self._outcomes.append(found)
+                ended = replace(bare, result=_with_item(bare.result, item_vars, loop))
+                self._outcomes.append(ended)
                 if loop.warnings and not results:  # the first item shows what there is to say of the loop
-                    found.result["warnings"] = [*loop.warnings, *found.result.get("warnings", ())]
-                label = await self._label(found, item_vars, item_vars[loop.loop_var], earlier)
-                stop = await self._breaks(found, item_vars)
-                results.append(found.result)
+                    ended.result["warnings"] = [*loop.warnings, *ended.result.get("warnings", ())]
+                label = await self._label(ended, item_vars, item_vars[loop.loop_var], earlier)
+                stop = await self._breaks(ended, item_vars)
+                results.append(ended.result)
                 if reads_results:
-                    self._session.overlay[TASK] = task_variable(found.result, results)
-                if found.include is None:
-                    self._emit(found, label)
+                    self._session.overlay[TASK] = task_variable(ended.result, results)
+                if ended.include is None:
+                    self._emit(ended, label)
                 if stop:
                     break
         return outcome.combined(results)
@@ -225,20 +225,20 @@ class TaskRun:
             private=self._private,
         )
 
-    def _emit(self, found: ItemOutcome, label: Any, *, retry: bool = False) -> None:
+    def _emit(self, ended: ItemOutcome, label: Any, *, retry: bool = False) -> None:
         self._context.emit(
             ItemResult(
                 host=self._host,
                 task_id=self._task.id,
-                result=found.result,
+                result=ended.result,
                 label=label,
                 retry=retry,
-                delegate=found.delegate,
-                delegate_address=found.delegate_address,
-                private=found.private,
-                ignored=bool(found.result["failed"]) and not retry and found.ignore_errors,
-                diff=found.diff,
-                action=found.action,
+                delegate=ended.delegate,
+                delegate_address=ended.delegate_address,
+                private=ended.private,
+                ignored=bool(ended.result["failed"]) and not retry and ended.ignore_errors,
+                diff=ended.diff,
+                action=ended.action,
             )
         )
 
@@ -251,14 +251,14 @@ class TaskRun:
         if seconds > 0:
             await self._context.sleep(seconds)
 
-    async def _label(self, found: ItemOutcome, item_vars: Mapping[str, Any], item: Any, earlier: dict[str, Any]) -> Any:
+    async def _label(self, ended: ItemOutcome, item_vars: Mapping[str, Any], item: Any, earlier: dict[str, Any]) -> Any:
         """Return what the reporter shows for the item: the rendered label, or None for the item itself.
 
         A label sees the item's result, but only the facts of items before it: `earlier`, which is updated for the next.
         """
         control = self._task.loop_control
         if control is None or control.label is None:
-            return None if found.result.get(item_vars["ansible_loop_var"]) is item else item
+            return None if ended.result.get(item_vars["ansible_loop_var"]) is item else item
         overlay = self._session.overlay
         registered = {name: overlay[name] for name in (self._register, TASK) if name in overlay}
         templar = self._base.with_vars({**earlier, **registered, **item_vars})
@@ -267,11 +267,11 @@ class TaskRun:
             label = await self._context.evaluator.run(templar.resolve, control.label)
         except AuthorError as error:
             warning = f"the loop's label cannot be rendered: {explain(error)}"
-            found.result["warnings"] = [*(found.result.get("warnings") or ()), warning]
+            ended.result["warnings"] = [*(ended.result.get("warnings") or ()), warning]
             return item
         return item if label is OMIT else label
 
-    async def _breaks(self, found: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
+    async def _breaks(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
         """Tell whether `break_when` ends the loop after this item."""
         control = self._task.loop_control
         if control is None or not control.break_when:
@@ -281,10 +281,10 @@ class TaskRun:
                 first_false, self._seeing(item_vars), control.break_when, "break_when"
             )
         except AuthorError as error:
-            outcome.judge_wrongly(found.result, "break_when", explain(error))
-            found.include = None
+            outcome.judge_wrongly(ended.result, "break_when", explain(error))
+            ended.include = None
             return True
-        found.result["break_when_result"] = refused is None
+        ended.result["break_when_result"] = refused is None
         return refused is None
 
     def _seeing(self, item_vars: Mapping[str, Any]) -> Templar:
@@ -310,7 +310,7 @@ class TaskRun:
             delegate_address=whole.delegate_address,
             store={} if failed else self._session.store.layers,  # a task that failed sets nothing
             notify=tuple(dict.fromkeys(whole.notify)),
-            includes=tuple([found.include for found in self._outcomes if found.include is not None]),
+            includes=tuple([ended.include for ended in self._outcomes if ended.include is not None]),
             any_errors_fatal=self._read(task.any_errors_fatal, "any_errors_fatal"),
             debugger=task.debugger,
             looped=has_loop(task),
@@ -360,7 +360,7 @@ class TaskRun:
         """Tell whether the failure is covered: of a loop, one item that ignores covers all, as in ansible-core."""
         keyword = "ignore_unreachable" if unreachable else "ignore_errors"
         if self._outcomes:
-            return any(getattr(found, keyword) for found in self._outcomes)
+            return any(getattr(ended, keyword) for ended in self._outcomes)
         return self._read(getattr(self._task, keyword), keyword)
 
     def _private_anyway(self) -> bool:

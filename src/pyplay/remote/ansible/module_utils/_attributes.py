@@ -62,9 +62,9 @@ class FileAttributes:
             (defaults[index] if index < len(defaults) else None) if part == "_default" else part
             for index, part in enumerate(context)
         ]
-        found = {name: params.get(name) for name in ("mode", "owner", "group")}
-        found.update({name: params.get(name) for name in ("seuser", "serole", "setype", "selevel", "attributes")})
-        return dict(found, path=path, secontext=secontext)
+        arguments = {name: params.get(name) for name in ("mode", "owner", "group")}
+        arguments.update({name: params.get(name) for name in ("seuser", "serole", "setype", "selevel", "attributes")})
+        return dict(arguments, path=path, secontext=secontext)
 
     def set_fs_attributes_if_different(self, file_args, changed, diff=None, expand=True):
         """Give a file all attributes of `file_args`; tells whether something changed, then or before (`changed`)."""
@@ -168,10 +168,10 @@ class FileAttributes:
         if value is None:
             return {}
         letters = flags.letters(value)
-        found = {"attr_flags": letters, "attributes": format_attributes(letters)}
+        result = {"attr_flags": letters, "attributes": format_attributes(letters)}
         if include_version:
-            found["version"] = str(flags.read_version(to_native(path)) or 0)
-        return found
+            result["version"] = str(flags.read_version(to_native(path)) or 0)
+        return result
 
     def add_path_info(self, kwargs):
         """Add owner, mode, size and the like of the file that a result names as `path` or `dest`, if it is there."""

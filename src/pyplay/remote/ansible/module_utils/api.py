@@ -16,9 +16,9 @@ AUTH = {
 
 
 def _with(base, spec):
-    found = copy.deepcopy(base)
-    found.update(spec or {})
-    return found
+    merged = copy.deepcopy(base)
+    merged.update(spec or {})
+    return merged
 
 
 def rate_limit_argument_spec(spec=None):

@@ -245,10 +245,10 @@ class AnsibleModule(FileAttributes):
 
     def _load(self):
         """Take the arguments: the internal ones become attributes, the others `params`."""
-        given = load_arguments()
-        self.params = {name: value for name, value in given.items() if not name.startswith("_ansible_")}
+        arguments = load_arguments()
+        self.params = {name: value for name, value in arguments.items() if not name.startswith("_ansible_")}
         for name, (attribute, default) in PASS_VARS.items():
-            value = given.get("_ansible_" + name)
+            value = arguments.get("_ansible_" + name)
             if value is None:
                 if not hasattr(self, attribute) or name not in ("module_name", "no_log"):
                     setattr(self, attribute, default)
@@ -439,11 +439,13 @@ class AnsibleModule(FileAttributes):
         elif LACKS not in kwargs and _NO_LIBRARY.search(to_text(msg)):
             kwargs[LACKS] = ["library", _NO_LIBRARY.search(to_text(msg)).group(1)]
         current = sys.exc_info()[0]
-        given = kwargs.pop("exception", None)
-        if isinstance(given, BaseException):
-            kwargs["exception"] = "".join(traceback.format_exception(type(given), given, given.__traceback__))
-        elif given is not None:
-            kwargs["exception"] = given
+        exception = kwargs.pop("exception", None)
+        if isinstance(exception, BaseException):
+            kwargs["exception"] = "".join(
+                traceback.format_exception(type(exception), exception, exception.__traceback__)
+            )
+        elif exception is not None:
+            kwargs["exception"] = exception
         elif current is not None and current is not SystemExit:
             kwargs["exception"] = traceback.format_exc()
         if self._verbosity < TELLING:

@@ -71,10 +71,10 @@ class ParseResultDottedDict(dict):
 
 def generic_urlparse(parts):
     """Give the parts that `urlparse` found, with user name, password, host name and port."""
-    found = ParseResultDottedDict(parts._asdict())
+    parsed = ParseResultDottedDict(parts._asdict())
     for name in ("username", "password", "hostname", "port"):
-        found[name] = getattr(parts, name)
-    return found
+        parsed[name] = getattr(parts, name)
+    return parsed
 
 
 class Request:
@@ -134,13 +134,15 @@ class Request:
             return defaults[name]
         raise AttributeError("%r has no attribute %r" % (type(self).__name__, name))
 
-    def open(self, method, url, data=None, headers=None, last_mod_time=None, use_gssapi=False, cookies=None, **given):
+    def open(
+        self, method, url, data=None, headers=None, last_mod_time=None, use_gssapi=False, cookies=None, **overrides
+    ):
         """Give the answer, a stream with `headers` and `code`.
 
         Raises urllib's HTTPError and URLError, SSLValidationError, ConnectionError, ValueError.
         """
         options = dict(self.defaults)
-        options.update({name: value for name, value in given.items() if value is not None})
+        options.update({name: value for name, value in overrides.items() if value is not None})
         sent = dict(self.headers)
         sent.update(headers or {})
         if use_gssapi:

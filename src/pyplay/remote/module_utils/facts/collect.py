@@ -191,11 +191,11 @@ def collect(request: Request, root: object = None) -> dict:
         if name not in names:
             continue
         try:
-            found = gather(root, request)
+            gathered = gather(root, request)
         except Exception as error:  # one odd device must not hide all other facts
             request.warn("facts %r could not be gathered: %s: %s" % (name, type(error).__name__, error))
             continue
-        for key, value in found.items():
+        for key, value in gathered.items():
             facts[key if key.startswith(("facter_", "ohai_")) else "ansible_" + key] = value
     facts["gather_subset"] = subset
     facts["module_setup"] = True

@@ -92,10 +92,10 @@ def _other_system(root: Root, kernel: object) -> dict:
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     name, release = kernel.sysname, kernel.release
-    found = re.match(r"(\d+)\.(\d+)-(RELEASE|STABLE|CURRENT|RC\d*|BETA\d*|ALPHA\d*|PRERELEASE)", release)
-    if name == "FreeBSD" and found:
-        facts = _facts(name, "%s.%s" % found.groups()[:2], release, name)
-        facts["distribution_major_version"] = found.group(1)
+    match = re.match(r"(\d+)\.(\d+)-(RELEASE|STABLE|CURRENT|RC\d*|BETA\d*|ALPHA\d*|PRERELEASE)", release)
+    if name == "FreeBSD" and match:
+        facts = _facts(name, "%s.%s" % match.groups()[:2], release, name)
+        facts["distribution_major_version"] = match.group(1)
         return facts
     if name == "Darwin":
         version = (root.run(["sw_vers", "-productVersion"]) or release).strip()
@@ -108,13 +108,13 @@ def _without_os_release(root: Root) -> dict:
     import re  # noqa: PLC0415  # as above
 
     text = root.text("/etc/redhat-release") or root.text("/etc/system-release") or ""
-    found = re.match(r"(.+?) release ([\d.]+)(?: \(([^)]*)\))?", text)
-    if not found:
+    match = re.match(r"(.+?) release ([\d.]+)(?: \(([^)]*)\))?", text)
+    if not match:
         return {}
     kind = next(
         (key for word, key in (("Amazon", "amzn"), ("Red Hat", "rhel"), ("CentOS", "centos")) if word in text), ""
     )
-    return {"ID": kind, "NAME": found.group(1), "VERSION_ID": found.group(2), "VERSION": "(%s)" % found.group(3)}
+    return {"ID": kind, "NAME": match.group(1), "VERSION_ID": match.group(2), "VERSION": "(%s)" % match.group(3)}
 
 
 def _name(root: Root, release: dict) -> tuple:
@@ -149,8 +149,8 @@ def _version(root: Root, release: dict, name: str) -> str:
     if name == "CentOS":  # its os-release has the major number alone
         import re  # noqa: PLC0415  # as above
 
-        found = re.search(r"\d+\.\d+", root.text("/etc/centos-release", ""))
-        return found.group() if found else version
+        match = re.search(r"\d+\.\d+", root.text("/etc/centos-release", ""))
+        return match.group() if match else version
     if name == "Alpine":
         return root.text("/etc/alpine-release") or version or "NA"
     return version or "NA"
@@ -179,9 +179,9 @@ def _codename(root: Root, release: dict, name: str) -> str:
 
     for file in root.names("/etc"):
         if re.match(r"\w+[-_]release$", file) and file not in _UNNAMED:
-            found = re.search(r"\(([^)]+)\)", root.text("/etc/" + file, ""))
-            if found:
-                return found.group(1)
+            match = re.search(r"\(([^)]+)\)", root.text("/etc/" + file, ""))
+            if match:
+                return match.group(1)
     return "NA"
 
 
@@ -248,18 +248,20 @@ _OF_FAMILY = {"Suse": "zypper", "Archlinux": "pacman", "Alpine": "apk", "Gentoo"
 
 def package_manager(root: Root) -> dict:
     """Give the package manager that playbooks should use, `unknown` where none is known."""
-    found = [name for path, name in _MANAGERS if root.exists(path)]
+    managers = [name for path, name in _MANAGERS if root.exists(path)]
     family = collect(root)["os_family"]
     if family == "RedHat" and root.exists("/run/ostree-booted"):
         return {"pkg_mgr": "atomic_container"}
     if family == "Debian":
         return {"pkg_mgr": "apt"}
-    if "apt" in found and (family == "Altlinux" or (root.exists("/usr/bin/rpm") and not root.exists("/usr/bin/dpkg"))):
-        found[found.index("apt")] = "apt_rpm"
-    if "dnf" in found:
-        found[found.index("dnf")] = dnf = "dnf5" if root.leads_to("/usr/bin/dnf") == "dnf5" else "dnf"
+    if "apt" in managers and (
+        family == "Altlinux" or (root.exists("/usr/bin/rpm") and not root.exists("/usr/bin/dpkg"))
+    ):
+        managers[managers.index("apt")] = "apt_rpm"
+    if "dnf" in managers:
+        managers[managers.index("dnf")] = dnf = "dnf5" if root.leads_to("/usr/bin/dnf") == "dnf5" else "dnf"
         if family == "RedHat":
             return {"pkg_mgr": dnf}
-    if _OF_FAMILY.get(family) in found:
+    if _OF_FAMILY.get(family) in managers:
         return {"pkg_mgr": _OF_FAMILY[family]}
-    return {"pkg_mgr": found[0] if found else "unknown"}
+    return {"pkg_mgr": managers[0] if managers else "unknown"}

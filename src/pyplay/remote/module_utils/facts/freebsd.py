@@ -46,9 +46,9 @@ def _processor(root: Root) -> dict:
     for line in lines:
         if line.startswith("CPU: "):
             facts["processor"].append(line[len("CPU: ") :].strip())
-        found = re.search(r"Logical CPUs per core: (\d+)", line)
-        if found:
-            facts["processor_cores"] = found.group(1)
+        match = re.search(r"Logical CPUs per core: (\d+)", line)
+        if match:
+            facts["processor_cores"] = match.group(1)
     return facts
 
 
@@ -68,12 +68,12 @@ def _memory(root: Root) -> dict:
 
 def _devices(root: Root) -> dict:
     names = root.names("/dev")
-    found = {name: [] for name in names if _DISK.match(name)}
+    disks = {name: [] for name in names if _DISK.match(name)}
     for name in names:
         part = _SLICE.match(name)
-        if part and part.group(1) in found:
-            found[part.group(1)].append(name)
-    return found
+        if part and part.group(1) in disks:
+            disks[part.group(1)].append(name)
+    return disks
 
 
 def _is_mount(line: str) -> bool:
@@ -90,11 +90,11 @@ def _mount(root: Root, words: list, timeout: float) -> dict:
 def virtual(root: Root) -> dict:
     """Give what the host runs in."""
     guest = _GUESTS.get(sysctl(root, "kern.vm_guest"))
-    found = (["jails"] if sysctl(root, "security.jail.jailed") == "1" else []) + ([guest] if guest else [])
+    technologies = (["jails"] if sysctl(root, "security.jail.jailed") == "1" else []) + ([guest] if guest else [])
     return {
-        "virtualization_type": found[0] if found else "",
-        "virtualization_role": "guest" if found else "",
-        "virtualization_tech_guest": found,
+        "virtualization_type": technologies[0] if technologies else "",
+        "virtualization_role": "guest" if technologies else "",
+        "virtualization_tech_guest": technologies,
         "virtualization_tech_host": [],
     }
 
@@ -131,7 +131,7 @@ def _default(root: Root, family: str, words: list, interfaces: dict) -> dict:
 
 def _interfaces(text: str) -> dict:
     """Read what `ifconfig -a` prints."""
-    found = {}
+    interfaces = {}
     interface = {}
     for line in text.splitlines():
         words = line.split()
@@ -139,7 +139,7 @@ def _interfaces(text: str) -> dict:
             continue
         if not line[0].isspace():
             interface = _begin(line, words)
-            found[interface["device"]] = interface
+            interfaces[interface["device"]] = interface
         elif words[0] == "ether":
             interface["macaddress"], interface["type"] = words[1], "ether"
         elif words[0].startswith(("options=", "nd6")):
@@ -152,7 +152,7 @@ def _interfaces(text: str) -> dict:
             _media(interface, words)
         elif words[0] == "status:":
             interface["status"] = words[1]
-    return found
+    return interfaces
 
 
 def _begin(line: str, words: list) -> dict:
@@ -172,8 +172,8 @@ def _begin(line: str, words: list) -> dict:
 
 
 def _inside(line: str) -> list:
-    found = re.search(r"<([^>]*)>", line)
-    return found.group(1).split(",") if found else []
+    match = re.search(r"<([^>]*)>", line)
+    return match.group(1).split(",") if match else []
 
 
 def _inet(words: list) -> dict:

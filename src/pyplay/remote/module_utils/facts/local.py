@@ -7,9 +7,9 @@ from pyplay.remote.module_utils.facts.root import Root
 
 def collect(root: Root, directory: str, warn: object) -> dict:
     """Give {file's name: content} for the `*.fact` files of `directory`; `warn(text)` is told of broken ones."""
-    found = {}
+    facts = {}
     if not directory:
-        return {"local": found}
+        return {"local": facts}
     for name in root.names(directory):
         if not name.endswith(".fact"):
             continue
@@ -21,11 +21,11 @@ def collect(root: Root, directory: str, warn: object) -> dict:
             else:
                 with open(path, "rb") as stream:
                     text = stream.read().decode("utf-8")
-            found[key] = parse(text)
+            facts[key] = parse(text)
         except (OSError, ValueError) as error:
-            found[key] = "the fact file %s cannot be used: %s" % (path, error)
-            warn(found[key])
-    return {"local": found}
+            facts[key] = "the fact file %s cannot be used: %s" % (path, error)
+            warn(facts[key])
+    return {"local": facts}
 
 
 def _run(path: str) -> str:

@@ -11,14 +11,14 @@ TABLE_LOCAL, TYPE_LOCAL = 255, 2
 
 def attributes(data: bytes) -> dict:
     """Split a row of attributes: {type: payload}."""
-    found = {}
+    by_type = {}
     while len(data) >= 4:
         size, kind = struct.unpack_from("=HH", data)
         if size < 4:
             break
-        found[kind & 0x3FFF] = data[4:size]
+        by_type[kind & 0x3FFF] = data[4:size]
         data = data[(size + 3) & ~3 :]
-    return found
+    return by_type
 
 
 class Netlink:
@@ -72,11 +72,11 @@ class Netlink:
         rows = []
         for body in self.ask(GETROUTE, struct.pack("=BBBBBBBBI", family, 0, 0, 0, TABLE_LOCAL, 0, 0, TYPE_LOCAL, 0)):
             prefix, table, kind = body[1], body[4], body[7]
-            found = attributes(body[12:])
-            if 15 in found:
-                table = struct.unpack("=I", found[15])[0]
-            if table == TABLE_LOCAL and kind == TYPE_LOCAL and 1 in found:
-                rows.append((found[1], prefix))
+            by_type = attributes(body[12:])
+            if 15 in by_type:
+                table = struct.unpack("=I", by_type[15])[0]
+            if table == TABLE_LOCAL and kind == TYPE_LOCAL and 1 in by_type:
+                rows.append((by_type[1], prefix))
         return rows
 
     def route_to(self, family: int, destination: bytes) -> dict:

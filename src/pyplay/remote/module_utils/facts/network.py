@@ -46,7 +46,7 @@ def _interface_names(root: Root) -> list:
 
 def _interface(root: Root, name: str) -> dict:
     base = "/sys/class/net/" + name
-    found = {"device": name}
+    interface = {"device": name}
 
     def number(file: str) -> object:
         text = root.text("%s/%s" % (base, file), "")
@@ -54,51 +54,51 @@ def _interface(root: Root, name: str) -> dict:
 
     address = root.text(base + "/address", "")
     if address and address != "00:00:00:00:00:00":
-        found["macaddress"] = address
+        interface["macaddress"] = address
     mtu = number("mtu")
     if mtu is not None:
-        found["mtu"] = mtu
-    found["active"] = root.text(base + "/operstate", "") != "down"
+        interface["mtu"] = mtu
+    interface["active"] = root.text(base + "/operstate", "") != "down"
     hardware = root.exists(base + "/device")
     if hardware and root.exists(base + "/device/driver/module"):
-        found["module"] = root.leads_to(base + "/device/driver/module") or "module"
-    found["type"] = _TYPES.get(root.text(base + "/type", ""), "unknown")
+        interface["module"] = root.leads_to(base + "/device/driver/module") or "module"
+    interface["type"] = _TYPES.get(root.text(base + "/type", ""), "unknown")
     if root.exists(base + "/bridge"):
-        found["type"] = "bridge"
-        found["interfaces"] = root.names(base + "/brif")
-        found["stp"] = root.text(base + "/bridge/stp_state") == "1"
+        interface["type"] = "bridge"
+        interface["interfaces"] = root.names(base + "/brif")
+        interface["stp"] = root.text(base + "/bridge/stp_state") == "1"
         if root.text(base + "/bridge/bridge_id"):
-            found["id"] = root.text(base + "/bridge/bridge_id")
+            interface["id"] = root.text(base + "/bridge/bridge_id")
     if root.exists(base + "/bonding"):
-        _bonding(root, base, found)
+        _bonding(root, base, interface)
     if root.exists(base + "/bonding_slave"):
         for key in ("perm_hwaddr", "perm_macaddress"):
             permanent = root.text("%s/bonding_slave/%s" % (base, key))
             if permanent:
-                found["perm_macaddress"] = permanent
+                interface["perm_macaddress"] = permanent
     if hardware:
-        found["pciid"] = root.leads_to(base + "/device") or "device"
+        interface["pciid"] = root.leads_to(base + "/device") or "device"
     speed = number("speed")
     if speed is not None:
-        found["speed"] = speed
+        interface["speed"] = speed
     flags = root.text(base + "/flags", "0x0")
-    found["promisc"] = bool(int(flags, 16) & 0x100)
-    return found
+    interface["promisc"] = bool(int(flags, 16) & 0x100)
+    return interface
 
 
-def _bonding(root: Root, base: str, found: dict) -> None:
+def _bonding(root: Root, base: str, interface: dict) -> None:
     def value(file: str) -> str:
         return root.text("%s/bonding/%s" % (base, file), "")
 
-    found["type"] = "bonding"
-    found["slaves"] = value("slaves").split()
-    found["mode"] = (value("mode").split() or [""])[0]
-    found["miimon"] = (value("miimon").split() or [""])[0]
-    found["lacp_rate"] = (value("lacp_rate").split() or [""])[0]
+    interface["type"] = "bonding"
+    interface["slaves"] = value("slaves").split()
+    interface["mode"] = (value("mode").split() or [""])[0]
+    interface["miimon"] = (value("miimon").split() or [""])[0]
+    interface["lacp_rate"] = (value("lacp_rate").split() or [""])[0]
     primary = value("primary")
     if primary:
-        found["primary"] = primary
-        found["all_slaves_active"] = value("all_slaves_active") == "1"
+        interface["primary"] = primary
+        interface["all_slaves_active"] = value("all_slaves_active") == "1"
 
 
 def _spell(data: bytes) -> str:
@@ -108,17 +108,17 @@ def _spell(data: bytes) -> str:
 def _addresses(netlink: Netlink, interfaces: dict, indices: dict, facts: dict) -> dict:
     """Note the addresses of all interfaces; gives them by address, those of IPv4 with the `alias` they stand under."""
     known = {}
-    for index, family, prefix, flags, scope, found in netlink.addresses():
+    for index, family, prefix, flags, scope, attributes in netlink.addresses():
         name = indices.get(str(index))
         if name is None:
             continue
         if family == _socket.AF_INET:
-            entry = _ipv4(interfaces, name, prefix, flags, found)
+            entry = _ipv4(interfaces, name, prefix, flags, attributes)
             known[entry["address"]] = entry
             if not entry["address"].startswith("127."):
                 facts["all_ipv4_addresses"].append(entry["address"])
         elif family == _socket.AF_INET6:
-            address = _spell(found.get(2) or found[1])
+            address = _spell(attributes.get(2) or attributes[1])
             entry = {"address": address, "prefix": str(prefix), "scope": _SCOPES.get(scope, str(scope))}
             interfaces[name].setdefault("ipv6", []).append(entry)
             known[address] = entry
@@ -127,19 +127,19 @@ def _addresses(netlink: Netlink, interfaces: dict, indices: dict, facts: dict) -
     return known
 
 
-def _ipv4(interfaces: dict, name: str, prefix: int, flags: int, found: dict) -> dict:
+def _ipv4(interfaces: dict, name: str, prefix: int, flags: int, attributes: dict) -> dict:
     """Note an address of IPv4 at its interface, or at what its label names: eth0:1 is listed as eth0_1."""
-    address = _spell(found.get(2) or found[1])
+    address = _spell(attributes.get(2) or attributes[1])
     mask = (0xFFFFFFFF << (32 - prefix)) & 0xFFFFFFFF
     network = struct.unpack("!I", _socket.inet_aton(address))[0] & mask
     entry = {
         "address": address,
-        "broadcast": _spell(found[4]) if 4 in found else "",
+        "broadcast": _spell(attributes[4]) if 4 in attributes else "",
         "netmask": _spell(struct.pack("!I", mask)),
         "network": _spell(struct.pack("!I", network)),
         "prefix": str(prefix),
     }
-    alias = found[3].rstrip(b"\0").decode("ascii", "replace") if 3 in found else name
+    alias = attributes[3].rstrip(b"\0").decode("ascii", "replace") if 3 in attributes else name
     label = alias.replace(":", "_")
     if flags & _SECONDARY:
         for owner in (name,) if label == name else (name, label):

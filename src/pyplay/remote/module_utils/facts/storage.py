@@ -20,22 +20,22 @@ def human(size: float) -> str:
 
 def device_links(root: Root) -> dict:
     """Give for every device the names that udev gave it, and who is built upon it."""
-    found = {kind: _named(root, directory) for kind, directory in _LINKS}
-    found["masters"] = {}
+    links = {kind: _named(root, directory) for kind, directory in _LINKS}
+    links["masters"] = {}
     for device in root.names("/sys/block"):
         for slave in root.names("/sys/block/%s/slaves" % device):
-            found["masters"].setdefault(slave, []).append(device)
-    return found
+            links["masters"].setdefault(slave, []).append(device)
+    return links
 
 
 def _named(root: Root, directory: str) -> dict:
     """Give for every device its names in a directory of udev's."""
-    found = {}
+    names = {}
     for name in root.names("/dev/disk/" + directory):
         target = root.leads_to("/dev/disk/%s/%s" % (directory, name))
         if target:
-            found.setdefault(target, []).append(name)
-    return found
+            names.setdefault(target, []).append(name)
+    return names
 
 
 def _of(links: dict, device: str) -> dict:
@@ -173,7 +173,7 @@ def decode_octal(text: str) -> str:
         return text
     import re  # noqa: PLC0415  # it takes a host 4 ms to load, and few paths have escapes
 
-    return re.sub(r"\\([0-7]{3})", lambda found: chr(int(found.group(1), 8)), text)
+    return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match.group(1), 8)), text)
 
 
 def read_mounts(root: Root) -> list:
@@ -188,12 +188,12 @@ def read_mounts(root: Root) -> list:
 
 def bind_mounts(root: Root) -> set:
     """Give the mount points that show a part of a file system (its root is not /)."""
-    found = set()
+    points = set()
     for line in root.lines("/proc/self/mountinfo"):
         words = line.split(" ")
         if len(words) > 6 and words[3] != "/":
-            found.add(decode_octal(words[4]))
-    return found
+            points.add(decode_octal(words[4]))
+    return points
 
 
 def mounts(root: Root, timeout: float) -> dict:
@@ -203,7 +203,7 @@ def mounts(root: Root, timeout: float) -> dict:
     """
     named = _named(root, "by-uuid")
     binds = bind_mounts(root)
-    found = {}  # by mount point: of several mounts over each other the last one is seen
+    by_point = {}  # by mount point: of several mounts over each other the last one is seen
     for device, path, kind, options, dump, passno in read_mounts(root):
         if (not device.startswith(("/", "\\")) and ":/" not in device) or kind == "none":
             continue
@@ -223,8 +223,8 @@ def mounts(root: Root, timeout: float) -> dict:
             entry.update(_patient(path, timeout))
         else:
             entry.update(usage(path))
-        found[path] = entry
-    return {"mounts": list(found.values())}
+        by_point[path] = entry
+    return {"mounts": list(by_point.values())}
 
 
 def _patient(path: str, timeout: float) -> dict:

@@ -44,10 +44,10 @@ def _full_name() -> str:
 
     name = _socket.gethostname()
     try:
-        found, others, _ = _socket.gethostbyaddr(os.fsencode(name))  # text would have Python load all of IDNA
+        canonical, others, _ = _socket.gethostbyaddr(os.fsencode(name))  # text would have Python load all of IDNA
     except OSError:
         return name
-    return next((each for each in [found] + others if "." in each), found)
+    return next((each for each in [canonical] + others if "." in each), canonical)
 
 
 def user(root: Root) -> dict:  # noqa: ARG001
@@ -336,8 +336,8 @@ def iscsi(root: Root) -> dict:
 
 def fibre(root: Root) -> dict:
     """Give the names of fibre channel ports."""
-    found = [root.text("/sys/class/fc_host/%s/port_name" % name) for name in root.names("/sys/class/fc_host")]
-    return {"fibre_channel_wwn": [name.replace("0x", "", 1) for name in found if name is not None]}
+    ports = [root.text("/sys/class/fc_host/%s/port_name" % name) for name in root.names("/sys/class/fc_host")]
+    return {"fibre_channel_wwn": [name.replace("0x", "", 1) for name in ports if name is not None]}
 
 
 def nvme(root: Root) -> dict:

@@ -63,42 +63,42 @@ class Found:
 
 def collect(root: Root) -> dict:
     """Give the virtualization facts."""
-    found = Found()
-    _container(root, found)
-    _xen(root, found)
-    _machine(root, found)
-    _hypervisor(root, found)
+    evidence = Found()
+    _container(root, evidence)
+    _xen(root, evidence)
+    _machine(root, evidence)
+    _hypervisor(root, evidence)
     return {
-        "virtualization_type": found.kind or "NA",
-        "virtualization_role": found.role or "NA",
-        "virtualization_tech_guest": found.guest,
-        "virtualization_tech_host": found.host,
+        "virtualization_type": evidence.kind or "NA",
+        "virtualization_role": evidence.role or "NA",
+        "virtualization_tech_guest": evidence.guest,
+        "virtualization_tech_host": evidence.host,
     }
 
 
-def _container(root: Root, found: Found) -> None:
+def _container(root: Root, evidence: Found) -> None:
     if root.exists("/.dockerenv") or root.exists("/.dockerinit"):
-        found.add_guest("docker", "container")
+        evidence.add_guest("docker", "container")
     groups = root.text("/proc/1/cgroup", "")
     if "/docker/" in groups or any(_is_docker_scope(name) for name in groups.split("/")):
-        found.add_guest("docker", "container")
+        evidence.add_guest("docker", "container")
     if "/lxc/" in groups or "/machine.slice/machine-lxc/" in groups or "/lxc/" in root.text("/proc/self/cgroup", ""):
-        found.add_guest("lxc", "container")
+        evidence.add_guest("lxc", "container")
     if root.exists("/proc/vz") and not root.exists("/proc/lve"):
         if root.exists("/proc/bc"):
-            found.add_host("openvz")
+            evidence.add_host("openvz")
         else:
-            found.add_guest("openvz", "container")
+            evidence.add_guest("openvz", "container")
     for word in root.text("/proc/1/environ", "").split("\0"):
         name, _, value = word.partition("=")
         if name == "container" and value:
             kind = "lxc" if value.startswith("lxc") else value
-            found.add_guest(kind if kind in ("lxc", "podman") else "container", "container")
+            evidence.add_guest(kind if kind in ("lxc", "podman") else "container", "container")
     kind = root.text("/run/systemd/container", "")
     if kind:
-        found.add_guest(kind if kind in ("lxc", "podman", "docker", "systemd-nspawn") else "container", "container")
+        evidence.add_guest(kind if kind in ("lxc", "podman", "docker", "systemd-nspawn") else "container", "container")
     if root.exists("/run/.containerenv"):
-        found.add_guest("podman", "container")
+        evidence.add_guest("podman", "container")
 
 
 def _is_docker_scope(name: str) -> bool:
@@ -107,55 +107,55 @@ def _is_docker_scope(name: str) -> bool:
     return name.startswith("docker-") and ".scope" in name and bool(number) and not number.strip("0123456789abcdef")
 
 
-def _xen(root: Root, found: Found) -> None:
+def _xen(root: Root, evidence: Found) -> None:
     if not root.exists("/proc/xen"):
         return
     if "control_d" in root.text("/proc/xen/capabilities", ""):
-        found.add_host("xen")
+        evidence.add_host("xen")
     else:
-        found.add_guest("xen")
+        evidence.add_guest("xen")
 
 
-def _machine(root: Root, found: Found) -> None:
+def _machine(root: Root, evidence: Found) -> None:
     def dmi(name: str) -> str:
         return root.text("/sys/devices/virtual/dmi/id/" + name, "")
 
     product, vendor, bios = dmi("product_name"), dmi("sys_vendor"), dmi("bios_vendor")
     for text, kind in _BY_PRODUCT:
         if product == text or (text == "VirtualBox" and text in product):
-            found.add_guest(kind)
+            evidence.add_guest(kind)
     if "VMware" in product or "VMware" in vendor:
-        found.add_guest("VMware")
+        evidence.add_guest("VMware")
     if bios == "Xen":
-        found.add_guest("xen")
+        evidence.add_guest("xen")
     if bios == "innotek GmbH":
-        found.add_guest("virtualbox")
+        evidence.add_guest("virtualbox")
     if bios in ("Amazon EC2", "DigitalOcean", "Hetzner"):
-        found.add_guest("kvm")
+        evidence.add_guest("kvm")
     if "Microsoft Corporation" in vendor and "Virtual Machine" in product:
-        found.add_guest("VirtualPC")
+        evidence.add_guest("VirtualPC")
     for text, kind in _BY_VENDOR:
         if vendor == text:
-            found.add_guest(kind)
+            evidence.add_guest(kind)
     if "OpenStack" in vendor:
-        found.add_guest("openstack")
+        evidence.add_guest("openstack")
     info = root.text("/proc/cpuinfo", "")
     for key, word, kinds in _BY_CPU:
         if word in info and any(line.startswith(key) and word in line for line in info.splitlines()):
-            found.add_guest(*kinds)
+            evidence.add_guest(*kinds)
     for line in root.lines("/proc/self/status"):
         key, _, number = line.partition(":")
         if key == "VxID" and number.strip() == "0":
-            found.add_host("linux_vserver")
+            evidence.add_host("linux_vserver")
         elif key == "VxID":
-            found.add_guest("linux_vserver")
+            evidence.add_guest("linux_vserver")
 
 
-def _hypervisor(root: Root, found: Found) -> None:
+def _hypervisor(root: Root, evidence: Found) -> None:
     names = {line.split(" ")[0] for line in root.lines("/proc/modules")}
     if "kvm" in names or root.exists("/dev/kvm"):
-        found.add_host("kvm")
+        evidence.add_host("kvm")
     if "vboxdrv" in names:
-        found.add_host("virtualbox")
-    if "virtio" in names and not found.kind:
-        found.add_guest("kvm")
+        evidence.add_host("virtualbox")
+    if "virtio" in names and not evidence.kind:
+        evidence.add_guest("kvm")

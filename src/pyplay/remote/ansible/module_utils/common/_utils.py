@@ -3,10 +3,10 @@
 
 def get_all_subclasses(cls):
     """Give all classes below `cls`, at any depth."""
-    found = set()
+    subclasses = set()
     waiting = [cls]
     while waiting:
-        below = [child for child in waiting.pop().__subclasses__() if child not in found]
-        found.update(below)
+        below = [child for child in waiting.pop().__subclasses__() if child not in subclasses]
+        subclasses.update(below)
         waiting += below
-    return found
+    return subclasses

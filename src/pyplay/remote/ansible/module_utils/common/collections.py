@@ -89,7 +89,7 @@ def count(seq):
     """Give how often each item is there."""
     if not is_iterable(seq):
         raise TypeError("%r has no items to be counted" % (seq,))
-    found = {}
+    counts = {}
     for item in seq:
-        found[item] = found.get(item, 0) + 1
-    return found
+        counts[item] = counts.get(item, 0) + 1
+    return counts

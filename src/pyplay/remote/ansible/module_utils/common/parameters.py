@@ -132,7 +132,7 @@ def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprec
 
     (option, alias) is added to `alias_warnings` where both are given, deprecated aliases to `alias_deprecations`.
     """
-    found = {}
+    canonical = {}
     for name, option in argument_spec.items():
         aliases = option.get("aliases")
         if aliases is not None and (isinstance(aliases, (str, bytes)) or not isinstance(aliases, Sequence)):
@@ -140,7 +140,7 @@ def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprec
         if option.get("default") is not None and option.get("required"):
             raise ValueError("option %r is required and has a default" % name)
         for alias in aliases or ():
-            found[alias] = name
+            canonical[alias] = name
             if alias in parameters:
                 if name in parameters and alias_warnings is not None:
                     alias_warnings.append((name, alias))
@@ -148,7 +148,7 @@ def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprec
         for entry in option.get("deprecated_aliases") or ():
             if entry.get("name") in parameters and alias_deprecations is not None:
                 alias_deprecations.append(entry)
-    return found
+    return canonical
 
 
 # -- secrets --------------------------------------------------------------------------------------------------------

@@ -20,21 +20,21 @@ def os_release_info():
 
 
 def _parse(text):
-    found = {}
+    values = {}
     for line in text.splitlines():
         key, equals, value = line.strip().partition("=")
         if equals and not key.startswith("#"):
             try:
-                found[key.lower()] = " ".join(shlex.split(value))
+                values[key.lower()] = " ".join(shlex.split(value))
             except ValueError:
-                found[key.lower()] = value
-    if "version_codename" not in found:
-        match = re.search(r"\((\D+)\)|,\s*(\D+)", found.get("version", ""))
+                values[key.lower()] = value
+    if "version_codename" not in values:
+        match = re.search(r"\((\D+)\)|,\s*(\D+)", values.get("version", ""))
         if match:
-            found["codename"] = (match.group(1) or match.group(2)).strip()
+            values["codename"] = (match.group(1) or match.group(2)).strip()
     else:
-        found["codename"] = found["version_codename"]
-    return found
+        values["codename"] = values["version_codename"]
+    return values
 
 
 def os_release_attr(attribute):
@@ -74,10 +74,10 @@ def name(pretty=False):
 def version(pretty=False, best=False):
     """Give the version, the longest that is known with `best`, with the code name where `pretty`."""
     info = os_release_info()
-    found = [info.get("version_id", ""), distro_release_info().get("version_id", "")]
+    versions = [info.get("version_id", ""), distro_release_info().get("version_id", "")]
     if info.get("id") == "debian":
-        found.append(_debian_version())
-    chosen = max(found, key=lambda text: text.count(".")) if best else next(filter(None, found), "")
+        versions.append(_debian_version())
+    chosen = max(versions, key=lambda text: text.count(".")) if best else next(filter(None, versions), "")
     return "%s (%s)" % (chosen, codename()) if pretty and codename() else chosen
 
 

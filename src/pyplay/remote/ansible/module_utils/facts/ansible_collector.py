@@ -13,10 +13,10 @@ class AnsibleFactCollector(BaseFactCollector):
 
     def collect(self, module=None, collected_facts=None):
         """Give all facts."""
-        found = {}
+        gathered = {}
         for collector in self.collectors:
-            found.update(collector.collect_with_namespace(module=module, collected_facts=found))
-        return found
+            gathered.update(collector.collect_with_namespace(module=module, collected_facts=gathered))
+        return gathered
 
 
 def get_ansible_collector(

@@ -25,10 +25,10 @@ class BaseFactCollector:
 
     def collect_with_namespace(self, module=None, collected_facts=None):
         """Give the facts under the names that the namespace gives them."""
-        found = self.collect(module=module, collected_facts=collected_facts)
+        gathered = self.collect(module=module, collected_facts=collected_facts)
         if self.namespace is None:
-            return found
-        return {self.namespace.transform(name): value for name, value in found.items()}
+            return gathered
+        return {self.namespace.transform(name): value for name, value in gathered.items()}
 
     def collect(self, module=None, collected_facts=None):
         """Give the facts."""

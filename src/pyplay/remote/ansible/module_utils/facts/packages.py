@@ -29,12 +29,12 @@ class PkgMgr(metaclass=ABCMeta):
 
     def get_packages(self):
         """Give the packages by name, a list for each since there may be several versions."""
-        found = {}
+        by_name = {}
         for package in self.list_installed():
             about = self.get_package_details(package)
             about.setdefault("source", type(self).__name__.lower())
-            found.setdefault(about["name"], []).append(about)
-        return found
+            by_name.setdefault(about["name"], []).append(about)
+        return by_name
 
 
 class LibMgr(PkgMgr):
@@ -74,9 +74,9 @@ class RespawningLibMgr(LibMgr):
                 get_bin_path(name)
             except ValueError:
                 continue
-            found = None if has_respawned() else probe_interpreters_for_module(self.INTERPRETERS, self.LIB)
-            if found:
-                respawn_module(found)
+            interpreter = None if has_respawned() else probe_interpreters_for_module(self.INTERPRETERS, self.LIB)
+            if interpreter:
+                respawn_module(interpreter)
             if not handle_exceptions:
                 raise Exception("%s is there, the Python library %s is not" % (name, self.LIB))  # noqa: TRY002
         return False

@@ -57,17 +57,17 @@ class _Moves(ModuleType):
     def __getattr__(self, name):
         """Give a module of the library by the name that six has for it."""
         if name in _LIBRARY:
-            found = import_module(_LIBRARY[name])
+            module = import_module(_LIBRARY[name])
         elif name in _MEMBERS:
-            found = getattr(import_module(_MEMBERS[name][0]), _MEMBERS[name][1])
+            module = getattr(import_module(_MEMBERS[name][0]), _MEMBERS[name][1])
         elif name == "urllib":
             for part in ("error", "parse", "request", "response", "robotparser"):
                 import_module("urllib." + part)
-            found = import_module("urllib")
+            module = import_module("urllib")
         else:
             raise AttributeError("module %r has no attribute %r" % (__name__, name))
-        setattr(self, name, found)
-        return found
+        setattr(self, name, module)
+        return module
 
 
 sys.modules[__name__].__class__ = _Moves
