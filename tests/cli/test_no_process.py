@@ -36,7 +36,7 @@ BROKEN = """
     from pyplay.workers.processes import worker_setup as founding
     def found(*_):
         raise ZeroDivisionError("a bug")
-    founding.found = found
+    founding.set_up = found
 """
 CORES = len(os.sched_getaffinity(0))
 

@@ -103,7 +103,7 @@ def test_a_lost_host_comes_back(apart: Any) -> None:
         strategy="free",
     )
     assert [t for t, h in apart.pool.order if h == "a"] == ["x", "y"]
-    assert not apart.batch.context.roll.unreachable
+    assert not apart.batch.context.failed_hosts.unreachable
 
 
 @pytest.mark.parametrize("strategy", ["free", "host_pinned"])

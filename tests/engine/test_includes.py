@@ -138,7 +138,7 @@ def test_a_missing_file_is_fatal_where_errors_are(stage: Any, include_call: Any)
     plan = {"inc": {"a": ["nope.yml"]}}
     stage.run([stage.build.include("inc", any_errors_fatal=True), "never"], "a b", includes(stage, include_call, plan))
     assert stage.trace == ["inc:ab"]
-    assert stage.batch.context.roll.failed == {"a", "b"}
+    assert stage.batch.context.failed_hosts.failed == {"a", "b"}
 
 
 def test_the_label_of_the_loop_stands_for_the_item(stage: Any, include_call: Any) -> None:

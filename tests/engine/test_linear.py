@@ -26,7 +26,7 @@ def test_a_failed_host_leaves_and_the_others_go_on(stage: Any) -> None:
     stage.run(["one", "two", "three"], "a b c", failing("two:b"))
     assert stage.trace == ["one:abc", "two:abc", "three:ac"]
     assert stage.figures("b") == "ok=1 failed=1"
-    assert stage.batch.context.roll.exit_code == 2
+    assert stage.batch.context.failed_hosts.exit_code == 2
 
 
 def test_a_host_in_rescue_is_not_on_the_current_task(stage: Any) -> None:
@@ -34,7 +34,7 @@ def test_a_host_in_rescue_is_not_on_the_current_task(stage: Any) -> None:
     stage.run([block, "after"], "a b", failing("try:a"))
     assert stage.trace == ["try:ab", "more:b", "mend:a", "end:ab", "after:ab"]
     assert stage.figures("a") == "ok=3 rescued=1"
-    assert stage.batch.context.roll.exit_code == 0
+    assert stage.batch.context.failed_hosts.exit_code == 0
 
 
 def test_a_rescue_that_begins_with_a_block_counts_as_rescued(stage: Any) -> None:
@@ -64,7 +64,7 @@ def test_an_unreachable_host_is_set_aside(stage: Any) -> None:
     stage.run([block, "after"], "a b", lambda host, task: "unreachable" if (task.name, host) == ("try", "a") else "ok")
     assert stage.trace == ["try:ab", "after:b"]
     assert stage.figures("a") == "unreachable=1"
-    assert stage.batch.context.roll.exit_code == 4
+    assert stage.batch.context.failed_hosts.exit_code == 4
 
 
 def test_ignored_failures_count_as_ok_and_ignored(stage: Any) -> None:
@@ -103,7 +103,7 @@ class TestRunOnce:
     def test_its_failure_is_one_of_all(self, stage: Any) -> None:
         stage.run([stage.build.task("once", run_once=True), "never"], "a b", failing("once:a"))
         assert stage.trace == ["once:a"]
-        assert stage.batch.context.roll.failed == {"a", "b"}
+        assert stage.batch.context.failed_hosts.failed == {"a", "b"}
 
     def test_every_host_rescues_its_failure(self, stage: Any) -> None:
         block = stage.build.block(stage.build.task("once", run_once=True), rescue=["mend"])
@@ -135,7 +135,7 @@ class TestAnyErrorsFatal:
     def test_one_failure_fails_all(self, stage: Any) -> None:
         stage.run([stage.build.task("t", any_errors_fatal=True), "never"], "a b c", failing("t:b"))
         assert stage.trace == ["t:abc"]
-        assert stage.batch.context.roll.failed == {"a", "b", "c"}
+        assert stage.batch.context.failed_hosts.failed == {"a", "b", "c"}
         assert stage.figures("a") == "ok=1"
 
     def test_all_go_to_the_rescue(self, stage: Any) -> None:
@@ -148,7 +148,7 @@ class TestAnyErrorsFatal:
         block = stage.build.block(stage.build.task("t", any_errors_fatal=True), always=["end"])
         stage.run([block, "never"], "a b", failing("t:a"))
         assert stage.trace == ["t:ab", "end:ab"]
-        assert stage.batch.context.roll.failed == {"a", "b"}
+        assert stage.batch.context.failed_hosts.failed == {"a", "b"}
 
     def test_an_unreachable_host_is_fatal_too(self, stage: Any) -> None:
         stage.run(
@@ -169,7 +169,7 @@ class TestMaxFailPercentage:
         stage.run(["g", block], "a b c", failing("g:a"), max_fail_percentage=30)
         assert stage.trace == ["g:abc"]
         assert ("no hosts remaining",) in stage.kept.events
-        assert stage.batch.context.roll.failed == {"a", "b", "c"}
+        assert stage.batch.context.failed_hosts.failed == {"a", "b", "c"}
 
     def test_rescued_failures_do_not_count(self, stage: Any) -> None:
         stage.run([stage.build.block("f", rescue=["mend"]), "after"], "a b", failing("f:a"), max_fail_percentage=0)

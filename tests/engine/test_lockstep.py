@@ -106,7 +106,7 @@ def test_every_host_visits_what_the_reference_visits(
         except _Failure:
             failed = True
         assert [name for name, where in stage.pool.order if where == host] == expected
-        assert (host in stage.batch.context.roll.failed) == failed
+        assert (host in stage.batch.context.failed_hosts.failed) == failed
     if strategy == "linear":
         rounds = [work.task_id for work in stage.pool.rounds]
         assert len(rounds) == len(set(rounds)), "all hosts of a task are in one round"

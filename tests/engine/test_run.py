@@ -44,7 +44,7 @@ def playbook(stage: Any) -> Callable[..., int]:
             )
         stage.terminal.answers = list(answers)
         context = stage.context(script)
-        stage.roll, stage.stats = context.roll, context.stats
+        stage.failed_hosts, stage.stats = context.failed_hosts, context.stats
         return PlaybookRun(context).run([("site.yml", made)])
 
     return run

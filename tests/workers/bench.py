@@ -35,7 +35,7 @@ from pyplay.workers.lookahead.guard import refuse_ahead, refuse_outside
 from pyplay.workers.lookahead.items import LoopGate
 from pyplay.workers.processes.foretelling_pool import ForetellingPool
 from pyplay.workers.processes.inherited import WorkerSetup
-from pyplay.workers.processes.shared_tasks import Known
+from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.processes.zygote import Zygote
 from pyplay.workers.task.context import TaskContext
@@ -51,7 +51,7 @@ _RENAMED = {"async": "async_seconds"}
 
 
 @dataclass
-class Means:
+class HostServices:
     """What `TaskRemote` goes with."""
 
     connections: Connections
@@ -134,7 +134,7 @@ class Bench:
             await asyncio.sleep(0)
 
         connections = Connections(Connector(), start_runner)
-        means = Means(connections, self.builder)
+        means = HostServices(connections, self.builder)
         context = TaskContext(
             options=self.options, settings=self.settings, variables=self, vault=None, plays={1: self.play}, evaluator=Evaluator(),
             remote=lambda request: TaskRemote(request, context, means),
@@ -219,7 +219,7 @@ def setup_of(bench: Bench, tasks: dict[int, Task], **more: Any) -> WorkerSetup:
     """Give what workers inherit, made of a bench."""
     return WorkerSetup(
         options=bench.options, settings=bench.settings, variables=bench, environment=bench.environment,
-        known=Known(tasks, {1: bench.play}, PickleCodec()), search=bench.builder.search, log=None, **more,
+        known=SharedTasks(tasks, {1: bench.play}, PickleCodec()), search=bench.builder.search, log=None, **more,
     )  # fmt: skip
 
 
@@ -236,4 +236,14 @@ def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> Worke
     return pool
 
 
-__all__ = ["Bench", "Means", "NoTerminal", "PickleCodec", "Trusted", "make_task", "setup_of", "started", "task_of"]
+__all__ = [
+    "Bench",
+    "HostServices",
+    "NoTerminal",
+    "PickleCodec",
+    "Trusted",
+    "make_task",
+    "setup_of",
+    "started",
+    "task_of",
+]

@@ -17,7 +17,7 @@ from pyplay.variables.store import Store
 from pyplay.workers.contract.executor import WorkerLost
 from pyplay.workers.contract.messages import Round, TaskResult
 from pyplay.workers.processes.inherited import WorkerSetup
-from pyplay.workers.processes.shared_tasks import Known
+from pyplay.workers.processes.shared_tasks import SharedTasks
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -46,7 +46,7 @@ class Run:
             Store(inventory, log=LogReader(self.log.fd)),
             environment=bench.environment,
         )
-        known = Known(tasks, {1: self.play}, Codec([self.play], [], tasks.values()))
+        known = SharedTasks(tasks, {1: self.play}, Codec([self.play], [], tasks.values()))
         setup = WorkerSetup(
             options=bench.options, settings=bench.settings, variables=variables, environment=bench.environment, known=known,
             search=bench.builder.search, log=self.log.fd,

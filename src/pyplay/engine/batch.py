@@ -101,12 +101,12 @@ class Batch:
     def _drop_failed(self, hosts: Iterable[str]) -> None:
         for host in hosts:
             if self.iterator.failed(host) and host not in self._forgiven:
-                self.context.roll.failed.add(host)
+                self.context.failed_hosts.failed.add(host)
                 self.live.pop(host, None)
 
     def set_aside(self, host: str) -> None:
         """Let `host` take no part any more: it cannot be reached."""
-        self.context.roll.unreachable.add(host)
+        self.context.failed_hosts.unreachable.add(host)
         self._left.add(host)
         self.live.pop(host, None)
 
@@ -143,21 +143,21 @@ class Batch:
         One that is in an `always` goes on behind its block, too.
         """
         self.iterator.forgive(self.live)
-        lost = self.context.roll.unreachable.copy()
+        lost = self.context.failed_hosts.unreachable.copy()
         self._forgiven |= self._fallen
-        self.context.roll.clear()
+        self.context.failed_hosts.clear()
         self.live = {host: None for host in self.hosts if host in self.live or host in lost}
 
     @property
     def failed_share(self) -> float:
         """Give the percentage of the batch's hosts that failed."""
-        failed = sum(host in self.context.roll.failed for host in self.hosts)
+        failed = sum(host in self.context.failed_hosts.failed for host in self.hosts)
         return 100 * failed / self.size
 
     @property
     def departures(self) -> int:
         """Return a number that changes whenever a host leaves, or fails."""
-        return self.context.roll.count + len(self._fallen) + len(self._left)
+        return self.context.failed_hosts.count + len(self._fallen) + len(self._left)
 
     def share_hosts(self) -> None:
         """Tell templates which hosts of the batch are left, if that has changed.
@@ -165,7 +165,7 @@ class Batch:
         Who failed is not among them any more, whatever it still runs, and even if its error is cleared.
         Source: observed with ansible-core 2.21.
         """
-        gone = self.context.roll.gone
+        gone = self.context.failed_hosts.gone
         left = without(self.hosts, gone | self._fallen | self._left)
         if left == self._shown_hosts:
             return

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.engine.failed_hosts import Roll
+from pyplay.engine.failed_hosts import FailedHosts
 from pyplay.engine.stats import Stats
 from pyplay.startup.dataclass import dataclass
 
@@ -81,7 +81,7 @@ class Loader(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunContext:
-    """What every part of the engine is given. `roll` and `stats` grow while the run goes on.
+    """What every part of the engine is given. `failed_hosts` and `stats` grow while the run goes on.
 
     `reload_inventory` reads all inventory sources again, `encrypt` hashes an answer as its vars_prompt says. `pool`
     runs the tasks. `read_file` gives the value of a YAML file, parsed once in a run; it raises PlaybookError.
@@ -106,5 +106,5 @@ class RunContext:
     playbook_ended: Callable[[str, Sequence[str]], object]
     is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `lookahead` alone
     beat: float | None = None
-    roll: Roll = field(default_factory=Roll)
+    failed_hosts: FailedHosts = field(default_factory=FailedHosts)
     stats: Stats = field(default_factory=Stats)

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True)
-class Roll:
+class FailedHosts:
     """Hosts that failed and hosts that cannot be reached. Later plays leave both out, unless they are cleared.
 
     `ended` are the hosts that left the current batch by end_host.

@@ -20,7 +20,7 @@ from pyplay.playbook.model import TaskKind
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.messages import Round
 from pyplay.workers.lookahead.messages import RoundAhead
-from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_foreseen, may_be_in_stretch, may_be_skipped_ahead
+from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_foreseen, may_be_skipped_ahead, may_send_task_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -53,7 +53,7 @@ class _Plan:
         return role is None or self.roles.setdefault(role.identity, role) is role or role.allow_duplicates
 
 
-class Stretches:
+class UpcomingTasks:
     """What is ahead of the hosts of one batch. `allowed` says whether the strategy hides the order of hosts."""
 
     def __init__(self, batch: Batch, *, allowed: bool) -> None:
@@ -113,7 +113,7 @@ class Stretches:
         """Tell whether `task` may be part of a stretch, and remember whether it is held."""
         if task.id not in self._held:
             settings = self._batch.context.settings
-            sure = may_be_in_stretch(task, settings) and all(self._batch.handlers.knows(name) for name in task.notify)
+            sure = may_send_task_ahead(task, settings) and all(self._batch.handlers.knows(name) for name in task.notify)
             if not sure and not may_be_skipped_ahead(task):
                 return False
             self._held[task.id] = not sure

@@ -89,13 +89,15 @@ class PlayRun:
 
     def run(self) -> PlayOutcome:
         """Run the play in its batches. Raises AuthorError, with a place."""
-        roll = self.context.roll
-        failed, unreachable = frozenset(roll.failed), frozenset(roll.unreachable)
+        failed_hosts = self.context.failed_hosts
+        failed, unreachable = frozenset(failed_hosts.failed), frozenset(failed_hosts.unreachable)
         try:
             goes_on = self._run()
         except AuthorError as error:
             raise error.placed(self.play.origin) from error
-        return PlayOutcome(goes_on, frozenset(roll.failed - failed), frozenset(roll.unreachable - unreachable))
+        return PlayOutcome(
+            goes_on, frozenset(failed_hosts.failed - failed), frozenset(failed_hosts.unreachable - unreachable)
+        )
 
     def _run(self) -> bool:
         context = self.context
@@ -114,7 +116,7 @@ class PlayRun:
             context.reporter.play_started(begun, play.id)
             context.reporter.no_hosts_matched()
             return True
-        hosts = without(matched, context.roll.out)
+        hosts = without(matched, context.failed_hosts.out)
         if not hosts:
             context.reporter.play_started(begun, play.id)
             return True
@@ -129,11 +131,11 @@ class PlayRun:
         if play.validate_argspec is not None:
             check = argspec.argspec_task(play, renderer, context.loader, context.read_file)
         for chosen in batches(in_order, serial, play.origin):
-            walking = without(chosen, context.roll.out)
+            walking = without(chosen, context.failed_hosts.out)
             context.reporter.play_started(replace(begun, hosts=tuple(walking)), play.id)
             if not walking:
                 continue
-            context.roll.ended.clear()
+            context.failed_hosts.ended.clear()
             batch = Batch(
                 context,
                 play,
@@ -156,13 +158,13 @@ class PlayRun:
 
         As in ansible-core, hosts that failed in earlier plays belong to the batch, but not to those that failed in it.
         """
-        walking = len(without(batch.hosts, self.context.roll.out))
+        walking = len(without(batch.hosts, self.context.failed_hosts.out))
         if self.start_at.found_in(batch):
             if check is not None:
                 self._put_first(batch, check, batch.hosts)
             self._gather_first(batch, renderer)
             self._strategy(renderer)(batch).run()
-        failed = walking - len(without(batch.hosts, self.context.roll.out))
+        failed = walking - len(without(batch.hosts, self.context.failed_hosts.out))
         return not batch.broken and (batch.ended or failed < batch.size)
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:

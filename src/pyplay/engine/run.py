@@ -53,7 +53,7 @@ class PlaybookRun:
         finally:
             context.pool.close()
         context.reporter.run_ended(context.stats.frozen(), context.stats.custom)
-        return INTERRUPTED if interrupted else context.roll.exit_code
+        return INTERRUPTED if interrupted else context.failed_hosts.exit_code
 
     def _run_playbooks(self, playbooks: Sequence[Loaded]) -> None:
         start_at = StartAt(self._context.options.start_at_task)
@@ -63,8 +63,8 @@ class PlaybookRun:
         for playbook, plays in playbooks:
             ended = not all(self._run_play(play, start_at, next(numbers), last_use) for play in plays)
             if playbook:
-                self._context.playbook_ended(playbook, self._context.roll.hosts)
-            if ended or self._context.roll.exit_code:
+                self._context.playbook_ended(playbook, self._context.failed_hosts.hosts)
+            if ended or self._context.failed_hosts.exit_code:
                 break
         if start_at.pattern is not None:
             tasks = self._context.loader.tasks.values()

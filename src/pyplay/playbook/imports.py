@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.arguments import ActionUse
     from pyplay.playbook.context import Context
     from pyplay.playbook.model import Block, Task
-    from pyplay.playbook.trail import Round
+    from pyplay.playbook.trail import Cycle
     from pyplay.playbook.workspace import Workspace
     from pyplay.source.text import SourceMap
 
@@ -106,7 +106,7 @@ class StaticImports:
             return str(name).strip()
         return None
 
-    def _cycle(self, around: Round, use: ActionUse) -> None:
+    def _cycle(self, around: Cycle, use: ActionUse) -> None:
         self.space.fault(
             "import-cycle", f"these files import each other: {arrows(around.names)}", use.origin, length=len(use.name),
             mend="an import that depends on a condition must be an 'include_tasks'",

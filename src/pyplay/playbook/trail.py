@@ -28,7 +28,7 @@ class Step:
         """Give the step to `path`, which this file names at `origin`."""
         return Step(path, origin, self, dynamic, self.depth + dynamic)
 
-    def round_to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Round | None:
+    def round_to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Cycle | None:
         """Give the circle that naming `path` at `origin` closes, None where there is none.
 
         Without `dynamic` a file that was included while the play runs begins anew.
@@ -39,14 +39,14 @@ class Step:
             if step.path:
                 paths.append(step.path)
                 if step.path == path:
-                    return Round(paths[::-1], origins[::-1])
+                    return Cycle(paths[::-1], origins[::-1])
                 origins.append(step.origin)
             if step.dynamic and not dynamic:
                 break
             step = step.before
         return None
 
-    def endless(self) -> Round | None:
+    def endless(self) -> Cycle | None:
         """Give the circle that this file is in, if so many includes are inside of one another that there is no end."""
         step = self if self.path or self.before is None else self.before
         if self.depth < DEEPEST or step.before is None:
@@ -55,7 +55,7 @@ class Step:
 
 
 @dataclass(frozen=True, slots=True)
-class Round:
+class Cycle:
     """A way from a file to itself: the paths, and where each file names the next."""
 
     paths: list[str]

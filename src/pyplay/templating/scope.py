@@ -97,7 +97,7 @@ class OverlayScope:
         return name not in self._extra and self._base.is_fact(name)
 
 
-class OwnWord(Trusted):
+class SelfReference(Trusted):
     """A template that stands for a variable nobody set, and may itself ask for it: there it is undefined.
 
     So is `remote_user: "{{ ansible_user | default('admin') }}"`, which is what `ansible_user` is in that task.

@@ -23,7 +23,7 @@ from pyplay.templating.defined import defined_members
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.omit import OMIT
-from pyplay.templating.scope import MISSING, OverlayScope, OwnWord
+from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
 from pyplay.templating.sealed import Opened, Sealed
 from pyplay.templating.secrets import Word
 from pyplay.templating.syntax import has_template
@@ -226,7 +226,7 @@ class Templar:
             return self._template(raw, name) if has_template(raw) else raw
         if kind is Computed:
             return raw
-        if kind is OwnWord:
+        if kind is SelfReference:
             busy = any(label == name for _, _, label in self.environment.state.stack)
             return missing if busy else self._template(raw, name)
         return self.render(raw)

@@ -15,7 +15,7 @@ from pyplay.playbook.model import Play, Role, Task
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-Known = Play | Role | Task
+SharedTasks = Play | Role | Task
 
 
 class UnknownReferenceError(Exception):
@@ -31,14 +31,14 @@ class Codec:
     """Encodes and decodes for one pair of sides that share the plays, roles and tasks told to `learn`."""
 
     def __init__(self, plays: Iterable[Play] = (), roles: Iterable[Role] = (), tasks: Iterable[Task] = ()) -> None:
-        self._known: dict[tuple[str, int], Known] = {}
+        self._known: dict[tuple[str, int], SharedTasks] = {}
         self._table: dict[type, Callable[[Any], Any]] = dict.fromkeys((Play, Role, Task), self._reduce)
         self._globals: dict[tuple[str, str], Any] = {(__name__, "known"): self._find}
         self.learn(plays)
         self.learn(roles)
         self.learn(tasks)
 
-    def learn(self, things: Iterable[Known]) -> None:
+    def learn(self, things: Iterable[SharedTasks]) -> None:
         """Take that the other side knows `things` by their ids, too; with a task its role, and with a role its kin."""
         for thing in things:
             key = (type(thing).__name__, thing.id)
@@ -64,13 +64,13 @@ class Codec:
         """Give the value that `data` holds. Raises UnknownReferenceError."""
         return _Unpickler(io.BytesIO(data), self._globals).load()
 
-    def _reduce(self, thing: Known) -> Any:
+    def _reduce(self, thing: SharedTasks) -> Any:
         key = (type(thing).__name__, thing.id)
         if self._known.get(key) is thing:
             return known, key
         return object.__reduce_ex__(thing, pickle.HIGHEST_PROTOCOL)
 
-    def _find(self, kind: str, number: int) -> Known:
+    def _find(self, kind: str, number: int) -> SharedTasks:
         try:
             return self._known[kind, number]
         except KeyError:

@@ -45,7 +45,7 @@ class Delta:
     values: Mapping[str, Any]
 
 
-class Entry(NamedTuple):
+class LogEntry(NamedTuple):
     """One entry as a reader finds it; its payload lies from `start` to `end`, for `shared` ones with other hosts'."""
 
     host: str
@@ -114,7 +114,7 @@ class LogReader:
         self._size = 0
         self._shared: tuple[int, dict[str, Any]] | None = None
 
-    def advance(self, position: int) -> Iterator[Entry]:
+    def advance(self, position: int) -> Iterator[LogEntry]:
         """Give the entries between the last position and `position`, oldest first; going back gives none.
 
         Take all of them: the position moves with the entries that were taken.
@@ -130,9 +130,9 @@ class LogReader:
             self.position = start + size
             if number & _REFERS:
                 start, size = _REFERENCE.unpack_from(self._map, start)
-            yield Entry(host, LAYERS[number & ~_REFERS], start, start + size, shared=bool(number & _REFERS))
+            yield LogEntry(host, LAYERS[number & ~_REFERS], start, start + size, shared=bool(number & _REFERS))
 
-    def values(self, entry: Entry) -> dict[str, Any]:
+    def values(self, entry: LogEntry) -> dict[str, Any]:
         """Give the values of `entry`; those that hosts share are decoded once. Do not change them."""
         if entry.shared and self._shared is not None and self._shared[0] == entry.start:
             return self._shared[1]

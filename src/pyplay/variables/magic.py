@@ -14,7 +14,7 @@ from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.source.text import Trusted, as_written, origin_of
 from pyplay.templating.atoms import AtomList
-from pyplay.templating.scope import MISSING, Missing, OwnWord
+from pyplay.templating.scope import MISSING, Missing, SelfReference
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
@@ -191,7 +191,7 @@ def _port(other: str) -> Magic:
 
 def _own(raw: Any) -> Any:
     """Give a keyword's raw value for the variable that it stands for, which it may ask for itself."""
-    return OwnWord(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
+    return SelfReference(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
 
 
 def _written(text: str | None) -> str | None:

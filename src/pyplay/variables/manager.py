@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class _Sight:
+class _HostIndependent:
     """What a task sees on every host alike; `roles` is how many the play had when this was found."""
 
     roles: int
@@ -72,8 +72,8 @@ class VariableManager:
         self._templar = templar_class(settings.untrusted_template_behavior)
         self._vault, self._on_warning = vault, on_warning
         self._vars_files: dict[str, VarsFiles] = {}
-        self._shared: dict[tuple[int, int, int, str, tuple[str, ...], bool], _Sight] = {}
-        self._sights: dict[tuple[int, int, bool], _Sight] = {}
+        self._shared: dict[tuple[int, int, int, str, tuple[str, ...], bool], _HostIndependent] = {}
+        self._by_task: dict[tuple[int, int, bool], _HostIndependent] = {}
         self._of_roles: dict[int, tuple[int, tuple[RoleLayers, ...]]] = {}
         self._host_layers: dict[tuple[str, tuple[str, ...]], tuple[Values, ...]] = {}
         self._host_templars: dict[tuple[str, str], Templar] = {}
@@ -86,9 +86,9 @@ class VariableManager:
         Without a host: extra variables and those of play, roles and task. A host that the inventory does not have, as a
         delegate may be, has its name, the variables of the group `all` and what the run found out about it.
         """
-        return self._scope(host, play, task, self._sight(play, task, with_host=host is not None))
+        return self._scope(host, play, task, self._common(play, task, with_host=host is not None))
 
-    def _scope(self, host: str | None, play: Play | None, task: Task | None, sight: _Sight) -> VariableScope:
+    def _scope(self, host: str | None, play: Play | None, task: Task | None, common: _HostIndependent) -> VariableScope:
         inventory_host = self.inventory.get_host(host) if host is not None else None
         return VariableScope(
             self,
@@ -96,17 +96,17 @@ class VariableManager:
             inventory_host,
             play,
             task,
-            stack=sight.stack,
-            inventory_vars=self._inventory_layers(host, sight.vars_roots) if host is not None else (),
+            stack=common.stack,
+            inventory_vars=self._inventory_layers(host, common.vars_roots) if host is not None else (),
         )
 
     def templar(self, host: str | None, play: Play, task: Task | None = None) -> Templar:
         """Give a templar that sees what `task` of `play` sees on `host`."""
-        sight = self._sight(play, task, with_host=host is not None)
+        common = self._common(play, task, with_host=host is not None)
         return self._templar(
             self.environment,
-            self._scope(host, play, task, sight),
-            search_path=sight.search_path,
+            self._scope(host, play, task, common),
+            search_path=common.search_path,
             basedir=play.basedir,
             subdir=subdirectory(task),
         )
@@ -129,9 +129,9 @@ class VariableManager:
         if templar is None:
             if self.inventory.get_host(name) is None:
                 raise KeyError(name)
-            sight = replace(self._sight(None, None, with_host=True), vars_roots=(basedir,))
+            common = replace(self._common(None, None, with_host=True), vars_roots=(basedir,))
             templar = self._host_templars[name, basedir] = self._templar(
-                self.environment, self._scope(name, None, None, sight), search_path=(), basedir=basedir
+                self.environment, self._scope(name, None, None, common), search_path=(), basedir=basedir
             )
         return templar
 
@@ -143,30 +143,30 @@ class VariableManager:
             self._groups = {name: AtomList(hosts) for name, hosts in self.inventory.groups_map().items()}
         return self._groups
 
-    def _sight(self, play: Play | None, task: Task | None, *, with_host: bool) -> _Sight:
+    def _common(self, play: Play | None, task: Task | None, *, with_host: bool) -> _HostIndependent:
         """Give what is the same for all hosts that `task` of `play` runs on."""
         key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
         roles = len(play.roles) if play is not None else 0  # an include with `public` adds to them
-        shared = self._sights.get(key)
+        shared = self._by_task.get(key)
         if shared is None or shared.roles != roles:
-            shared = self._sights[key] = self._looked_at(play, task, roles, with_host=with_host)
+            shared = self._by_task[key] = self._common_to_file(play, task, roles, with_host=with_host)
         return shared
 
-    def _looked_at(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _Sight:
-        """Give what `_sight` gives, anew: tasks of a role's file that bring no variables of their own share it."""
+    def _common_to_file(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _HostIndependent:
+        """Give what `_common` gives, anew: tasks of a role's file that bring no variables of their own share it."""
         if play is None or task is None or task.vars or task.include_params or any(task.block_vars):
-            return self._found_out(play, task, roles, with_host=with_host)
+            return self._compute_common(play, task, roles, with_host=with_host)
         role = task.role.id if task.role is not None else -1
         key = (play.id, role, roles, task.origin.path, task.search_dirs, with_host)
         shared = self._shared.get(key)
         if shared is None:
-            shared = self._shared[key] = self._found_out(play, task, roles, with_host=with_host)
+            shared = self._shared[key] = self._compute_common(play, task, roles, with_host=with_host)
         return shared
 
-    def _found_out(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _Sight:
+    def _compute_common(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _HostIndependent:
         written = WrittenVars(self.extra_vars, play, task, self._role_layers(play, roles), self.merging)
         path = search_path(play, task) if play is not None else ()
-        return _Sight(roles, stack_of(written, with_host=with_host), self._vars_roots(play, task), path)
+        return _HostIndependent(roles, stack_of(written, with_host=with_host), self._vars_roots(play, task), path)
 
     def _role_layers(self, play: Play | None, roles: int) -> tuple[RoleLayers, ...]:
         if play is None:

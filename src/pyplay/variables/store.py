@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from pyplay.inventory.model import Inventory
     from pyplay.variables.fact_cache import FactCache
-    from pyplay.variables.log import Entry, LogReader
+    from pyplay.variables.log import LogEntry, LogReader
 
 HOST_LAYERS = ("facts", "set_facts", "include_vars", "vars_files")
 PLAY_LAYERS = ("play", "prompts")
@@ -52,7 +52,7 @@ class Store:
         self._inventory, self._log, self.cache, self.merging = inventory, log, cache, merging
         self._from_cache: set[str] = set()  # hosts whose cached facts are here, or are not wanted any more
         self._layers: dict[str, dict[str, dict[str, Any]]] = {layer: {} for layer in (*HOST_LAYERS, *PLAY_LAYERS)}
-        self._pending: dict[tuple[str, str], list[Entry]] = {}
+        self._pending: dict[tuple[str, str], list[LogEntry]] = {}
         self._namespaced: dict[str, dict[str, Any]] = {}
         self.used: set[str] = set()  # the layers that anything was ever stored in
         self._lock = threading.RLock()  # templates render in threads; what is pending is decoded by one of them

@@ -11,7 +11,7 @@ from ssh_targets import find_target
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login import queues as ssh_crowd
 from pyplay.connection.login.config import SshConfig
-from pyplay.connection.login.queues import Doors, TurnedAway, door_of
+from pyplay.connection.login.queues import LoginQueues, TurnedAway, door_of
 from pyplay.diagnostics.errors import HostUnreachable
 
 
@@ -38,7 +38,7 @@ class Server:
 
 def test_all_get_in_and_few_knock_twice() -> None:
     async def go() -> None:
-        doors, server = Doors(), Server(room=1)
+        doors, server = LoginQueues(), Server(room=1)
         found = await asyncio.gather(*(doors.enter("door", server.login, 60) for _ in range(20)))
         assert found == ["in"] * 20
         assert server.turned < 60  # without turns it would be 190
@@ -56,7 +56,7 @@ def test_other_faults_are_not_tried_again() -> None:
 
     async def go() -> None:
         with pytest.raises(HostUnreachable, match="refused"):
-            await Doors().enter("door", refuse, 60)
+            await LoginQueues().enter("door", refuse, 60)
 
     drive(go())
     assert calls == 1
@@ -64,7 +64,7 @@ def test_other_faults_are_not_tried_again() -> None:
 
 def test_logins_do_not_time_out_one_after_another_at_a_server_that_fell_silent() -> None:
     async def go() -> None:
-        doors, server = Doors(), Server(room=1)
+        doors, server = LoginQueues(), Server(room=1)
         await asyncio.gather(*(doors.enter("door", server.login, 60) for _ in range(2)))  # there is a queue now
         together = asyncio.Barrier(20)  # no login ends before all have begun
         async with asyncio.timeout(30):
@@ -85,7 +85,7 @@ def test_a_jump_host_is_a_door_of_its_own() -> None:
     assert near == target_of(ssh_common_args="-o ServerAliveInterval=5")
 
     async def go() -> None:
-        doors, server = Doors(), Server(room=1)
+        doors, server = LoginQueues(), Server(room=1)
         await asyncio.gather(
             *(doors.enter(door, server.login, 60) for door in (near, near, far, far))
         )  # all narrow now

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.workers.hosts import login_limiter as pace
-from pyplay.workers.hosts.login_limiter import FIRST, GROWTH, LONG, MOST, QUICK, UNCOUNTED, Pace, Room
+from pyplay.workers.hosts.login_limiter import FIRST, GROWTH, LONG, MOST, QUICK, UNCOUNTED, LoginLimiter, LoginWindow
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
@@ -27,13 +27,13 @@ if TYPE_CHECKING:
     ],
 )
 def test_room_is_learnt(seconds: float, beside: int, answered: bool, hosts: int, uncounted: int) -> None:  # noqa: FBT001  # a table
-    room = Room(hosts=10)
+    room = LoginWindow(hosts=10)
     room.learn(seconds, beside, answered=answered)
     assert (room.hosts, room.uncounted) == (hosts, uncounted)
 
 
 def test_room_has_an_end() -> None:
-    room = Room()
+    room = LoginWindow()
     for _ in range(100):
         room.learn(0.1, 1, answered=True)
     assert room.hosts == MOST
@@ -45,14 +45,14 @@ def test_room_has_an_end() -> None:
     [(FIRST, 0, False), (FIRST, 1, True), (FIRST + UNCOUNTED, FIRST + UNCOUNTED, False), (FIRST - 1, 0, True)],
 )
 def test_the_late_are_not_counted_up_to_a_number(under_way: int, late: int, place: bool) -> None:  # noqa: FBT001  # a table
-    assert Room().has_place(under_way, late) is place
+    assert LoginWindow().has_place(under_way, late) is place
 
 
 class Hosts:
     """Counts who is being made ready, and who was at the most."""
 
     def __init__(self) -> None:
-        self.pace, self.now, self.most = Pace(), 0, 0
+        self.pace, self.now, self.most = LoginLimiter(), 0, 0
 
     async def ready(self, until: Callable[[], Awaitable[object]]) -> None:
         async with self.pace.turn():
@@ -78,7 +78,7 @@ def test_a_fleet_begins_with_few_and_goes_on_with_many() -> None:
 
 
 def test_dead_hosts_do_not_hold_up_others(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pace, "PATIENCE", 0.001)
+    monkeypatch.setattr(pace, "COUNTED_SECONDS", 0.001)
 
     async def go() -> None:
         hosts, never = Hosts(), asyncio.Event()
@@ -93,7 +93,7 @@ def test_dead_hosts_do_not_hold_up_others(monkeypatch: pytest.MonkeyPatch) -> No
 
 
 def test_a_host_that_is_silent_alone_does_not_slow_down_the_others(monkeypatch: pytest.MonkeyPatch) -> None:
-    for name, seconds in (("PATIENCE", 0.001), ("QUICK", -1), ("LONG", -1)):
+    for name, seconds in (("COUNTED_SECONDS", 0.001), ("QUICK", -1), ("LONG", -1)):
         monkeypatch.setattr(pace, name, seconds)
 
     async def go() -> None:

@@ -22,7 +22,7 @@ from pyplay.playbook.model import LoopControl, Task, TaskKind
 from pyplay.shipping.session import CallHeld, LanePlace
 from pyplay.workers.lookahead import guard as ahead
 from pyplay.workers.lookahead import lanes
-from pyplay.workers.lookahead.rules import may_go_ahead
+from pyplay.workers.lookahead.rules import may_send_items_ahead
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -193,7 +193,7 @@ def test_no_module_that_sets_facts_goes_ahead() -> None:
     settings: Any = SimpleNamespace(task_timeout=0)
     setters = [path.stem for path in (ROOT / "modules").glob("*.py") if "ansible_facts" in path.read_text()]
     assert "setup" in setters
-    assert [name for name in setters if may_go_ahead(make_task(action=name), settings)] == []
+    assert [name for name in setters if may_send_items_ahead(make_task(action=name), settings)] == []
 
 
 def make_task(action: str = "command", **fields: Any) -> Task:
@@ -226,4 +226,4 @@ def make_task(action: str = "command", **fields: Any) -> Task:
 )
 def test_which_tasks(changes: dict[str, Any], expected: bool) -> None:  # noqa: FBT001  # a table
     settings: Any = SimpleNamespace(task_timeout=0)
-    assert may_go_ahead(make_task(**changes), settings) is expected
+    assert may_send_items_ahead(make_task(**changes), settings) is expected

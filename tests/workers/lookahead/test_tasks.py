@@ -12,7 +12,7 @@ from itertools import takewhile
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from bench import Bench, Means, task_of
+from bench import Bench, HostServices, task_of
 from hosts import builder, call_in_lane, drive, runner
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
@@ -27,8 +27,8 @@ from pyplay.workers.hosts.connections import Connections
 from pyplay.workers.lookahead import tasks as stretches
 from pyplay.workers.lookahead.guard import LAG
 from pyplay.workers.lookahead.items import LoopGate
-from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_in_stretch, may_be_skipped_ahead
-from pyplay.workers.lookahead.tasks import Stretch, StretchItem, TaskTurn
+from pyplay.workers.lookahead.rules import FORESIGHT, WINDOW, may_be_skipped_ahead, may_send_task_ahead
+from pyplay.workers.lookahead.tasks import TaskItemTurn, TaskLookAhead, TaskTurn
 from pyplay.workers.task.context import TaskContext
 from pyplay.workers.task.evaluate import Evaluator
 from pyplay.workers.task.remote import TaskRemote
@@ -66,7 +66,7 @@ def sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
 @pytest.fixture
 def items_sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Give the names of the tasks of items that were sent ahead of their tasks."""
-    return noting(monkeypatch, StretchItem, lambda turn: turn._turn._task.name)
+    return noting(monkeypatch, TaskItemTurn, lambda turn: turn._turn._task.name)
 
 
 INTERPRETER = {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3"}
@@ -91,10 +91,10 @@ def ahead_of(tasks: list[Task], bench: Bench) -> tuple[list[Task], set[int]]:
     """Give what the engine would name as following the first of `tasks`, and the ids of what is held."""
 
     def known(task: Task) -> bool:
-        return may_be_in_stretch(task, bench.settings) or may_be_skipped_ahead(task)
+        return may_send_task_ahead(task, bench.settings) or may_be_skipped_ahead(task)
 
     following = list(takewhile(known, tasks))
-    held = {task.id for task in following if not may_be_in_stretch(task, bench.settings)}
+    held = {task.id for task in following if not may_send_task_ahead(task, bench.settings)}
     return following[1 : 1 + FORESIGHT], held
 
 
@@ -104,13 +104,13 @@ async def walk(bench: Told, tasks: list[Task], *, ahead: bool, told: list[str]) 
     `told` gets the names of those whose results were there before it came to them.
     """
     connections = Connections(Connector(), start_runner)
-    means = Means(connections, bench.builder)
+    means = HostServices(connections, bench.builder)
     context = TaskContext(
         options=bench.options, settings=bench.settings, variables=bench, vault=None, plays={1: bench.play},
         evaluator=Evaluator(), remote=lambda request: TaskRemote(request, context, means),
         emit=bench.emit, prompter=bench.prompter, sleep=asyncio.sleep,
     )  # fmt: skip
-    stretch, results, foretold = Stretch(context, "h1", LoopGate(bench.settings)), [], list[Any]()
+    stretch, results, foretold = TaskLookAhead(context, "h1", LoopGate(bench.settings)), [], list[Any]()
     try:
         for number, task in enumerate(tasks):
             bench.at = task.id
@@ -186,13 +186,13 @@ def test_few_are_under_way_however_many_are_named(
     sent: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     most: list[int] = []
-    begun = Stretch._begun
+    begun = TaskLookAhead._begun
 
     def counted(stretch: Any, *about: Any) -> Any:
         most.append(len(stretch._flying) + 1)
         return begun(stretch, *about)
 
-    monkeypatch.setattr(Stretch, "_begun", counted)
+    monkeypatch.setattr(TaskLookAhead, "_begun", counted)
     told: list[str] = []
     text = "".join(f"- {{name: t{n}, {SAY.format(n=n)}, when: truth}}\n" for n in range(40))
     text += "".join(f"- {{name: s{n}, {SAY.format(n=n)}, when: not truth}}\n" for n in range(FORESIGHT))
@@ -437,7 +437,7 @@ def test_a_result_is_not_kept_back_for_what_takes_long_to_compute(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, first: str, kinds: tuple[str, ...], expected: list[str]
 ) -> None:
     monkeypatch.setattr(stretches, "LOCAL_KINDS", kinds)
-    monkeypatch.setattr(stretches, "PATIENCE", 0.001)
+    monkeypatch.setattr(stretches, "COMPUTE_SECONDS", 0.001)
     heavy, told = "range(50000) | map('string') | list | length", list[str]()  # some 20 ms
     text = f"- {{name: a, {first}}}\n"
     text += "".join(f'- {{name: h{n}, ansible.builtin.debug: {{msg: "{{{{ HEAVY }}}}"}}}}\n' for n in range(2))
@@ -555,7 +555,7 @@ def test_all_is_as_without(sent: list[str], tmp_path: Path, entries: list[str]) 
 )
 def test_which_tasks(tmp_path: Path, entry: str, expected: bool) -> None:  # noqa: FBT001  # a table
     (task,) = tasks_of(f"- {{{entry}}}")
-    assert may_be_in_stretch(task, Bench(str(tmp_path)).settings) is expected
+    assert may_send_task_ahead(task, Bench(str(tmp_path)).settings) is expected
 
 
 @pytest.mark.parametrize("ends", ["false", "true", "kill -9 $$; kill -9 $PPID"])

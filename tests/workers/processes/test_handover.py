@@ -18,7 +18,7 @@ from pyplay.source.settings import load_settings
 from pyplay.source.text import origin_of
 from pyplay.workers.processes import handover as handing
 from pyplay.workers.processes.handover import hand_over, packed
-from pyplay.workers.processes.inputs import Handover
+from pyplay.workers.processes.inputs import WorkerInputs
 from pyplay.workers.processes.preload import early_zygote
 
 if TYPE_CHECKING:
@@ -128,12 +128,12 @@ def test_values_of_a_plugin_that_ran_are_inherited(project: Path) -> None:
     assert (code, "it is strange" in out) == (0, True), out + err
 
 
-def handover(**changes: Any) -> Handover:
+def handover(**changes: Any) -> WorkerInputs:
     given: dict[str, Any] = {
         "options": RunOptions(), "settings": load_settings({}, "/"), "directories": ["/"], "extra_vars": {}, "vault": None,
         "secrets": ("hush",), "inventory": Inventory(), "plays": {}, "roles": {}, "tasks": {},
     }  # fmt: skip
-    return Handover(**given | changes)
+    return WorkerInputs(**given | changes)
 
 
 def test_little_goes_to_the_zygote_that_is_there_much_to_a_new_one() -> None:

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping
 
     from pyplay.cli.tools.doc_files import DocFiles
-    from pyplay.cli.tools.doc_text import Entry
+    from pyplay.cli.tools.doc_text import DocEntry
 
 _PATHS = ("module_path", "roles_path")
 OWN_KINDS = ("module", "keyword", "filter", "test", "lookup")
@@ -44,7 +44,7 @@ SHOW = (
     o.option("-F", "--list_files", "as_files", is_flag=True, help="As --list, with files instead of summaries."),
     o.option("-s", "--snippet", is_flag=True, help="A task, or a call, with all options to begin with."),
     o.option("-j", "--json", "as_json", is_flag=True, help="JSON for programs."),
-    o.option("-e", "--entry-point", metavar="NAME", default="main", help="Entry point of roles."),
+    o.option("-e", "--entry-point", metavar="NAME", default="main", help="DocEntry point of roles."),
     o.option("--schema", is_flag=True, help="A JSON Schema of playbooks for editors."),
 )
 WHERE = (
@@ -107,7 +107,7 @@ def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
     return listed(entries)
 
 
-def _own(kind: str) -> Mapping[str, Entry]:
+def _own(kind: str) -> Mapping[str, DocEntry]:
     """Give the descriptions of what is ours, nothing for kinds whose pages are the documentation's."""
     return _entries(kind) if kind in OWN_KINDS else {}
 
@@ -134,13 +134,13 @@ def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) ->
     return "\n".join(map(rendered, entries.values()))
 
 
-def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -> Mapping[str, Entry]:
+def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -> Mapping[str, DocEntry]:
     """Give the entries by `names`, in that order; all that are ours without names. Raises OptionsError."""
     own = _own(kind)
     if not names:
         return own
     paths = files.paths(kind)
-    described: dict[str, Entry] = {}
+    described: dict[str, DocEntry] = {}
     for written in names:
         name = written if written in paths else short_name(written).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
@@ -179,7 +179,7 @@ def _jinja_names(kind: str) -> Collection[str]:
     return cast("dict[str, object]", plain.filters if kind == "filter" else plain.tests)  # pyright: ignore[reportUnknownMemberType]  # Jinja's own type is partial
 
 
-def _entries(kind: str) -> Mapping[str, Entry]:
+def _entries(kind: str) -> Mapping[str, DocEntry]:
     from pyplay.cli.tools import doc_text  # noqa: PLC0415  # --help needs none of it
 
     if kind == "keyword":
@@ -209,7 +209,7 @@ def _modules() -> list[str]:
     return sorted(SHORT_NAMES.keys() & (shipped | ACTIONS.keys() | STATEMENTS.keys()))
 
 
-def _module(name: str) -> Entry:
+def _module(name: str) -> DocEntry:
     from pathlib import Path  # noqa: PLC0415  # as above
 
     import pyplay.actions  # noqa: PLC0415  # as above

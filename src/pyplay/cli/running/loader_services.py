@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.playbook.model import Task
     from pyplay.source.collections import Collections
-    from pyplay.workers.processes.plugin_services import Ground
+    from pyplay.workers.processes.plugin_services import PluginServices
 
 T = TypeVar("T")
 
@@ -22,14 +22,14 @@ T = TypeVar("T")
 class InstalledServices:
     """Implements `LoaderServices`. What roles bring is searched only for names that are found nowhere else."""
 
-    def __init__(self, ground: Ground, warn: Callable[[Diagnostic], None]) -> None:
-        self._ground, self._warn = ground, warn
+    def __init__(self, installed: PluginServices, warn: Callable[[Diagnostic], None]) -> None:
+        self._installed, self._warn = installed, warn
         self._roles: dict[str, None] = {}
 
     @property
     def collections(self) -> Collections:
         """The collections of the run."""
-        return self._ground.collections
+        return self._installed.collections
 
     def warn(self, warning: Diagnostic) -> None:
         """Show a warning."""
@@ -40,11 +40,11 @@ class InstalledServices:
         from pyplay.templating.scope import MapScope  # noqa: PLC0415  # most listings need no template engine
         from pyplay.templating.templar import Templar  # noqa: PLC0415  # as above
 
-        return Templar(self._ground.environment, MapScope(variables)).resolve(value)
+        return Templar(self._installed.environment, MapScope(variables)).resolve(value)
 
     def add_playbook(self, directory: str) -> None:
         """Search the plugins and modules in `directory`, too."""
-        self._ground.add_playbook(directory)
+        self._installed.add_playbook(directory)
 
     def add_role(self, directory: str) -> None:
         """Remember the role for names that are not found otherwise."""
@@ -53,7 +53,7 @@ class InstalledServices:
     def add_role_plugins(self) -> None:
         """Take the plugins of all roles that were read so far."""
         for directory in self._roles:
-            self._ground.plugins.add_beside(directory)
+            self._installed.plugins.add_beside(directory)
 
     def find_module(self, name: str, task: Task) -> bool | str:
         """Return True if `task` can run the module `name`, otherwise a hint on how to get it."""
@@ -61,7 +61,7 @@ class InstalledServices:
             return True
         roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
         try:
-            self._search(lambda: self._ground.search.find(name, roles=roles, collections=task.collections))
+            self._search(lambda: self._installed.search.find(name, roles=roles, collections=task.collections))
         except AuthorError as error:
             return bool(traits_of(name).file) or error.diagnostics[0].help
         return True
@@ -70,26 +70,26 @@ class InstalledServices:
         self, name: str, collections: Sequence[str], roles: Sequence[str]
     ) -> tuple[str, Sequence[Diagnostic]]:
         """Return the full name of a module, and the deprecations on the way to it. Raises PlaybookError."""
-        module = self._search(lambda: self._ground.search.canonical(name, collections=collections, roles=roles))
+        module = self._search(lambda: self._installed.search.canonical(name, collections=collections, roles=roles))
         return module.name, module.notices
 
     def check_group(self, name: str) -> None:
         """Raise PlaybookError if there is no such group of modules."""
-        self._ground.search.in_group("", name)
+        self._installed.search.in_group("", name)
 
     def find_lookup(self, name: str) -> bool:
         """Whether there is a lookup of this name."""
-        if name not in self._ground.lookups:
+        if name not in self._installed.lookups:
             self.add_role_plugins()
-        return name in self._ground.lookups
+        return name in self._installed.lookups
 
     def known_modules(self) -> Iterable[str]:
         """Return the names of all modules."""
-        return self._ground.search.names()
+        return self._installed.search.names()
 
     def known_lookups(self) -> Iterable[str]:
         """Return the names of all lookups."""
-        return list(self._ground.lookups)
+        return list(self._installed.lookups)
 
     def _search(self, search: Callable[[], T]) -> T:
         """Return what `search` finds, at the second attempt in all roles read so far. Raises AuthorError."""
@@ -97,5 +97,5 @@ class InstalledServices:
             return search()
         except AuthorError:
             for directory in self._roles:
-                self._ground.search.add_role(directory)
+                self._installed.search.add_role(directory)
             return search()

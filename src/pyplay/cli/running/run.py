@@ -9,8 +9,8 @@ from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
 from pyplay.workers.processes.foretelling_pool import ForetellingPool
 from pyplay.workers.processes.handover import hand_over
-from pyplay.workers.processes.inputs import Handover
-from pyplay.workers.processes.shared_tasks import Known
+from pyplay.workers.processes.inputs import WorkerInputs
+from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.zygote import collect_seldom
 
 if TYPE_CHECKING:
@@ -29,7 +29,7 @@ def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote |
     """
     _check_settings(session)
     loader, log, terminal = session.loader, LogWriter(), session.screen.terminal
-    handover = Handover(
+    handover = WorkerInputs(
         options=session.options,
         settings=session.settings,
         directories=session.all_directories,
@@ -44,7 +44,7 @@ def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote |
         progress=session.screen.is_live or session.settings.show_per_host_start,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
-    known = Known(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
+    known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
     pool = ForetellingPool(known, session.secrets, terminal=terminal, progress=handover.progress)
     if early is not None and session.plugins.ran:  # perhaps there are values of classes that it cannot know
         early.close()

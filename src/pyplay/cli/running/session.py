@@ -24,7 +24,7 @@ from pyplay.source.ownership import anybody_may_write, other_owner
 from pyplay.source.paths import can_be_read, is_file
 from pyplay.source.settings import Settings, load_settings
 from pyplay.templating.secrets import SecretTexts
-from pyplay.workers.processes.plugin_services import Ground
+from pyplay.workers.processes.plugin_services import PluginServices
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -90,8 +90,8 @@ class Session:
     # -- what is read --------------------------------------------------------------------------------------------
 
     @cached_property
-    def _ground(self) -> Ground:
-        return Ground(
+    def _installed(self) -> PluginServices:
+        return PluginServices(
             self.options,
             self.settings,
             self.directories,
@@ -104,22 +104,22 @@ class Session:
     @property
     def environment(self) -> TemplateEnvironment:
         """The template environment."""
-        return self._ground.environment
+        return self._installed.environment
 
     @property
     def plugins(self) -> UserPlugins:
         """Users' own filters, tests and lookups."""
-        return self._ground.plugins
+        return self._installed.plugins
 
     @property
     def search(self) -> ModuleSearch:
         """Where modules are found."""
-        return self._ground.search
+        return self._installed.search
 
     @property
     def collections(self) -> Collections:
         """The collections beside the playbooks, and those that are installed."""
-        return self._ground.collections
+        return self._installed.collections
 
     @cached_property
     def inventory(self) -> Inventory:
@@ -148,7 +148,7 @@ class Session:
     @cached_property
     def services(self) -> InstalledServices:
         """What answers the loader's questions."""
-        return InstalledServices(self._ground, self.warn)
+        return InstalledServices(self._installed, self.warn)
 
     @cached_property
     def store(self) -> Store:
@@ -178,7 +178,7 @@ class Session:
     @property
     def all_directories(self) -> Sequence[str]:
         """The `directories`, and those of the playbooks that those read so far import."""
-        return self._ground.directories
+        return self._installed.directories
 
     def _is_ours(self, directory: str) -> bool:
         """Whether plugins and modules of a directory count that nobody named; warns where there are some, and not."""

@@ -14,7 +14,7 @@ from pyplay.source.config.settings_load import OWN_SECTION
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from pyplay.source.config.catalogue import Catalogue, Entry
+    from pyplay.source.config.catalogue import Catalogue, SettingValue
     from pyplay.source.config.plugin_settings import PluginOption
     from pyplay.source.config.setting import Setting
 
@@ -109,7 +109,7 @@ def dumped(
     return entries
 
 
-def _entries(entries: Iterable[Entry], *, only_changed: bool) -> list[Any]:
+def _entries(entries: Iterable[SettingValue], *, only_changed: bool) -> list[Any]:
     found: list[Any] = []
     for entry in entries:
         if entry.changed or not only_changed:

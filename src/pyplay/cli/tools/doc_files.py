@@ -15,7 +15,7 @@ from pyplay.source.collections import Collections
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from pyplay.cli.tools.doc_text import Entry
+    from pyplay.cli.tools.doc_text import DocEntry
     from pyplay.source.collections import Collection
     from pyplay.source.settings import Settings
 
@@ -53,7 +53,7 @@ class DocFiles:
                 by_name.setdefault(f"{collection.name}.{name}", path)
         return dict(sorted(by_name.items()))
 
-    def entry(self, kind: str, name: str, path: Path, point: str = "main") -> Entry | None:
+    def entry(self, kind: str, name: str, path: Path, point: str = "main") -> DocEntry | None:
         """Describe what is in the file `path`; of a role the entry point `point`, None if it has none of this name."""
         if kind == "role":
             return role_entries(name, path).get(point)

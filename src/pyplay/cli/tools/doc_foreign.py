@@ -8,7 +8,7 @@ from __future__ import annotations
 import ast
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.cli.tools.doc_text import Entry, plain_text
+from pyplay.cli.tools.doc_text import DocEntry, plain_text
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -21,7 +21,7 @@ _KEPT = ("type", "elements", "required", "default", "choices", "aliases")
 _PARTS = ("DOCUMENTATION", "EXAMPLES", "RETURN")
 
 
-def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment) -> Entry:
+def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment) -> DocEntry:
     """Describe the plugin or module of others in the file `path`; one that says nothing has an empty description.
 
     `find_fragment` gives the file of a documentation fragment by its full name, and the part of it that is meant.
@@ -32,7 +32,7 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
     facts = {"file": str(path)}
     if missing:
         facts["more options"] = f"those of {', '.join(missing)}, which is not there"
-    return Entry(
+    return DocEntry(
         name,
         kind,
         plain_text(doc.get("short_description")),
@@ -64,16 +64,16 @@ def _with_fragments(doc: Mapping[str, Any], find_fragment: FindFragment) -> tupl
     return options, missing
 
 
-def role_entries(name: str, file: Path) -> dict[str, Entry]:
+def role_entries(name: str, file: Path) -> dict[str, DocEntry]:
     """Describe the entry points of a role by the specification in `file`."""
     specs = _mapping(_mapping(_load(file.read_text(encoding="utf-8"))).get("argument_specs"))
-    entries: dict[str, Entry] = {}
+    entries: dict[str, DocEntry] = {}
     for point, spec in specs.items():
         told = _mapping(spec)
         text = "\n".join(plain_text(line) for line in _lines(told.get("description")))
         facts = {"entry point": str(point), "file": str(file)}
         summary = plain_text(told.get("short_description"))
-        entries[str(point)] = Entry(name, "role", summary, text, facts, _options(_mapping(told.get("options"))))
+        entries[str(point)] = DocEntry(name, "role", summary, text, facts, _options(_mapping(told.get("options"))))
     return entries
 
 

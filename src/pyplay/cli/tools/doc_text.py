@@ -27,7 +27,7 @@ _HIDDEN = "_"  # options that begin so pass between the halves of a module
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class DocEntry:
     """The description of one keyword, plugin, module or role. `options` are as in a module's OPTIONS.
 
     `examples` is YAML text, `returns` what is returned by name, as Ansible's documentation has them.
@@ -72,7 +72,7 @@ def _core_option(option: Mapping[str, Any]) -> dict[str, Any]:
     return {"description": [str(option.get("doc", ""))], **told, **({"suboptions": inner} if inner else {})}
 
 
-def keyword_entry(row: Keyword) -> Entry:
+def keyword_entry(row: Keyword) -> DocEntry:
     """Describe a keyword of playbooks."""
     facts = {
         "takes": str(row.takes),
@@ -80,19 +80,19 @@ def keyword_entry(row: Keyword) -> Entry:
         "templates are rendered": str(row.when),
         "inherited by what is inside": "no" if not row.inherited else "adds up" if row.adds else "yes",
     }
-    return Entry(row.name, "keyword", row.doc, facts=facts)
+    return DocEntry(row.name, "keyword", row.doc, facts=facts)
 
 
-def keyword_entries() -> dict[str, Entry]:
+def keyword_entries() -> dict[str, DocEntry]:
     """Give the descriptions of all keywords by name."""
     return {row.name: keyword_entry(row) for row in sorted(keywords.TABLE, key=lambda row: row.name)}
 
 
-def function_entry(name: str, kind: str, function: Callable[..., Any]) -> Entry:
+def function_entry(name: str, kind: str, function: Callable[..., Any]) -> DocEntry:
     """Describe a filter, test or lookup by the docstring of its function and its parameters."""
     summary, _, text = (inspect.getdoc(function) or "").partition("\n")
     facts = {"called as": _call(name, kind, function)}
-    return Entry(name, kind, summary, text.strip(), facts)
+    return DocEntry(name, kind, summary, text.strip(), facts)
 
 
 def _call(name: str, kind: str, function: Callable[..., Any]) -> str:
@@ -118,7 +118,7 @@ def _parameter(parameter: inspect.Parameter) -> str:
 
 def module_entry(
     name: str, path: Path, table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]], examples: str = ""
-) -> Entry:
+) -> DocEntry:
     """Describe a module by its `table`, whose options are `options`, and its `doc`, else the docstring of the file."""
     summary, _, text = (table.get("doc") or _docstring(path)).removeprefix(f"{name}: ").partition("\n")
     facts = {
@@ -128,7 +128,7 @@ def module_entry(
     }
     returns = table.get("returns")
     shown = {key: option for key, option in options.items() if not key.startswith(_HIDDEN)}
-    return Entry(
+    return DocEntry(
         name,
         "module",
         summary[:1].upper() + summary[1:],
@@ -153,7 +153,7 @@ def _docstring(path: Path) -> str:
         return ""
 
 
-def rendered(entry: Entry) -> str:
+def rendered(entry: DocEntry) -> str:
     """Give the description as text."""
     parts = [f"{entry.name} ({entry.kind})", _wrapped(entry.summary)]
     if entry.text:
@@ -189,7 +189,7 @@ def plain_text(text: object) -> str:
     return _MARK.sub(r"\1", _LINK.sub(r"\1", str(text or ""))).strip()
 
 
-def snippet(entry: Entry) -> str:
+def snippet(entry: DocEntry) -> str:
     """Give a task, or a call, to begin with: all options, each with what it is."""
     if "called as" in entry.facts:
         return f"{entry.facts['called as']}\n"
@@ -235,7 +235,7 @@ def _type(option: Mapping[str, Any]) -> str:
     return f"{kind} of {option['elements']}" if option.get("elements") else kind
 
 
-def listed(entries: Mapping[str, Entry]) -> str:
+def listed(entries: Mapping[str, DocEntry]) -> str:
     """Give one line per description: its name and what it does."""
     width = max(map(len, entries), default=0)
     return "".join(f"{name:<{width}}  {entry.summary}".rstrip() + "\n" for name, entry in entries.items())

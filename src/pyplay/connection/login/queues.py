@@ -30,7 +30,7 @@ class TurnedAway(ConnectionError):  # noqa: N818  # the fact, as HostUnreachable
         return "the server hung up before it greeted, several times (MaxStartups, or it does not serve this address)"
 
 
-class Doors:
+class LoginQueues:
     """The servers that one worker logs in to, each with the way there: a jump host is a door of its own."""
 
     def __init__(self) -> None:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 KEPT = 64  # lines
-PATIENCE = 0.5  # seconds; a proxy's program may hold the pipe open
+DRAIN_SECONDS = 0.5  # seconds; a proxy's program may hold the pipe open
 AUTHENTICATED = "Authenticated to "
 
 
@@ -65,7 +65,7 @@ class SshLog(asyncio.Protocol):
             os.close(self._held)
             self._held = -1
         with suppress(TimeoutError):
-            await asyncio.wait_for(self._ended.wait(), PATIENCE)
+            await asyncio.wait_for(self._ended.wait(), DRAIN_SECONDS)
 
     async def close(self) -> None:
         """Read what is left and close. Call when ssh has ended."""

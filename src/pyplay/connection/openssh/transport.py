@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from pyplay.connection.login.config import SshConfigError
-from pyplay.connection.login.queues import Doors, TurnedAway, door_of
+from pyplay.connection.login.queues import LoginQueues, TurnedAway, door_of
 from pyplay.connection.login.target import plan_login
 from pyplay.connection.openssh.askpass import Answers, Askpass, write_program
 from pyplay.connection.openssh.command import ssh_command
@@ -64,7 +64,7 @@ class OpensshTransport:
         self.ask, self.ask_passphrase = ask, ask_passphrase
         self.trace = trace
         self.slots = asyncio.Semaphore(LOGINS)
-        self.doors = Doors()
+        self.doors = LoginQueues()
         self._directory: Path | None = None
         self._numbers = count(1)
 

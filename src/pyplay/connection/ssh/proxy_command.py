@@ -9,7 +9,7 @@ import socket
 import subprocess
 from contextlib import suppress
 
-PATIENCE = 1.0
+EXIT_SECONDS = 1.0
 
 
 def missing_program(command: str) -> str | None:
@@ -43,7 +43,7 @@ class ProxyCommands:
     async def close(self) -> None:
         """Wait a little for the programs, whose sockets were closed before, and end those that go on."""
         with suppress(TimeoutError):
-            async with asyncio.timeout(PATIENCE):
+            async with asyncio.timeout(EXIT_SECONDS):
                 while any(child.poll() is None for child in self._running):  # noqa: ASYNC110  # nothing tells
                     await asyncio.sleep(0.02)
         for child in self._running:

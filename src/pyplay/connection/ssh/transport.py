@@ -16,7 +16,7 @@ from asyncssh.public_key import get_default_certificate_algs, get_default_public
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.config import SshConfig, SshConfigError, SshConfigs
 from pyplay.connection.login.host_key_texts import HostKeyQuestion, changed_key, unknown_key
-from pyplay.connection.login.queues import Doors, TurnedAway, door_of
+from pyplay.connection.login.queues import LoginQueues, TurnedAway, door_of
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import SshTarget, plan_login, read_words
 from pyplay.connection.login.texts import TOO_MANY
@@ -74,7 +74,7 @@ class SshTransport:
         self._keys = KeyStore(ask_passphrase)
         self._proxies = ProxyCommands()
         self._jumps = JumpPool(self._login)
-        self._doors = Doors()
+        self._doors = LoginQueues()
         self._asking = asyncio.Lock()
         # What goes wrong is told by the exceptions; asyncssh's log of it would be a second voice.
         logging.getLogger("asyncssh").setLevel(logging.DEBUG if trace else logging.CRITICAL)
@@ -153,7 +153,9 @@ class SshTransport:
         known.drop_small(target.rsa_size)
         offered = await self._keys.offer(target, options)
         if self._trace:
-            self._trace.step(options, f"Known keys of the host: {', '.join(map(shown_key, known.trusted)) or 'none'}")
+            self._trace.step(
+                options, f"SharedTasks keys of the host: {', '.join(map(shown_key, known.trusted)) or 'none'}"
+            )
             self._trace.step(options, f"Keys to offer: {', '.join(offered.tried) or 'none'}")
         keys_first = begins_with_keys(target, offered, options)
         ride = await self._ride(options, target)

@@ -8,7 +8,7 @@ from pyplay.engine import meta
 from pyplay.engine.flight import Flight
 from pyplay.engine.includes import Includes
 from pyplay.engine.interactive.debugger import Debugger, Verdict, invoked
-from pyplay.engine.lookahead import Stretches
+from pyplay.engine.lookahead import UpcomingTasks
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
 from pyplay.playbook.model import TaskKind
@@ -34,7 +34,7 @@ class Walk:
         self.results = Results(batch)
         self.includes = Includes(batch, self.results)
         self.forks = max(1, batch.context.options.forks)
-        rounds = Stretches(batch, allowed=self.hosts_are_independent()).rounds
+        rounds = UpcomingTasks(batch, allowed=self.hosts_are_independent()).rounds
         self.flight = Flight(batch.context, rounds, self.on_result, self.on_lost, self.before_answer)
 
     def hosts_are_independent(self) -> bool:

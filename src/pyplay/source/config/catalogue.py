@@ -48,7 +48,7 @@ _SERVER_OPTIONS = {
 
 
 @dataclass(frozen=True, slots=True)
-class Entry:
+class SettingValue:
     """One setting: its name, value, and origin (`default`, `env: NAME`, `var: NAME`, or the configuration file)."""
 
     name: str
@@ -71,26 +71,26 @@ class Catalogue:
     def __init__(self, settings: Settings, environ: Mapping[str, str], cwd: str) -> None:
         self._settings, self._environ, self._cwd = settings, environ, cwd
 
-    def base(self) -> list[Entry]:
+    def base(self) -> list[SettingValue]:
         """Give every setting that is no plugin's, by name."""
         return [self._entry(ansible_name(row), row) for row in BASE]
 
-    def find(self, name: str) -> Entry | None:
+    def find(self, name: str) -> SettingValue | None:
         """Give the setting that Ansible, or we, call `name`."""
         if name == "CONFIG_FILE":
-            return Entry(name, Setting("config_file", Kind.PATH, None, ""), self._settings.config_file)
+            return SettingValue(name, Setting("config_file", Kind.PATH, None, ""), self._settings.config_file)
         row = find_row(name)
         return self._entry(name, row) if row else None
 
-    def plugins(self, type_: str, options: Sequence[PluginOption] = PLUGIN_OPTIONS) -> dict[str, list[Entry]]:
+    def plugins(self, type_: str, options: Sequence[PluginOption] = PLUGIN_OPTIONS) -> dict[str, list[SettingValue]]:
         """Give the options of the plugins of a type, by plugin; both by name."""
-        by_plugin: dict[str, list[Entry]] = {}
+        by_plugin: dict[str, list[SettingValue]] = {}
         for option in sorted(options, key=lambda option: (option.plugin, option.name)):
             if option.type == type_:
                 by_plugin.setdefault(option.plugin, []).append(self._option(option))
         return by_plugin
 
-    def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> Entry | None:
+    def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> SettingValue | None:
         """Give an option of a plugin for a host with `variables`; None if there is no such option."""
         plugin = short_name(plugin)
         for option in PLUGIN_OPTIONS:
@@ -100,11 +100,11 @@ class Catalogue:
                 )
         return None
 
-    def galaxy_servers(self) -> dict[str, list[Entry]]:
+    def galaxy_servers(self) -> dict[str, list[SettingValue]]:
         """Give the options of each server of collections, in the order of `server_list`."""
         return {server: self._server(server) for server in self._foreign.values["galaxy_server_list"] or ()}
 
-    def _server(self, server: str) -> list[Entry]:
+    def _server(self, server: str) -> list[SettingValue]:
         timeout = self._foreign.values["galaxy_server_timeout"]
         rows = [
             Setting(
@@ -120,7 +120,8 @@ class Catalogue:
         ]
         loaded = read_settings(rows, self._environ, self._cwd, whole=False)
         return [
-            Entry(row.name, row, loaded.values[row.name], self._origin(loaded.origins.get(row.name))) for row in rows
+            SettingValue(row.name, row, loaded.values[row.name], self._origin(loaded.origins.get(row.name)))
+            for row in rows
         ]
 
     @cached_property
@@ -131,11 +132,11 @@ class Catalogue:
     def _plugin_rows(self) -> Any:
         return read_plugin_rows(self._environ, self._cwd)
 
-    def _option(self, option: PluginOption) -> Entry:
+    def _option(self, option: PluginOption) -> SettingValue:
         entries = [self._entry(option.name, row) for row in option.rows]
         return next((entry for entry in reversed(entries) if entry.changed), entries[0])
 
-    def _entry(self, name: str, row: Setting) -> Entry:
+    def _entry(self, name: str, row: Setting) -> SettingValue:
         if row.own:
             value, source = getattr(self._settings, row.name), self._settings.origins.get(row.name)
         else:
@@ -143,7 +144,7 @@ class Catalogue:
             if not row.ansible and row not in PLUGIN_ROWS:  # of a plugin of users or collections
                 loaded = read_settings([row], self._environ, self._cwd, whole=False)
             value, source = loaded.values[row.name], loaded.origins.get(row.name)
-        return Entry(name, row, value, self._origin(source))
+        return SettingValue(name, row, value, self._origin(source))
 
     def _origin(self, source: str | None) -> str:
         if source is None:
@@ -164,15 +165,17 @@ def plain(value: Any) -> Any:
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any
 
 
-def from_variables(entry: Entry, variables: Mapping[str, Any]) -> Entry:
+def from_variables(entry: SettingValue, variables: Mapping[str, Any]) -> SettingValue:
     """Give `entry` as a host with `variables` has it."""
     return _from_variables(entry.name, entry.row, entry.row.variables, variables) or entry
 
 
-def _from_variables(name: str, row: Setting, names: tuple[str, ...], variables: Mapping[str, Any]) -> Entry | None:
+def _from_variables(
+    name: str, row: Setting, names: tuple[str, ...], variables: Mapping[str, Any]
+) -> SettingValue | None:
     for variable in reversed(names):
         if variable in variables:
-            return Entry(name, row, variables[variable], f"var: {variable}")
+            return SettingValue(name, row, variables[variable], f"var: {variable}")
     return None
 
 

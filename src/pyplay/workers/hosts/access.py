@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from pyplay.workers.hosts.connections import Connections
 
 
-class Reach:
+class HostAccess:
     """Connections, Runners and built modules of one worker. `tell` takes what is found out about connections."""
 
     def __init__(

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Protocol, TypeVar
 from pyplay.connection.become.start import NotStarted
 from pyplay.connection.ssh.time_limits import SlowLogin
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
-from pyplay.workers.hosts.login_limiter import Pace
+from pyplay.workers.hosts.login_limiter import LoginLimiter
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -55,7 +55,7 @@ class Connections:
         self._users: dict[ConnectionOptions, set[str]] = {}
         self._runners: dict[Destination, asyncio.Task[RunnerClient]] = {}
         self._refused: dict[Destination, BecomeError] = {}
-        self._pace = Pace()
+        self._pace = LoginLimiter()
         self._noted: dict[str, int] = {}  # which task reported what was found of a host
         self._closing: dict[ConnectionOptions, asyncio.Event] = {}
         self._doubted: set[ConnectionOptions] = set()  # a Runner fell silent there

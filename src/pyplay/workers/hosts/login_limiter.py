@@ -28,7 +28,7 @@ MOST = 40
 GROWTH = 2
 """Hosts for which a quick one makes room."""
 
-PATIENCE = 0.1
+COUNTED_SECONDS = 0.1
 """Seconds after which a host is not counted: a near one is ready by then, if the machine is not busy."""
 
 UNCOUNTED = 18
@@ -39,7 +39,7 @@ QUICK, LONG = 2.0, 10.0
 
 
 @dataclass(slots=True)
-class Room:
+class LoginWindow:
     """How much room there is: for `hosts`, beside `uncounted` of those that are late."""
 
     hosts: int = FIRST
@@ -62,7 +62,7 @@ class Room:
 
 
 @dataclass(eq=False, slots=True)
-class Turn:
+class LoginSlot:
     """One host's turn. `silent`: the host was there, and then did not answer in time."""
 
     beside: int  # hosts that were under way when it began, itself among them
@@ -78,23 +78,23 @@ class Turn:
         return self.beside > FIRST
 
 
-class Pace:
+class LoginLimiter:
     """Gives hosts their turns in the order in which they came. For one event loop."""
 
     def __init__(self) -> None:
-        self._room = Room()
+        self._room = LoginWindow()
         self._under_way = 0
-        self._late: set[Turn] = set()
+        self._late: set[LoginSlot] = set()
         self._waiting: deque[asyncio.Future[None]] = deque()
 
     @asynccontextmanager
-    async def turn(self) -> AsyncGenerator[Turn]:
+    async def turn(self) -> AsyncGenerator[LoginSlot]:
         """Wait for a turn, and have it as long as the context lasts."""
         await self._begin()
         loop = asyncio.get_running_loop()
-        turn, began, answered = Turn(self._under_way), loop.time(), False
+        turn, began, answered = LoginSlot(self._under_way), loop.time(), False
         quiet = not turn.crowded and not self._room.uncounted  # no crowd is there, and none is let in
-        timer = loop.call_later(PATIENCE, self._outlast, turn)
+        timer = loop.call_later(COUNTED_SECONDS, self._outlast, turn)
         try:
             yield turn
             answered = True
@@ -124,7 +124,7 @@ class Pace:
         self._under_way -= 1
         self._admit()
 
-    def _outlast(self, turn: Turn) -> None:
+    def _outlast(self, turn: LoginSlot) -> None:
         self._late.add(turn)
         self._admit()
 

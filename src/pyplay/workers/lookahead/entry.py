@@ -9,7 +9,7 @@ from pyplay.workers.lookahead.guard import NotAhead, at_once, counted_ahead
 from pyplay.workers.lookahead.items import LoopGate
 from pyplay.workers.lookahead.messages import Foretold, RoundAhead
 from pyplay.workers.lookahead.rules import may_be_done_at_once
-from pyplay.workers.lookahead.tasks import Stretch
+from pyplay.workers.lookahead.tasks import TaskLookAhead
 from pyplay.workers.task.task_run import TaskRun
 
 if TYPE_CHECKING:
@@ -26,7 +26,7 @@ class LookAhead:
     def __init__(self, context: TaskContext, tasks: Mapping[int, Task]) -> None:
         self._context, self._tasks = context, tasks
         self.gate = LoopGate(context.settings)
-        self._stretches: dict[str, Stretch] = {}
+        self._stretches: dict[str, TaskLookAhead] = {}
         self._computing: dict[Task, bool] = {}
 
     def takes(self, work: Round, host: str) -> bool:
@@ -37,7 +37,7 @@ class LookAhead:
         """Return the result of the round's task on `host`, and after it what is known of later tasks."""
         stretch = self._stretches.get(host)
         if stretch is None:
-            stretch = self._stretches[host] = Stretch(self._context, host, self.gate)
+            stretch = self._stretches[host] = TaskLookAhead(self._context, host, self.gate)
         ahead, held = (work.ahead, work.held) if isinstance(work, RoundAhead) else ((), ())
         result, *later = await stretch.run(self._tasks[work.task_id], [self._tasks[number] for number in ahead], held)
         return (result, Foretold(tuple(later))) if later else (result,)

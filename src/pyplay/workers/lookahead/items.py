@@ -18,8 +18,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.lookahead.guard import NotAhead, is_ahead, watching
 from pyplay.workers.lookahead.lanes import ItemTurn, ItemTurns, Lane
-from pyplay.workers.lookahead.rules import WINDOW, may_go_ahead
-from pyplay.workers.task.item_run import ItemOutcome, Session
+from pyplay.workers.lookahead.rules import WINDOW, may_send_items_ahead
+from pyplay.workers.task.item_run import ItemOutcome, LoopState
 from pyplay.workers.task.task_run import Outcomes, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ class _SentItem:
     item_vars: dict[str, Any]
     running: asyncio.Task[ItemOutcome]
     turn: ItemTurn
-    session: Session
+    loop_state: LoopState
     noticed: int = 0  # how much of what was noticed before it goes with it: what there is to say of the loop
 
     @property
@@ -57,7 +57,7 @@ class LoopGate(TaskGate):
 
     def items(self, run: TaskRun, loop: Loop) -> Outcomes:
         """Run the items of `loop`, ahead of their turn where that is allowed and pays."""
-        if len(loop.items) > MANY and may_go_ahead(run.task, self._settings):
+        if len(loop.items) > MANY and may_send_items_ahead(run.task, self._settings):
             return items_ahead(run, loop, Lane(next(self.lanes), run.task))
         return super().items(run, loop)
 
@@ -96,8 +96,8 @@ async def _sent_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], turns: It
                 yield first.item_vars, await run.item(first.item_vars).run()
                 continue
             del run.base.notices[: first.noticed]
-            run.session.overlay.update(first.session.overlay)
-            run.session.store.merge(first.session.store.layers)
+            run.loop_state.overlay.update(first.loop_state.overlay)
+            run.loop_state.store.merge(first.loop_state.store.layers)
             if outcome.result.get("unreachable") and going:
                 going = False
                 turns.items_sent(whole=False)
@@ -127,12 +127,12 @@ async def _fill(sent: deque[_SentItem], run: TaskRun, waiting: Iterator[dict[str
 def _start(run: TaskRun, turn: ItemTurn, item_vars: dict[str, Any], *, first: bool) -> _SentItem:
     """Start an item that sees nothing of what the items before it register."""
     hidden = () if run.task.register is None else (str(run.task.register),)
-    overlay = {name: value for name, value in run.session.overlay.items() if name not in hidden}
-    session = Session(overlay, lost=run.session.lost)
+    overlay = {name: value for name, value in run.loop_state.overlay.items() if name not in hidden}
+    loop_state = LoopState(overlay, lost=run.loop_state.lost)
     base = watching(run.base, hidden)
     noticed = run.base.notices if first else []
     base.notices.extend(noticed)
-    item = run.item(item_vars, turn, base=base, session=session)
+    item = run.item(item_vars, turn, base=base, loop_state=loop_state)
 
     async def run_ahead() -> ItemOutcome:
         turn.begin()
@@ -143,4 +143,4 @@ def _start(run: TaskRun, turn: ItemTurn, item_vars: dict[str, Any], *, first: bo
 
     running = asyncio.get_running_loop().create_task(run_ahead())
     running.add_done_callback(turn.ended)
-    return _SentItem(item_vars, running, turn, session, len(noticed))
+    return _SentItem(item_vars, running, turn, loop_state, len(noticed))

@@ -25,7 +25,7 @@ _LIMITING = tuple(row for row in TASK_FIELDS if not row.allows >= AHEAD)
 _values = attrgetter(*(row.field for row in _LIMITING))
 
 
-def may_go_ahead(task: Task, settings: Settings) -> bool:
+def may_send_items_ahead(task: Task, settings: Settings) -> bool:
     """Whether the task calls one module once, and none of its keywords forbids sending its items ahead."""
     return bool(traits_of(task.resolved_action).ahead) and not settings.task_timeout and _allows(task, "items_ahead")
 
@@ -45,7 +45,7 @@ def may_be_done_at_once(task: Task, settings: Settings) -> bool:
     return computes(task) and not has_loop(task) and not settings.task_timeout and _allows(task, "items_ahead")
 
 
-def may_be_in_stretch(task: Task, settings: Settings) -> bool:
+def may_send_task_ahead(task: Task, settings: Settings) -> bool:
     """Whether `task` may be sent ahead of its turn, and other tasks ahead of its end."""
     traits = traits_of(task.resolved_action)
     fits = bool(traits.ahead) or (traits.computes and not has_loop(task))

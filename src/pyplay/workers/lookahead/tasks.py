@@ -50,7 +50,7 @@ DISCOVERED = "discovered_interpreter_python"
 SHOW_DISCOVERED = frozenset({"ansible_facts", DISCOVERED, f"ansible_{DISCOVERED}"})
 """Variables that show which Python was found: a fact that the first task brings."""
 
-PATIENCE = 0.1
+COMPUTE_SECONDS = 0.1
 """Seconds of computing for which a result that is there may be kept back to tell of those after it, too."""
 
 
@@ -149,7 +149,7 @@ class TaskTurn(CallTurn, TaskGate):
 
     def item_turn(self) -> ItemTurn:
         """Give the next item of its loop its turn."""
-        return StretchItem(self)
+        return TaskItemTurn(self)
 
     def item_sent(self) -> None:
         """Take note that an item is on its way."""
@@ -240,7 +240,7 @@ class TaskTurn(CallTurn, TaskGate):
             count_ahead(ahead=False)
 
 
-class StretchItem(ItemTurn):
+class TaskItemTurn(ItemTurn):
     """The turn of one item of a task in a stretch: in the stretch's lane, among the calls of its task."""
 
     def __init__(self, of: TaskTurn) -> None:
@@ -295,7 +295,7 @@ class _SentTask:
     foretold: TaskResult | None = None
 
 
-class Stretch:
+class TaskLookAhead:
     """The tasks of one host that are under way: the one whose turn it is, and those ahead of theirs."""
 
     def __init__(self, context: TaskContext, host: str, loops: LoopGate) -> None:
@@ -380,7 +380,7 @@ class Stretch:
         count_ahead(ahead=True)
         while True:
             await last.moved()
-            if not lane.open or not self._coming or self._spent > PATIENCE:
+            if not lane.open or not self._coming or self._spent > COMPUTE_SECONDS:
                 return
             began = time.monotonic()
             task = self._coming.popleft()
@@ -428,7 +428,7 @@ class Stretch:
         """Give the results of tasks of `ahead`, behind those `told` of, the first of `task`, as far as they are known.
 
         All before them is over, but the controller has not heard of it yet: no more is computed than there is
-        PATIENCE for.
+        COMPUTE_SECONDS for.
         """
         lane = TaskLane(0)
         foreseen: list[TaskResult] = []
@@ -436,7 +436,7 @@ class Stretch:
             lane.take(known)
             if not lane.take_values(result):
                 return foreseen
-        until = time.monotonic() + PATIENCE - self._spent
+        until = time.monotonic() + COMPUTE_SECONDS - self._spent
         with counted_ahead(), suppress(NotAhead):
             for following in ahead[len(told) - 1 :]:
                 if not may_be_foreseen(following) or time.monotonic() > until:

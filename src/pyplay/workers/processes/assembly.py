@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Severity
 from pyplay.workers.contract.executor import Notice
-from pyplay.workers.hosts.access import Reach
+from pyplay.workers.hosts.access import HostAccess
 from pyplay.workers.task.context import TaskContext
 from pyplay.workers.task.evaluate import Evaluator
 from pyplay.workers.task.remote import TaskRemote
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 def assemble(
     setup: WorkerSetup, emit: Callable[[ItemResult | JobReport | Notice | TaskResult], None], prompter: Prompter
-) -> tuple[TaskContext, Reach]:
+) -> tuple[TaskContext, HostAccess]:
     """Make what this worker's tasks share. Call on the worker's loop."""
 
     def tell(diagnostic: Diagnostic) -> None:
@@ -41,10 +41,10 @@ def assemble(
             loop.call_soon_threadsafe(tell, diagnostic)
 
     setup.notices.listen(tell_from_anywhere)
-    reach = Reach(setup.search, setup.settings, prompter, tell, setup.options.verbosity)
+    access = HostAccess(setup.search, setup.settings, prompter, tell, setup.options.verbosity)
 
     def remote(request: RemoteRequest) -> Remote:
-        return TaskRemote(request, context, reach)
+        return TaskRemote(request, context, access)
 
     context = TaskContext(
         options=setup.options,
@@ -59,4 +59,4 @@ def assemble(
         sleep=asyncio.sleep,
         names=setup.search,
     )
-    return context, reach
+    return context, access

@@ -14,32 +14,32 @@ if TYPE_CHECKING:
     from pyplay.inventory.members import Host
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Task
-    from pyplay.workers.processes.inputs import Handover
+    from pyplay.workers.processes.inputs import WorkerInputs
 
 
 LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "::1"})
 
 
-def actions_of(handover: Handover) -> set[str]:
+def actions_of(inputs: WorkerInputs) -> set[str]:
     """Give the names of the actions that will probably run."""
-    gathering = {"gather_facts"} if any(map(_gathers, handover.plays.values())) else set[str]()
-    return gathering | {task.resolved_action for task in handover.tasks.values()}
+    gathering = {"gather_facts"} if any(map(_gathers, inputs.plays.values())) else set[str]()
+    return gathering | {task.resolved_action for task in inputs.tasks.values()}
 
 
-def will_talk(handover: Handover) -> bool:
+def will_talk(inputs: WorkerInputs) -> bool:
     """Tell whether something will probably be sent to some host, this machine included."""
-    return any(map(_gathers, handover.plays.values())) or any(map(_talks, handover.tasks.values()))
+    return any(map(_gathers, inputs.plays.values())) or any(map(_talks, inputs.tasks.values()))
 
 
-def will_connect(handover: Handover) -> bool:
+def will_connect(inputs: WorkerInputs) -> bool:
     """Tell whether some host will probably be reached over SSH."""
-    if _is_no_ssh(handover.options.connection):
+    if _is_no_ssh(inputs.options.connection):
         return False
-    away = {number for number, play in handover.plays.items() if not _stays(play)}
-    tasks = (task for task in handover.tasks.values() if task.play_id in away and not _is_no_ssh(task.connection))
-    if not any(map(_talks, tasks)) and not any(_gathers(handover.plays[number]) for number in away):
+    away = {number for number, play in inputs.plays.items() if not _stays(play)}
+    tasks = (task for task in inputs.tasks.values() if task.play_id in away and not _is_no_ssh(task.connection))
+    if not any(map(_talks, tasks)) and not any(_gathers(inputs.plays[number]) for number in away):
         return False
-    return _has_remote_host(handover.inventory)
+    return _has_remote_host(inputs.inventory)
 
 
 def _stays(play: Play) -> bool:

@@ -13,13 +13,13 @@ from pyplay.workers.processes.pool import Answer, WorkerPool
 if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
     from pyplay.workers.contract.messages import Round, TaskResult
-    from pyplay.workers.processes.shared_tasks import Known
+    from pyplay.workers.processes.shared_tasks import SharedTasks
 
 
 class ForetellingPool(WorkerPool):
     """A `WorkerPool` that takes `Foretold` messages. With `progress`, foretold tasks are reported as begun, too."""
 
-    def __init__(self, known: Known, secrets: SecretTexts, *, progress: bool = False, **options: Any) -> None:
+    def __init__(self, known: SharedTasks, secrets: SecretTexts, *, progress: bool = False, **options: Any) -> None:
         super().__init__(known, secrets, **options)
         self._progress = progress
         self._foretold: dict[str, deque[TaskResult]] = {}  # by host

@@ -23,7 +23,7 @@ from pyplay.workers.processes.zygote import Zygote
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.workers.processes.inputs import Handover
+    from pyplay.workers.processes.inputs import WorkerInputs
     from pyplay.workers.processes.zygote import RunWorker
 
 MOST_TASKS, MOST_BYTES = 4000, 1_500_000
@@ -33,16 +33,16 @@ _SENT = tuple(name for name in Task.__slots__ if name not in ("arg_origins", "ad
 _sent_values = attrgetter(*_SENT)
 
 
-def hand_over(handover: Handover, log: int, early: Zygote | None = None) -> Zygote:
-    """Give the zygote whose workers have `handover`, and the variables' log at the file descriptor `log`.
+def hand_over(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
+    """Give the zygote whose workers have `inputs`, and the variables' log at the file descriptor `log`.
 
     It is `early` if what is handed over is little enough; else that one is ended.
     """
-    parcel = None if early is None else packed(handover)
+    parcel = None if early is None else packed(inputs)
     if early is None or parcel is None:
         if early is not None:
             early.close()
-        zygote = Zygote(load, partial(_take, handover))
+        zygote = Zygote(load, partial(_take, inputs))
         zygote.settle([log])
         return zygote
     memory = open_memory()
@@ -67,15 +67,15 @@ class _Bounded(io.BytesIO):
         return super().write(data)
 
 
-def packed(handover: Handover) -> bytes | None:
-    """Give `handover` as bytes, None where it is too much or cannot travel."""
-    if len(handover.tasks) > MOST_TASKS:
+def packed(inputs: WorkerInputs) -> bytes | None:
+    """Give `inputs` as bytes, None where it is too much or cannot travel."""
+    if len(inputs.tasks) > MOST_TASKS:
         return None
     buffer = _Bounded()
     pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
     pickler.dispatch_table = copyreg.dispatch_table | {Block: _left_out, Task: _flat}
     try:
-        pickler.dump(handover)
+        pickler.dump(inputs)
     except Exception:  # noqa: BLE001  # variables may be anything; what does not travel is inherited
         return None
     return buffer.getvalue()
@@ -95,7 +95,7 @@ def _task_of(*values: Any) -> Task:
     return Task(**dict(zip(_SENT, values, strict=True)))
 
 
-def _take(handover: Handover, descriptors: Sequence[int]) -> RunWorker:
-    from pyplay.workers.processes.worker_setup import found  # noqa: PLC0415  # in the zygote alone
+def _take(inputs: WorkerInputs, descriptors: Sequence[int]) -> RunWorker:
+    from pyplay.workers.processes.worker_setup import set_up  # noqa: PLC0415  # in the zygote alone
 
-    return found(handover, descriptors[0])
+    return set_up(inputs, descriptors[0])

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.variables.manager import VariableManager
-    from pyplay.workers.processes.shared_tasks import Known
+    from pyplay.workers.processes.shared_tasks import SharedTasks
 
 
 @dataclass(slots=True, kw_only=True)
@@ -31,7 +31,7 @@ class WorkerSetup:
     settings: Settings
     variables: VariableManager
     environment: TemplateEnvironment
-    known: Known
+    known: SharedTasks
     search: ModuleSearch
     log: int | None
     vault: VaultSecrets | None = None

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True, kw_only=True)
-class Handover:
+class WorkerInputs:
     """What workers get from the controller, as plain data.
 
     `directories` are those of the playbooks, `secrets` the texts that were decrypted so far. `interactive` and

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
     from pyplay.workers.processes.wire import Codec
 
-_PATIENCE = 0.004
+_BATCH_SECONDS = 0.004
 """Seconds that an answer may wait for others to share its frame with."""
 
 
@@ -48,7 +48,7 @@ class Outbox:
         now = self._clock()
         if not self._waiting:
             asyncio.get_running_loop().call_soon(self._flush)
-            self._until, self._patience = now + self._patience, _PATIENCE
+            self._until, self._patience = now + self._patience, _BATCH_SECONDS
         self._waiting += messages
         if now >= self._until:
             self._flush()

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
 
 
-class Ground:
+class PluginServices:
     """Collections, users' plugins, the template environment, where modules are: each made when first asked for.
 
     `directories` are those of the playbooks, of imported ones too once they are read. `inventory` gives the inventory

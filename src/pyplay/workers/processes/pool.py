@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.templating.secrets import SecretTexts
     from pyplay.workers.contract.terminal import Terminal
-    from pyplay.workers.processes.shared_tasks import Known
+    from pyplay.workers.processes.shared_tasks import SharedTasks
     from pyplay.workers.processes.zygote import WorkerHandle, Zygote
 
 Answer = ItemResult | JobReport | Notice | TaskResult | WorkerLost | Progress
@@ -60,7 +60,7 @@ class WorkerPool:
 
     def __init__(
         self,
-        known: Known,
+        known: SharedTasks,
         secrets: SecretTexts,
         *,
         size: int | None = None,

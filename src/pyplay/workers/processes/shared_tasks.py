@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pyplay.workers.processes.wire import Codec
 
 
-class Known:
+class SharedTasks:
     """Tasks and plays by their ids. `codec` names them by these ids, so that they stay the same objects on each side.
 
     `on_role` is called with the directory of the role of each task that is learned: it may bring plugins.

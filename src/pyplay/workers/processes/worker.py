@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round
-    from pyplay.workers.hosts.access import Reach
+    from pyplay.workers.hosts.access import HostAccess
     from pyplay.workers.processes.inherited import WorkerSetup
     from pyplay.workers.task.context import TaskContext
 
@@ -55,8 +55,8 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
     reader, writer = await asyncio.open_unix_connection(sock=channel)
     outbox = Outbox(writer, setup.known.codec, setup.environment.secrets)
     prompter = RemotePrompter(outbox.put, interactive=setup.interactive)
-    context, reach = assemble(setup, outbox.put, prompter)
-    worker = Worker(setup, context, reach, outbox, prompter)
+    context, access = assemble(setup, outbox.put, prompter)
+    worker = Worker(setup, context, access, outbox, prompter)
     frames = FrameReader()
     try:
         while data := await _received(reader):
@@ -136,11 +136,11 @@ class Worker:
         self,
         setup: WorkerSetup,
         context: TaskContext,
-        reach: Reach,
+        access: HostAccess,
         outbox: Outbox,
         prompter: RemotePrompter,
     ) -> None:
-        self._setup, self._context, self._reach = setup, context, reach
+        self._setup, self._context, self._access = setup, context, access
         self._outbox, self._prompter = outbox, prompter
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
         self._look_ahead = LookAhead(context, setup.known.tasks)
@@ -154,9 +154,9 @@ class Worker:
                 self._setup.known.learn(message)
             case Release(hosts):
                 self._look_ahead.release(hosts)
-                self._spawn(self._reach.release(hosts))
+                self._spawn(self._access.release(hosts))
             case Reset(host):
-                self._spawn(self._reach.reset(host))
+                self._spawn(self._access.reset(host))
             case CancelAll():
                 self._cancel()
             case PromptAnswer():
@@ -172,7 +172,7 @@ class Worker:
         running = list(self._running)
         self._cancel()
         await asyncio.gather(*running, return_exceptions=True)
-        await self._reach.close()
+        await self._access.close()
 
     def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)

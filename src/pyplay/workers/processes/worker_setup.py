@@ -19,14 +19,14 @@ from pyplay.workers.lookahead.guard import refuse_ahead, refuse_outside
 from pyplay.workers.processes.forecast import actions_of, will_connect, will_talk
 from pyplay.workers.processes.inherited import WorkerSetup
 from pyplay.workers.processes.notices import Notices
-from pyplay.workers.processes.plugin_services import Ground
-from pyplay.workers.processes.shared_tasks import Known
+from pyplay.workers.processes.plugin_services import PluginServices
+from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.task.evaluate import GuardedLookups
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.workers.processes.inputs import Handover
+    from pyplay.workers.processes.inputs import WorkerInputs
     from pyplay.workers.processes.zygote import RunWorker
 
 
@@ -39,57 +39,57 @@ TALKING = (
     "pyplay.workers.hosts.host_keys",
     "pyplay.workers.hosts.passphrases",
 )
-"""What `Reach` and `TaskRemote` load when the first task talks to a host."""
+"""What `HostAccess` and `TaskRemote` load when the first task talks to a host."""
 
 
 def unpack(log: int, parcel: int) -> RunWorker:
-    """Give what `found` gives of the handover in the file `parcel`; both are file descriptors."""
+    """Give what `set_up` gives of the handover in the file `parcel`; both are file descriptors."""
     with open(parcel, "rb") as stream:  # a descriptor
         stream.seek(0)
-        return found(pickle.load(stream), log)  # noqa: S301  # our own controller's
+        return set_up(pickle.load(stream), log)  # noqa: S301  # our own controller's
 
 
-def found(handover: Handover, log: int) -> RunWorker:
-    """Give what a worker does that has `handover` and follows the variables' log at the file descriptor `log`.
+def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
+    """Give what a worker does that has `inputs` and follows the variables' log at the file descriptor `log`.
 
     What only some runs need is loaded here if this one will probably need it: the actions of its tasks, what ships
     modules, and asyncssh.
     """
-    setup = setup_of(handover, log)
+    setup = setup_of(inputs, log)
     setup.environment.make_ready()
-    for name in actions_of(handover):
+    for name in actions_of(inputs):
         find_action(name)
-    if will_talk(handover):
+    if will_talk(inputs):
         for name in TALKING:
             importlib.import_module(name)
-    if will_connect(handover):
+    if will_connect(inputs):
         load_asyncssh()
         importlib.import_module("pyplay.connection.ssh.transport")
         importlib.import_module("ssl")  # asyncio looks whether a socket is one of its own
     return partial(run_worker, setup=setup)
 
 
-def setup_of(handover: Handover, log: int) -> WorkerSetup:
-    """Give the setup of workers that have `handover` and follow the log at the file descriptor `log`."""
-    options, settings, inventory = handover.options, handover.settings, handover.inventory
-    plays, roles, tasks = handover.plays, handover.roles, handover.tasks
+def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
+    """Give the setup of workers that have `inputs` and follow the log at the file descriptor `log`."""
+    options, settings, inventory = inputs.options, inputs.settings, inputs.inventory
+    plays, roles, tasks = inputs.plays, inputs.roles, inputs.tasks
     notices, secrets = Notices(), SecretTexts()
-    for text in handover.secrets:
+    for text in inputs.secrets:
         secrets.add(text)
     for files in inventory.vars_files:
         files.send_warnings_to(notices)
-    ground = Ground(
+    installed = PluginServices(
         options,
         settings,
-        handover.directories,
+        inputs.directories,
         inventory=lambda: inventory,
-        vault=handover.vault,
+        vault=inputs.vault,
         secrets=secrets,
         warn=notices,
     )
     for role in roles.values():
-        ground.add_role(role.path)
-    environment = ground.new_environment(
+        installed.add_role(role.path)
+    environment = installed.new_environment(
         guard_lookups=partial(GuardedLookups, before_call=refuse_ahead), outside=refuse_outside
     )
     cache = fact_cache(settings, _told_already)
@@ -97,11 +97,11 @@ def setup_of(handover: Handover, log: int) -> WorkerSetup:
         inventory,
         list(plays.values()),
         settings,
-        handover.extra_vars,
+        inputs.extra_vars,
         options,
         Store(inventory, log=LogReader(log), cache=cache, merging=settings.hash_behaviour == "merge"),
         environment=environment,
-        vault=handover.vault,
+        vault=inputs.vault,
         on_warning=notices,
     )
     return WorkerSetup(
@@ -109,17 +109,17 @@ def setup_of(handover: Handover, log: int) -> WorkerSetup:
         settings=settings,
         variables=variables,
         environment=environment,
-        known=Known(
+        known=SharedTasks(
             tasks,
             plays,
             Codec(plays.values(), roles.values(), tasks.values()),
-            on_role=ground.add_role,
+            on_role=installed.add_role,
         ),
-        search=ground.search,
+        search=installed.search,
         log=log,
-        vault=handover.vault,
-        interactive=handover.interactive,
-        progress=handover.progress,
+        vault=inputs.vault,
+        interactive=inputs.interactive,
+        progress=inputs.progress,
         notices=notices,
     )
 

@@ -88,7 +88,7 @@ def joined(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
 
 
 @dataclass(slots=True)
-class Session:
+class LoopState:
     """What items of one task on one host leave to those after them."""
 
     overlay: dict[str, Any] = field(default_factory=dict[str, Any])
@@ -113,14 +113,14 @@ class ItemRun:
         *,
         base: Templar,
         item_vars: Mapping[str, Any],
-        session: Session,
+        loop_state: LoopState,
         register: str | None,
         on_retry: Callable[[ItemOutcome], None],
         gate: Gate,
         private: bool | None = None,
     ) -> None:
         self._context, self._task, self._play, self._host, self._base = context, task, play, host, base
-        self._item_vars, self._session, self._register, self._on_retry = item_vars, session, register, on_retry
+        self._item_vars, self._loop_state, self._register, self._on_retry = item_vars, loop_state, register, on_retry
         self._gate = gate
         self._admitted, self._outcome = private is not None, ItemOutcome({}, private=bool(private))
         self._delegate_words: dict[str, Any] | None = None
@@ -173,7 +173,7 @@ class ItemRun:
 
     def _overlay(self) -> dict[str, Any]:
         """Give what is seen before all else: what earlier items left, the item's variables, the delegate's."""
-        overlay = {**self._session.overlay, **self._item_vars}
+        overlay = {**self._loop_state.overlay, **self._item_vars}
         if self._outcome.delegate:
             overlay["ansible_delegated_vars"] = delegated_vars(self._outcome.delegate)
         return overlay
@@ -271,7 +271,7 @@ class ItemRun:
         if not (task.changed_when or task.failed_when or task.until):
             return not result["failed"]
         if any(isinstance(condition, str) for condition in (*task.changed_when, *task.failed_when, *task.until)):
-            self._session.overlay.setdefault(TASK, {})  # a variable that a condition names may read it
+            self._loop_state.overlay.setdefault(TASK, {})  # a variable that a condition names may read it
         self._remember(result)
         if not result.get("skipped"):
             for keyword, conditions in (("changed_when", task.changed_when), ("failed_when", task.failed_when)):
@@ -299,10 +299,10 @@ class ItemRun:
     def _remember(self, result: dict[str, Any]) -> None:
         """Make the result visible to until, changed_when, labels, and the items after this one."""
         if self._register:
-            self._session.overlay[self._register] = outcome.public(result)
-        if TASK in self._session.overlay:
-            earlier = self._session.item_results
-            self._session.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
+            self._loop_state.overlay[self._register] = outcome.public(result)
+        if TASK in self._loop_state.overlay:
+            earlier = self._loop_state.item_results
+            self._loop_state.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
     async def _once(self) -> tuple[dict[str, Any], bool]:
         """Run the action once. Gives a complete result, and whether it is final whatever `until` says."""
@@ -335,7 +335,7 @@ class ItemRun:
             result = outcome.completed({**error.result, "failed": True, "msg": error.msg})
             return result, isinstance(error, ActionRefused)
         except HostUnreachable as error:
-            self._session.lost[self._target] = error
+            self._loop_state.lost[self._target] = error
             return self._lost(error), True
         except (BecomeError, RunnerError) as error:
             return outcome.failure(f"Task failed: {error}"), True
@@ -380,7 +380,7 @@ class ItemRun:
                 private=self._outcome.private,
                 background=background,
                 gate=self._gate,
-                lost=self._session.lost.get(self._target),
+                lost=self._loop_state.lost.get(self._target),
             )
         )
         if may_become_unknowingly(task, context.options, context.settings):
@@ -460,7 +460,7 @@ class ItemRun:
             raise ActionFailed(f"{self._task.action} does not support async: a part of it runs on the controller")
 
     async def _take_facts(self, call: ActionCall, result: dict[str, Any]) -> None:
-        task, store = self._task, self._session.store
+        task, store = self._task, self._loop_state.store
         owner = self._host
         if call.delegate and await self._context.evaluator.run(
             flag, call.templar, task.delegate_facts, "delegate_facts"
@@ -471,7 +471,7 @@ class ItemRun:
         if facts and owner == self._host:
             injects = self._context.settings.inject_facts_as_vars
             scope = self._context.variables.templar(self._host, self._play, task).scope
-            self._session.overlay.update(visible(facts, task, call.templar, scope, injects=injects))
+            self._loop_state.overlay.update(visible(facts, task, call.templar, scope, injects=injects))
 
 
 def _names_null(args: Mapping[str, Any]) -> bool:

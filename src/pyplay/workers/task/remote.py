@@ -51,8 +51,8 @@ _ON_ERROR = "E-"  # before the marker on standard error
 _NO_SUCH_PROGRAM = (126, 127)  # what a shell answers for a program that it cannot run
 
 
-class Means(Protocol):
-    """What the calls of one worker share; made when it is asked for (`reach.Reach`)."""
+class HostServices(Protocol):
+    """What the calls of one worker share; made when it is asked for (`hosts.access.HostAccess`)."""
 
     @property
     def builder(self) -> ModuleBuilder:
@@ -68,8 +68,8 @@ class Means(Protocol):
 class TaskRemote:
     """One call's way to its host; variables are read and connections made when they are first needed."""
 
-    def __init__(self, request: RemoteRequest, context: TaskContext, means: Means) -> None:
-        self._request, self._context, self._means = request, context, means
+    def __init__(self, request: RemoteRequest, context: TaskContext, access: HostServices) -> None:
+        self._request, self._context, self._access = request, context, access
         self._destination: Destination | None = None
         self._environment: dict[str, str] = {}
         self._lost = request.lost
@@ -87,14 +87,14 @@ class TaskRemote:
     ) -> dict[str, Any]:
         """Run module `name` and give its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         task = self._request.task
-        module = self._means.builder.build(name, roles=_role_paths(task), collections=task.collections)
+        module = self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
         if main and module.half and find_action(task.resolved_action) is None:
             raise needs_action(module.name, module.half)
         destination = await self._prepare()
         self._check_lost()
         gate = self._request.gate
         gate.before_call(module, destination, args)
-        runner = await self._means.connections.runner(destination, self._request.owner)
+        runner = await self._access.connections.runner(destination, self._request.owner)
         await self._make_way(module.name, args, destination)
         module_args = {**_for_json(args), **self._internal(module, destination, check_mode=check_mode)}
         interpreters = (
@@ -129,12 +129,12 @@ class TaskRemote:
         """End what would be in the way of a call of `module`."""
         departs = None if self._request.check_mode else departing(module, args)
         if departs is not None:
-            await self._means.connections.clear(destination, departs)
+            await self._access.connections.clear(destination, departs)
 
     async def _diagnosed(self, error: RunnerEnded, destination: Destination) -> PyplayError:
         """Tell a Runner that was killed from a host that is gone: where another one starts, only the module failed."""
         try:
-            await self._means.connections.runner(destination, self._request.owner)
+            await self._access.connections.runner(destination, self._request.owner)
         except (PyplayError, OSError):
             return error
         return RunnerError(f"{error.reason}; it was ended on the host while the module ran")
@@ -147,7 +147,7 @@ class TaskRemote:
         """
         destination = await self._prepare()
         self._check_lost()
-        connection = await self._means.connections.connection(destination.connection, self._request.owner)
+        connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._make_way("raw", {"_raw_params": command}, destination)
         marker = f"PYPLAY-{secrets.token_hex(8)}"
         exports = "".join(f"export {name}={_quoted(value)}; " for name, value in self._environment.items())
@@ -187,7 +187,7 @@ class TaskRemote:
         """Close the connection and its Runners; the next call makes them again, within `connect_timeout` seconds."""
         self._lost = None
         self._connect_timeout = connect_timeout
-        await self._means.connections.drop((await self._prepare()).connection)
+        await self._access.connections.drop((await self._prepare()).connection)
         self._destination = None
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
@@ -267,7 +267,7 @@ class TaskRemote:
         interpreter, request = runner.interpreter, self._request
         if not interpreter.discovered or request.target != request.owner:
             return
-        if not self._means.connections.to_be_noted(request.owner, request.task.id, self._interpreter_known):
+        if not self._access.connections.to_be_noted(request.owner, request.task.id, self._interpreter_known):
             return
         facts: dict[str, Any] = result.setdefault("ansible_facts", {})
         facts.setdefault("discovered_interpreter_python", interpreter.path)

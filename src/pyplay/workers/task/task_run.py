@@ -16,7 +16,7 @@ from pyplay.workers.contract.messages import ItemResult, TaskResult
 from pyplay.workers.contract.values import add_notices, author_failure, explain, number
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.gate import Gate
-from pyplay.workers.task.item_run import ItemOutcome, ItemRun, Session, joined
+from pyplay.workers.task.item_run import ItemOutcome, ItemRun, LoopState, joined
 from pyplay.workers.task.keywords import delegate_of, first_false, flag, lenient_flag
 from pyplay.workers.task.loops import Loop, evaluate_loop, has_loop
 from pyplay.workers.task.projections import TASK, project, projections, reads_own_result, task_variable
@@ -59,10 +59,10 @@ class TaskRun:
         self._play = context.plays[task.play_id]
         self._gate = gate
         self._base = gate.view(context.variables.templar(host, self._play, task))
-        self._session = Session()
+        self._loop_state = LoopState()
         self._templates = projections(task)
         if self._templates or reads_own_result(task):
-            self._session.overlay.update({TASK: {}, **self._templates})
+            self._loop_state.overlay.update({TASK: {}, **self._templates})
         self._outcomes: list[ItemOutcome] = []
         self._register: str | None = None
         self._delegate: str | None = None  # of a task whose loop cannot be evaluated
@@ -79,9 +79,9 @@ class TaskRun:
         return self._base
 
     @property
-    def session(self) -> Session:
+    def loop_state(self) -> LoopState:
         """What the items so far have left to later ones."""
-        return self._session
+        return self._loop_state
 
     def skipped(self) -> TaskResult | None:
         """Give the result of a task without loop that its `when` skips; None where it runs, or `run` must see.
@@ -91,7 +91,7 @@ class TaskRun:
         task = self._task
         if (
             self._private is not None
-            or self._session.overlay
+            or self._loop_state.overlay
             or not task.when
             or "no_log" in task.outer
             or not _is_plain(task)
@@ -169,11 +169,11 @@ class TaskRun:
         if not loop.items:
             return outcome.empty_loop()
         results: list[dict[str, Any]] = []
-        reads_results = TASK in self._session.overlay
+        reads_results = TASK in self._loop_state.overlay
         if reads_results:
-            self._session.item_results = results
-            self._session.overlay[TASK] = task_variable(None, results)
-        earlier = dict(self._session.overlay)
+            self._loop_state.item_results = results
+            self._loop_state.overlay[TASK] = task_variable(None, results)
+        earlier = dict(self._loop_state.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
             async for item_vars, bare in outcomes:
                 ended = replace(bare, result=_with_item(bare.result, item_vars, loop))
@@ -184,7 +184,7 @@ class TaskRun:
                 stop = await self._breaks(ended, item_vars)
                 results.append(ended.result)
                 if reads_results:
-                    self._session.overlay[TASK] = task_variable(ended.result, results)
+                    self._loop_state.overlay[TASK] = task_variable(ended.result, results)
                 if ended.include is None:
                     self._emit(ended, label)
                 if stop:
@@ -204,9 +204,9 @@ class TaskRun:
         gate: Gate = OPEN,
         *,
         base: Templar | None = None,
-        session: Session | None = None,
+        loop_state: LoopState | None = None,
     ) -> ItemRun:
-        """Return the run of one item. By default it has the task's `base` and shares `session` with the others."""
+        """Return the run of one item. By default it has the task's `base` and shares `loop_state` with the others."""
 
         def on_retry(attempt: ItemOutcome) -> None:
             self._emit(attempt, item_vars.get(str(item_vars.get("ansible_loop_var"))), retry=True)
@@ -218,7 +218,7 @@ class TaskRun:
             self._host,
             base=base or self._base,
             item_vars=item_vars,
-            session=session or self._session,
+            loop_state=loop_state or self._loop_state,
             register=self._register,
             on_retry=on_retry,
             gate=gate,
@@ -259,7 +259,7 @@ class TaskRun:
         control = self._task.loop_control
         if control is None or control.label is None:
             return None if ended.result.get(item_vars["ansible_loop_var"]) is item else item
-        overlay = self._session.overlay
+        overlay = self._loop_state.overlay
         registered = {name: overlay[name] for name in (self._register, TASK) if name in overlay}
         templar = self._base.with_vars({**earlier, **registered, **item_vars})
         earlier.update(overlay)
@@ -288,7 +288,7 @@ class TaskRun:
         return refused is None
 
     def _seeing(self, item_vars: Mapping[str, Any]) -> Templar:
-        return self._base.with_vars({**self._session.overlay, **item_vars})
+        return self._base.with_vars({**self._loop_state.overlay, **item_vars})
 
     async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
         task = self._task
@@ -308,7 +308,7 @@ class TaskRun:
             register=self._register,
             delegate=whole.delegate or self._delegate,
             delegate_address=whole.delegate_address,
-            store={} if failed else self._session.store.layers,  # a task that failed sets nothing
+            store={} if failed else self._loop_state.store.layers,  # a task that failed sets nothing
             notify=tuple(dict.fromkeys(whole.notify)),
             includes=tuple([ended.include for ended in self._outcomes if ended.include is not None]),
             any_errors_fatal=self._read(task.any_errors_fatal, "any_errors_fatal"),
@@ -331,7 +331,7 @@ class TaskRun:
         read: dict[str, Any] = {"result": outcome.public(own), "polymorphic_result": outcome.public(result)}
         if finished.looped:
             read["loop_result"] = outcome.public(result)
-        templar = self._base.with_vars({**self._session.overlay, TASK: read})
+        templar = self._base.with_vars({**self._loop_state.overlay, TASK: read})
         projected, faults = await self._context.evaluator.run(project, templar, self._templates)
         if faults:
             result.pop("skipped", None)
@@ -373,7 +373,7 @@ class TaskRun:
             return True
 
     def _read(self, raw: Any, keyword: str) -> bool:
-        return raw is not None and lenient_flag(self._base.with_vars(self._session.overlay), raw, keyword)
+        return raw is not None and lenient_flag(self._base.with_vars(self._loop_state.overlay), raw, keyword)
 
     def _rendered_name(self, raw: Any) -> str | None:
         return None if raw is None or isinstance(raw, Mapping) else str(self._base.resolve(raw))
