@@ -18,7 +18,7 @@ class Account:
         self._group = _group(pid)
 
     def seconds(self) -> float:
-        """Give the CPU seconds used so far."""
+        """Return the CPU seconds used so far."""
         if self._group is None:
             words = Path(f"/proc/{self._pid}/stat").read_text().rpartition(")")[2].split()
             return sum(map(int, words[11:15])) / os.sysconf("SC_CLK_TCK")
@@ -55,7 +55,7 @@ def _group(pid: int) -> Path | None:
 
 
 def _roots() -> list[Path]:
-    """Give where groups with an account can be made: version 1 with cpuacct, then version 2."""
+    """Return where groups with an account can be made: version 1 with cpuacct, then version 2."""
     mounts = [line.split() for line in Path("/proc/mounts").read_text().splitlines()]
     old = [Path(words[1]) for words in mounts if words[2] == "cgroup" and "cpuacct" in words[3].split(",")]
     return old + [Path(words[1]) for words in mounts if words[2] == "cgroup2"]

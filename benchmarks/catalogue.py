@@ -49,7 +49,7 @@ class Field:
     def over_ssh(
         self, playbook: Path, count: int, *words: str, floor: str = "", far: bool = False, rivals: str = ""
     ) -> dict[str, by.Call]:
-        """Give the calls for so many hosts: of the floor's workload, of pyplay, and of the rivals named."""
+        """Return the calls for so many hosts: of the floor's workload, of pyplay, and of the rivals named."""
         inventory, forks = self.hosts.first(count, far=far), max(5, count)
         calls = {"floor": by.floor(inventory, floor)} if floor else {}
         calls["pyplay"] = by.pyplay(playbook, inventory, forks, *words)
@@ -68,7 +68,10 @@ class Field:
     def here(
         self, playbook: Path, count: int, *words: str, groups: int = 1, core: bool = True, stop: bool = False
     ) -> dict[str, by.Call]:
-        """Give the calls for so many hosts that are this machine; with `stop` ansible-core ends at its first result."""
+        """Return the calls for so many hosts that are this machine.
+
+        With `stop` ansible-core ends at its first result.
+        """
         inventory = generate.local_hosts(self.directory, count, groups=groups)
         calls = {"pyplay": by.pyplay(playbook, inventory, 50, *words)}
         if self.core and core:
@@ -77,7 +80,7 @@ class Field:
 
 
 def workloads(field: Field) -> Iterator[Workload]:
-    """Give all workloads, the quick ones first."""
+    """Yield all workloads, the quick ones first."""
     yield from start()
     yield from listings(field)
     yield from thirty_tasks(field)
@@ -87,7 +90,7 @@ def workloads(field: Field) -> Iterator[Workload]:
 
 
 def start() -> Iterator[Workload]:
-    """Give what is paid before anything is done."""
+    """Yield what is paid before anything is done."""
     bare = by.Call([sys.executable, "-c", "import click, yaml"])
     for word in ("--version", "--help"):
         own = by.Call([sys.executable, "-m", "pyplay", word])
@@ -97,7 +100,7 @@ def start() -> Iterator[Workload]:
 
 
 def listings(field: Field) -> Iterator[Workload]:
-    """Give W7, 50 roles and 1,000 tasks."""
+    """Yield W7, 50 roles and 1,000 tasks."""
     roles = generate.roles(field.directory)
     for word in ("--list-tasks", "--syntax-check"):
         last = says("role 49 task 19" if word == "--list-tasks" else "playbook: ")
@@ -110,7 +113,7 @@ def listings(field: Field) -> Iterator[Workload]:
 
 
 def thirty_tasks(field: Field) -> Iterator[Workload]:
-    """Give W1."""
+    """Yield W1."""
     playbook = DIRECTORY / "w1" / "site.yml"
     for count in (1, 10):
         done, where = files_done(field.hosts, count, FILES), f"{count} host{'s' * (count > 1)}"
@@ -134,7 +137,7 @@ def thirty_tasks(field: Field) -> Iterator[Workload]:
 
 
 def other_work(field: Field) -> Iterator[Workload]:
-    """Give W2, W3 and W6."""
+    """Yield W2, W3 and W6."""
     facts = field.over_ssh(DIRECTORY / "facts" / "site.yml", 10, floor="facts", rivals="core mitogen pyinfra")
     yield Workload("w2@10", "W2, facts, 10 hosts", facts, answered(10, "Ready: "))
     copies = field.over_ssh(DIRECTORY / "copies" / "site.yml", 1, floor="w3", rivals="core mitogen pyinfra")
@@ -144,7 +147,7 @@ def other_work(field: Field) -> Iterator[Workload]:
 
 
 def controller_only(field: Field) -> Iterator[Workload]:
-    """Give W5 and W8, which send nothing to a host."""
+    """Yield W5 and W8, which send nothing to a host."""
     pure, few = generate.pure(field.directory), generate.pure(field.directory, tasks=30)
     yield Workload("w5@50", "W5, 300 set_fact/debug, 50 local hosts", field.here(pure, 50), says("skipped=100", 50))
     thirty = field.here(few, 50, core=False)
@@ -156,7 +159,7 @@ def controller_only(field: Field) -> Iterator[Workload]:
 
 
 def pings(field: Field) -> Iterator[Workload]:
-    """Give W4."""
+    """Yield W4."""
     for count in FLEET:
         rivals = "core mitogen pyinfra" if count == 50 else "pyinfra" if count > 50 else ""
         calls = field.over_ssh(DIRECTORY / "ping" / "site.yml", count, floor="ping", rivals=rivals)
@@ -164,18 +167,18 @@ def pings(field: Field) -> Iterator[Workload]:
 
 
 def says(text: str, times: int = 1) -> Callable[[str], bool]:
-    """Give a check that an output has a text so many times."""
+    """Return a check that an output has a text so many times."""
     return lambda output: output.count(text) >= times
 
 
 def answered(count: int, words: str = "Success|No changes") -> Callable[[str], bool]:
-    """Give a check that so many hosts did what was asked, as any contestant tells it; `words` are pyinfra's."""
+    """Return a check that so many hosts did what was asked, as any contestant tells it; `words` are pyinfra's."""
     well = re.compile(rf"^(?:ok$|\S+ +: ok=[1-9].*\bunreachable=0 +failed=0|    .*(?:{words}))", re.MULTILINE)
     return lambda output: len(well.findall(output)) >= count
 
 
 def files_done(hosts: Hosts, count: int, least: int) -> Callable[[str], bool]:
-    """Give a check that each host has at least so many files."""
+    """Return a check that each host has at least so many files."""
 
     def check(_output: str) -> bool:
         roots = [hosts.work / f"bench{n:04}" for n in range(count)]
@@ -185,7 +188,7 @@ def files_done(hosts: Hosts, count: int, least: int) -> Callable[[str], bool]:
 
 
 def carried(hosts: Hosts) -> Callable[[str], bool]:
-    """Give a check that the large file is on the host and came back; it is removed for the next one."""
+    """Return a check that the large file is on the host and came back; it is removed for the next one."""
 
     def check(_output: str) -> bool:
         there, back = hosts.work / "bench0000" / "big.bin", hosts.big.with_name("big.bin.back")

@@ -27,7 +27,7 @@ class Call:
 
 
 def pyplay(playbook: Path, inventory: Path, forks: int, *words: str) -> Call:
-    """Give the call of pyplay."""
+    """Return the call of pyplay."""
     command = [sys.executable, "-m", "pyplay", "-f", str(forks), "-i", str(inventory), *words, str(playbook)]
     return Call(command)
 
@@ -41,14 +41,14 @@ def ansible(
     pipelining: bool = True,
     stop: bool = False,
 ) -> Call:
-    """Give the call of ansible-core."""
+    """Return the call of ansible-core."""
     command = [f"{programs}/ansible-playbook", "-f", str(forks), "-i", str(inventory), *words, str(playbook)]
     environment = {"ANSIBLE_PIPELINING": str(int(pipelining)), "ANSIBLE_HOST_KEY_CHECKING": "1"}
     return Call(command, environment, stop=stop)
 
 
 def mitogen(programs: Path, playbook: Path, inventory: Path, forks: int, *words: str) -> Call:
-    """Give the call of ansible-core with Mitogen's strategy."""
+    """Return the call of ansible-core with Mitogen's strategy."""
     found = next(programs.parent.glob("lib/python3*/site-packages/ansible_mitogen/plugins/strategy"))
     base = ansible(programs, playbook, inventory, forks, *words)
     strategy = {"ANSIBLE_STRATEGY": "mitogen_linear", "ANSIBLE_STRATEGY_PLUGINS": str(found)}
@@ -56,7 +56,7 @@ def mitogen(programs: Path, playbook: Path, inventory: Path, forks: int, *words:
 
 
 def pyinfra(programs: Path, deploy: Path, hosts: Hosts, count: int, *, far: bool = False) -> Call:
-    """Give the call of pyinfra; its inventory is written beside the hosts'."""
+    """Return the call of pyinfra; its inventory is written beside the hosts'."""
     names = [f"bench{n:04}" for n in range(count)]
     entries = [
         (name, {"ssh_hostname": address, "work": str(hosts.work / name)})
@@ -71,11 +71,11 @@ def pyinfra(programs: Path, deploy: Path, hosts: Hosts, count: int, *, far: bool
 
 
 def floor(inventory: Path, workload: str) -> Call:
-    """Give the call of the floor program."""
+    """Return the call of the floor program."""
     return Call([sys.executable, str(HERE / "floor.py"), str(inventory), workload])
 
 
 def version_of(program: Path, *words: str) -> str:
-    """Give the first line that a program tells about its version."""
+    """Return the first line that a program tells about its version."""
     done = subprocess.run([str(program), *words], capture_output=True, text=True, check=True)
     return done.stdout.splitlines()[0].strip()

@@ -88,7 +88,7 @@ while True:
 
 
 def calls_of(workload: str, work: str) -> list[dict[str, object]]:
-    """Give the frames that one host with the directory `work` gets."""
+    """Return the frames that one host with the directory `work` gets."""
     texts = [(FILES / f"file{number}.txt").read_text() for number in (0, 1)]
     if workload == "w1x10":
         return calls_of("w1", work) * 10
@@ -109,7 +109,7 @@ def calls_of(workload: str, work: str) -> list[dict[str, object]]:
 
 
 def hosts_of(inventory: Path) -> tuple[list[tuple[str, str]], dict[str, str]]:
-    """Give (address, work directory) of each host, and the variables of all."""
+    """Return (address, work directory) of each host, and the variables of all."""
     text = inventory.read_text()
     hosts = re.findall(r"^\S+ ansible_host=(\S+) work=(\S+)", text, re.MULTILINE)
     return hosts, dict(re.findall(r"^ansible_(\w+)=(.*)$", text, re.MULTILINE))

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def repeated(directory: Path, workload: Path, times: int) -> Path:
-    """Give the playbook of a workload with its tasks so many times, beside copies of its files."""
+    """Return the playbook of a workload with its tasks so many times, beside copies of its files."""
     copy = directory / f"{workload.name}x{times}"
     shutil.copytree(workload, copy, dirs_exist_ok=True)
     plays = yaml.safe_load((workload / "site.yml").read_text())
@@ -24,7 +24,7 @@ def repeated(directory: Path, workload: Path, times: int) -> Path:
 
 
 def pure(directory: Path, *, tasks: int = 300) -> Path:
-    """W5: `set_fact` and `debug` with `when` and Jinja; a third is skipped. Gives the playbook."""
+    """W5: `set_fact` and `debug` with `when` and Jinja; a third is skipped. Returns the playbook."""
     lines = ["- hosts: all", "  gather_facts: false", "  tasks:"]
     for n in range(tasks):
         match n % 3:
@@ -41,7 +41,7 @@ def pure(directory: Path, *, tasks: int = 300) -> Path:
 
 
 def roles(directory: Path, *, count: int = 50, tasks: int = 20) -> Path:
-    """W7: a play of many roles, every task's `when` false. Gives the playbook."""
+    """W7: a play of many roles, every task's `when` false. Returns the playbook."""
     for role in range(count):
         home = directory / f"roles{count}" / "roles" / f"r{role}" / "tasks"
         home.mkdir(parents=True, exist_ok=True)
@@ -55,14 +55,14 @@ def roles(directory: Path, *, count: int = 50, tasks: int = 20) -> Path:
 
 
 def many(directory: Path) -> Path:
-    """W8: debug on very many hosts, each reading another's `hostvars`. Gives the playbook."""
+    """W8: debug on very many hosts, each reading another's `hostvars`. Returns the playbook."""
     lines = ["- hosts: all", "  gather_facts: false", "  tasks:"]
     lines.append('    - ansible.builtin.debug: {msg: "{{ hostvars[groups.all[0]].inventory_hostname }}"}')
     return _written(directory / "many.yml", lines)
 
 
 def local_hosts(directory: Path, count: int, *, groups: int = 1) -> Path:
-    """Give an inventory of hosts that are all this machine."""
+    """Return an inventory of hosts that are all this machine."""
     lines: list[str] = []
     for group in range(groups):
         lines.append(f"[g{group}]")
@@ -72,7 +72,7 @@ def local_hosts(directory: Path, count: int, *, groups: int = 1) -> Path:
 
 
 def grow(directory: Path, kind: str, size: int) -> Path:
-    """Give a playbook of `size` tasks, loop items, variables, facts or includes."""
+    """Return a playbook of `size` tasks, loop items, variables, facts or includes."""
     lines = ["- hosts: all", "  gather_facts: false"]
     if kind == "variables":
         lines += ["  vars:", *(f'    v{n}: "{{{{ inventory_hostname }}}}{n}"' for n in range(size))]

@@ -25,7 +25,7 @@ RUNS = 3
 
 
 def growth(hosts: Hosts, directory: Path) -> dict[str, list[dict[str, float]]]:
-    """Give for each kind, by size, the least of a few runs' wall time, CPU and memory."""
+    """Return for each kind, by size, the least of a few runs' wall time, CPU and memory."""
     table: dict[str, list[dict[str, float]]] = {}
     for kind, sizes in SIZES.items():
         for size in sizes:

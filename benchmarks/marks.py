@@ -23,7 +23,7 @@ class Mark:
     of_floor: Callable[[Figures], float] | None = None  # what the floor would reach
 
     def row(self, figures: Figures) -> str:
-        """Give its line of the table."""
+        """Return its line of the table."""
         wanted = f"{'≥' if self.least else '≤'} {self.asked:g}{self.unit}"
         try:
             found = self.read(figures)
@@ -42,12 +42,12 @@ def _figure(read: Callable[[Figures], float] | None, figures: Figures) -> str:
 
 
 def floor(title: str, asked: float, workload: str, key: str = "wall") -> Mark:
-    """Give a mark against the floor."""
+    """Return a mark against the floor."""
     return Mark(f"{title}: pyplay : floor", asked, lambda f: f.over_floor(workload, key))
 
 
 def rival(title: str, who: str, asked: float, workload: str, key: str = "wall") -> Mark:
-    """Give a mark against a rival."""
+    """Return a mark against a rival."""
     return Mark(
         f"{title}: {who} : pyplay",
         asked,
@@ -58,12 +58,12 @@ def rival(title: str, who: str, asked: float, workload: str, key: str = "wall") 
 
 
 def per_task(title: str, asked: float, small: str, large: str, more: int) -> Mark:
-    """Give a mark on what one host-task costs the controller."""
+    """Return a mark on what one host-task costs the controller."""
     return Mark(title, asked, lambda f: f.slope(small, large, more), unit=" ms")
 
 
 def first_result(count: int) -> Mark:
-    """Give the mark on how soon one of many hosts answers."""
+    """Return the mark on how soon one of many hosts answers."""
     name = f"w4@{count}"
     return Mark(
         f"W4, {count} hosts: first result after the floor's",
@@ -115,7 +115,7 @@ MARKS = (
 
 
 def table(figures: Figures) -> Iterator[str]:
-    """Give the table of marks; beside those against rivals, what the floor itself would reach."""
+    """Yield the table of marks; beside those against rivals, what the floor itself would reach."""
     yield "| mark | asked | found | reached | the floor's own |"
     yield "|---|---:|---:|---|---:|"
     for mark in MARKS:

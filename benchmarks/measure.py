@@ -26,7 +26,10 @@ SETTLE = 0.4  # seconds until sshd has waited for its children
 
 
 def measure(call: Call, hosts: Hosts, *, big: bool = False) -> tuple[dict[str, float], str]:
-    """Run a call; give its figures and its output, with `big` the hosts' memory too. Raises SystemExit if it fails."""
+    """Run a call; return its figures and its output, with `big` the hosts' memory too.
+
+    Raises SystemExit if it fails.
+    """
     with tempfile.NamedTemporaryFile() as figures:
         environment = os.environ | {"ANSIBLE_LOCALHOST_WARNING": "0"} | call.environment
         environment.pop("PYTHONDONTWRITEBYTECODE", None)
@@ -51,7 +54,7 @@ def measure(call: Call, hosts: Hosts, *, big: bool = False) -> tuple[dict[str, f
 
 @contextlib.contextmanager
 def largest_on_hosts(hosts: Hosts) -> Iterator[list[float]]:
-    """Look at the hosts' programs while the context lasts; gives a list whose one member is the largest's MB."""
+    """Look at the hosts' programs while the context lasts; yields a list whose one member is the largest's MB."""
     largest, ended = [0.0], threading.Event()
 
     def look() -> None:

@@ -29,7 +29,7 @@ ORDER = ("floor", "pyplay", "pyinfra", "mitogen", "ansible-core", "ansible-core,
 
 
 def lines(kept: Mapping[str, Any]) -> Iterator[str]:
-    """Give the table of all workloads and contestants."""
+    """Yield the table of all workloads and contestants."""
     machine, versions = kept["machine"], kept.get("versions", {})
     yield f"{machine['cores']} cores, {machine['system']}, Python {machine['python']}; medians; ratios are to pyplay."
     if versions:
@@ -45,7 +45,7 @@ def lines(kept: Mapping[str, Any]) -> Iterator[str]:
 
 
 def cells(figures: Figures, workload: str, who: str) -> Iterator[str]:
-    """Give a contestant's figures of a workload; one that was ended at its first result has nothing else."""
+    """Yield a contestant's figures of a workload; one that was ended at its first result has nothing else."""
     runs = figures.runs(workload, who)
     stopped = workload == "w8@10000" and who != "pyplay"
     yield "-" if stopped else f"{middle(runs, 'wall'):.2f}"
@@ -59,7 +59,7 @@ def cells(figures: Figures, workload: str, who: str) -> Iterator[str]:
 
 
 def grown(table: Mapping[str, list[dict[str, float]]]) -> Iterator[str]:
-    """Give the table of how cost grows: beside each size what each of the things added costs."""
+    """Yield the table of how cost grows: beside each size what each of the things added costs."""
     yield "| growth of | number | wall s | CPU s | CPU ms for each more | peak MB |"
     yield "|---|---:|---:|---:|---:|---:|"
     for kind, rows in table.items():
@@ -70,7 +70,7 @@ def grown(table: Mapping[str, list[dict[str, float]]]) -> Iterator[str]:
 
 
 def put(text: str, name: str, content: str) -> str:
-    """Give the page with a part replaced. Raises SystemExit if the page has no such part."""
+    """Return the page with a part replaced. Raises SystemExit if the page has no such part."""
     begin, end = f"<!-- {name}: begin -->", f"<!-- {name}: end -->"
     found, count = re.subn(f"{begin}.*?{end}", lambda _: f"{begin}\n\n{content}\n\n{end}", text, flags=re.DOTALL)
     if count != 1:

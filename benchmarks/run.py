@@ -66,7 +66,7 @@ def run_one(workload: Workload, name: str, call: Call, hosts: Hosts) -> dict[str
 
 
 def grouped(workloads: Iterable[Workload]) -> list[list[Workload]]:
-    """Give the workloads that run in turns together; most run alone."""
+    """Return the workloads that run in turns together; most run alone."""
     groups: list[list[Workload]] = []
     for workload in workloads:
         if groups and workload.beside == groups[-1][0].name:
@@ -77,7 +77,7 @@ def grouped(workloads: Iterable[Workload]) -> list[list[Workload]]:
 
 
 def merged(before: Mapping[str, Any], workload: Workload, figures: Runs) -> dict[str, Any]:
-    """Give a workload's kept figures after a measurement: rivals that did not run keep theirs, and their floor's."""
+    """Return a workload's kept figures after a measurement: rivals that did not run keep theirs, and their floor's."""
     floor = figures.get("floor")
     then = {key: middle(floor, key) for key in ("wall", "cpu")} if floor else {}
     floors = {**before.get("floors", {}), **{name: then for name in figures if name not in OWN and then}}
@@ -85,7 +85,7 @@ def merged(before: Mapping[str, Any], workload: Workload, figures: Runs) -> dict
 
 
 def versions(options: argparse.Namespace) -> dict[str, str]:
-    """Give the versions of the rivals that are measured."""
+    """Return the versions of the rivals that are measured."""
     found = {}
     if options.ansible:
         found["ansible-core"] = by.version_of(options.ansible / "ansible-playbook", "--version")

@@ -59,7 +59,7 @@ class Hosts:
     far_port: int  # the same sshd, ROUND_TRIP away
 
     def first(self, count: int, *, far: bool = False) -> Path:
-        """Give an inventory of the first `count` hosts."""
+        """Return an inventory of the first `count` hosts."""
         hosts, variables = self.inventory.read_text().split("\n\n", 1)
         path = self.inventory.with_name(f"inventory{count}{'far' * far}.ini")
         if far:
@@ -78,7 +78,7 @@ class Hosts:
             self.big.write_bytes(os.urandom(BIG))
 
     def largest(self) -> float:
-        """Give the largest memory (MB) that a program started by sshd has had until now, of those that still run."""
+        """Return the largest memory (MB) that a program started by sshd has had until now, of those that still run."""
         found, waiting = 0, _children(self.server)
         while waiting:
             pid = waiting.pop()
@@ -90,7 +90,7 @@ class Hosts:
         return found / 1024
 
     def cpu(self) -> float:
-        """Give the CPU seconds that sshd and all that it has started have used."""
+        """Return the CPU seconds that sshd and all that it has started have used."""
         return self.account.seconds()
 
 
@@ -102,7 +102,7 @@ def _children(pid: int) -> list[int]:
 
 
 def free_port() -> int:
-    """Give a TCP port that nobody listens on now."""
+    """Return a TCP port that nobody listens on now."""
     with socket.socket() as probe:
         probe.bind(("127.0.0.1", 0))
         return probe.getsockname()[1]

@@ -23,7 +23,7 @@ LEFT_OVER_SECONDS = 3.0
 
 
 def children(pid: int) -> list[int]:
-    """Give the processes that have `pid` as their parent."""
+    """Return the processes that have `pid` as their parent."""
     return [int(word) for word in Path(f"/proc/{pid}/task/{pid}/children").read_text().split()]
 
 

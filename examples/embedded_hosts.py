@@ -206,7 +206,7 @@ class EmbeddedHost:
     server: Any = None
 
     def server_factory(self) -> asyncssh.SSHServer:
-        """Give what judges one client."""
+        """Return what judges one client."""
         return _Server(self)
 
     async def listen(self) -> None:

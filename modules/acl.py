@@ -49,7 +49,7 @@ BATCH = 200
 
 
 def split_entry(entry, module):
-    """Give (default, type, entity, permissions) of a written entry."""
+    """Return (default, type, entity, permissions) of a written entry."""
     fields = entry.split(":")
     default = fields[0].lower().startswith("d") and len(fields) > 2
     if default:
@@ -64,7 +64,7 @@ def split_entry(entry, module):
 
 
 def build_entry(kind, entity, permissions, nfs):
-    """Give the entry as setfacl reads it."""
+    """Return the entry as setfacl reads it."""
     if nfs:
         return ":".join([kind, entity, permissions or "", "allow"])
     return "%s:%s%s" % (kind, entity, ":" + permissions if permissions else "")
@@ -156,7 +156,7 @@ def change(module, action, entry):
 
 
 def unknown_entity(args):
-    """Give the user or group that the entry is for, (kind, name), where the host does not know it; else None."""
+    """Return the user or group that the entry is for, (kind, name), where the host does not know it; else None."""
     kind, name = args["etype"], args["entity"]
     find = {"user": accounts.find_user, "group": accounts.find_group}.get(kind)
     return None if not name or find is None or name.isdigit() or find(name) is not None else (kind, name)

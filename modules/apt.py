@@ -103,7 +103,7 @@ class Apt:
         self.cache = {}  # what is told of the package lists, where packages are installed
 
     def options(self):
-        """Give the options that every apt-get here gets."""
+        """Return the options that every apt-get here gets."""
         args = self.args
         words = ["-y", "-q", "-o", "DPkg::Lock::Timeout=%d" % args["lock_timeout"]]
         for option in args["dpkg_options"].split(","):
@@ -130,7 +130,7 @@ class Apt:
         self.cache = {"cache_updated": updated, "cache_update_time": apt.cache_time()}
 
     def get(self, *words):
-        """Run apt-get; gives the result. Fails with its output where it does."""
+        """Run apt-get; returns the result. Fails with its output where it does."""
         argv = ["apt-get"] + self.options() + list(words)
         with RcPolicy(None if self.check else self.args["policy_rc_d"]):
             rc, out, err = apt.patiently(argv, self.args["lock_timeout"])
@@ -174,7 +174,7 @@ class RcPolicy:
 
 
 def update_cache(task):
-    """Fetch the package lists where they are too old; gives whether they changed."""
+    """Fetch the package lists where they are too old; returns whether they changed."""
     args = task.args
     if not (args["update_cache"] or (args["update_cache"] is None and args["cache_valid_time"])):
         return False
@@ -198,7 +198,7 @@ def update_cache(task):
 
 
 def expand(task, texts):
-    """Give the specs of all names, globs replaced by the packages that they fit."""
+    """Return the specs of all names, globs replaced by the packages that they fit."""
     specs = []
     every = None
     for text in texts:
@@ -218,7 +218,7 @@ def expand(task, texts):
 
 
 def missing(task, specs):
-    """Give the words for apt-get install: what is not there, or not in the wanted version."""
+    """Return the words for apt-get install: what is not there, or not in the wanted version."""
     have = apt.installed([spec.name for spec in specs]) if specs else {}
     latest = task.args["state"] == "latest"
     open_specs = []
@@ -251,7 +251,7 @@ def _candidate(available):
 
 
 def _choose(task, spec, version, available):
-    """Give how apt-get shall be told of one package, "" where nothing is to be done."""
+    """Return how apt-get shall be told of one package, "" where nothing is to be done."""
     if not _candidate(available) and not (available and available.versions):
         if version is not None and spec.version is None:
             return ""  # installed, and no list knows a newer one

@@ -52,7 +52,7 @@ class AptKey:
         return self.module.run_command(self.argv + words, stdin=stdin, environment=quiet, check=check)
 
     def keys(self):
-        """Give the ids (16 digits) of all keys and subkeys."""
+        """Return the ids (16 digits) of all keys and subkeys."""
         if self.module.args["keyring"] and not os.path.exists(self.module.args["keyring"]):
             return []
         _, out, _ = self.call(["adv", "--list-public-keys", "--with-colons"])
@@ -61,12 +61,12 @@ class AptKey:
 
 
 def shaped(keys, length):
-    """Give the keys' ids with as many digits as the task's id has, 16 for a fingerprint."""
+    """Return the keys' ids with as many digits as the task's id has, 16 for a fingerprint."""
     return [identity[-length:] for identity in keys]
 
 
 def material(module):
-    """Give the key as bytes, None where only its id is known."""
+    """Return the key as bytes, None where only its id is known."""
     args = module.args
     if args["data"] is not None:
         return args["data"].encode("utf-8"), "data"

@@ -47,7 +47,7 @@ _LINE = re.compile(r"^(deb|deb-src)\s+(?:\[([^\]]*)\]\s+)?(\S+)\s+(\S+)(.*)$")
 
 
 def normal(line):
-    """Give a source's line in one form: options sorted, blanks single; None for what is no source."""
+    """Return a source's line in one form: options sorted, blanks single; None for what is no source."""
     match = _LINE.match(line.split("#")[0].strip() if "[" not in line else line.strip())
     if match is None:
         return None
@@ -57,7 +57,7 @@ def normal(line):
 
 
 def sources():
-    """Give {path: `files.Original`} of all files that keep sources as lines."""
+    """Return {path: `files.Original`} of all files that keep sources as lines."""
     by_file = {}
     for path in ["/etc/apt/sources.list"] + sorted(glob.glob(DIRECTORY + "/*.list")):
         if os.path.isfile(path):
@@ -66,7 +66,7 @@ def sources():
 
 
 def file_name(line, filename):
-    """Give the path of the file that a new source goes into."""
+    """Return the path of the file that a new source goes into."""
     if filename:
         name = filename if filename.endswith(".list") else filename + ".list"
         return name if os.path.isabs(name) else os.path.join(DIRECTORY, name)
@@ -76,7 +76,7 @@ def file_name(line, filename):
 
 
 def ppa_line(module):
-    """Give the line of a PPA, and have its key where it is to be added."""
+    """Return the line of a PPA, and have its key where it is to be added."""
     args = module.args
     owner, _, name = args["repo"][4:].partition("/")
     name = name or "ppa"
@@ -110,7 +110,7 @@ def fetch_key(module, owner, name):
 
 
 def plan(table, line, path, state):
-    """Give {path: new lines} of the files that change."""
+    """Return {path: new lines} of the files that change."""
     wanted = normal(line)
     changes = {}
     if state == "absent":

@@ -29,7 +29,7 @@ OPTIONS = {
 
 
 def join(module, directory):
-    """Give the fragments joined: each ends its line, the delimiter between them too."""
+    """Return the fragments joined: each ends its line, the delimiter between them too."""
     args = module.args
     delimiter = None
     if args["delimiter"] is not None:

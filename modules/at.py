@@ -33,7 +33,7 @@ OPTIONS = {
 
 
 def matching(module, atq, at, script):
-    """Give the numbers of the waiting jobs that run the script's text."""
+    """Return the numbers of the waiting jobs that run the script's text."""
     _, out, _ = module.run_command([atq], check=True)
     jobs = []
     for line in out.splitlines():
@@ -46,7 +46,7 @@ def matching(module, atq, at, script):
 
 
 def script_of(module):
-    """Give the text that the job runs."""
+    """Return the text that the job runs."""
     args = module.args
     if args["command"] is not None:
         return args["command"]

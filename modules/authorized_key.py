@@ -40,7 +40,7 @@ class Key:
         self.options, self.kind, self.data, self.comment = options, kind, data, comment
 
     def line(self):
-        """Give the line."""
+        """Return the line."""
         return " ".join(part for part in (self.options, self.kind, self.data, self.comment) if part)
 
 
@@ -62,7 +62,7 @@ def parse(line):
 
 
 def location(module):
-    """Give the file, and the user's entry."""
+    """Return the file, and the user's entry."""
     args = module.args
     try:
         entry = pwd.getpwnam(args["user"])
@@ -75,7 +75,7 @@ def location(module):
 
 
 def asked_keys(module):
-    """Give the keys of the option, fetched where it is a URL."""
+    """Return the keys of the option, fetched where it is a URL."""
     args = module.args
     text = args["key"]
     if text.startswith(("http://", "https://", "ftp://", "file://")):
@@ -102,7 +102,7 @@ def asked_keys(module):
 
 
 def edit(lines, asked, args):
-    """Give the new lines of the file."""
+    """Return the new lines of the file."""
     have = [(line, parse(line)) for line in lines]
     wanted = {(key.kind, key.data): key for key in asked}
     result, seen = [], set()

@@ -41,7 +41,7 @@ OPTIONS = {
 
 
 def split(text):
-    """Give the lines of a text without their ends."""
+    """Return the lines of a text without their ends."""
     lines = text.split("\n")
     if lines and lines[-1] == "":
         lines.pop()
@@ -49,7 +49,7 @@ def split(text):
 
 
 def find_run(lines, wanted, start=0):
-    """Give the index of the last run of lines equal to `wanted` (carriage returns at line ends aside), -1 for none.
+    """Return the index of the last run of lines equal to `wanted` (carriage returns at line ends aside), -1 for none.
 
     A marker may be several lines long; each is looked for whole.
     """
@@ -77,7 +77,7 @@ def take_out(lines, begin, end):
 
 
 def place(lines, args):
-    """Give the index at which a new block goes in."""
+    """Return the index at which a new block goes in."""
     before, after = args["insertbefore"], args["insertafter"]
     if before == "BOF":
         return 0
@@ -102,7 +102,7 @@ def place(lines, args):
 
 
 def edit(lines, args):
-    """Bring the block into `lines`, or take it out; gives whether the last line is still at the end."""
+    """Bring the block into `lines`, or take it out; returns whether the last line is still at the end."""
     begin = split(args["marker"].replace("{mark}", args["marker_begin"]) + "\n")
     end = split(args["marker"].replace("{mark}", args["marker_end"]) + "\n")
     at, _ = take_out(lines, begin, end)

@@ -80,7 +80,7 @@ class Source:
             self.checksum, self.size = files.checksum(self.held), os.path.getsize(self.held)
 
     def pieces(self):
-        """Give the content in pieces. Raises KeyError where the controller has none, OSError."""
+        """Return the content in pieces. Raises KeyError where the controller has none, OSError."""
         if self.text is not None:
             return [self.text]
         if self.path is not None:
@@ -94,7 +94,7 @@ class Source:
 
 
 def side(prefix, data, header, limit):
-    """Give one side of a content diff; what cannot be shown is told by a key that reporters know."""
+    """Return one side of a content diff; what cannot be shown is told by a key that reporters know."""
     if data is None:
         return {prefix[0] + "_larger": limit}
     if b"\0" in data:
@@ -103,7 +103,7 @@ def side(prefix, data, header, limit):
 
 
 def content_diff(module, source, path, target, exists):
-    """Give the diff between the file that is there (`path`, called `target`) and the new content."""
+    """Return the diff between the file that is there (`path`, called `target`) and the new content."""
     old, limit = b"", module.args["_diff_limit"]
     if exists:
         old = files.read_bytes(path) if not limit or os.path.getsize(path) <= limit else None
@@ -118,7 +118,7 @@ def content_diff(module, source, path, target, exists):
 
 
 def destination(module, name):
-    """Give the path of the file to write; makes the directories that a trailing / asks for."""
+    """Return the path of the file to write; makes the directories that a trailing / asks for."""
     dest = module.args["dest"]
     if dest.endswith("/") or os.path.isdir(dest):
         if not name:
@@ -146,7 +146,7 @@ def make_parents(module, path, mode=None):
 
 
 def put(module, source, path, wanted, directory=None):
-    """Write the content to `path` where it differs; gives the result for this file.
+    """Write the content to `path` where it differs; returns the result for this file.
 
     `directory` holds the path's directory by a descriptor, if one is given.
     """
@@ -198,7 +198,7 @@ def _add_attributes(result, changes, path):
 
 
 def _attributes_alone(module, source, path, wanted, result, directory):
-    """Set the attributes of a file that has the content already; gives the result."""
+    """Set the attributes of a file that has the content already; returns the result."""
     changes = files.apply(path if directory is None else _last(path), wanted, module.check_mode, path, directory)
     result.update(files.describe(path), changed=bool(changes))
     if source.path:
@@ -249,7 +249,7 @@ def _write(module, source, path, wanted, directory):
 
 
 def copy_tree(module, source, target):
-    """Bring a directory of the host to another place; gives whether anything changed (there)."""
+    """Bring a directory of the host to another place; returns whether anything changed (there)."""
     from pyplay.remote.module_utils import trees  # noqa: PLC0415  # for directories alone
 
     changed = False
@@ -308,7 +308,7 @@ class Trees:
         return changed
 
     def goes_through(self, link, above):
-        """Tell whether what a link leads to is copied, not itself; fails where that would never end.
+        """Whether what a link leads to is copied, not itself; fails where that would never end.
 
         `above` are the real paths of the directories around it.
         """
@@ -321,7 +321,7 @@ class Trees:
         return False
 
     def make(self, below, inside, mode):
-        """Make a directory, with `mode` unless `directory_mode` says another one; gives its descriptor."""
+        """Make a directory, with `mode` unless `directory_mode` says another one; returns its descriptor."""
         above, name = os.path.split(below)
         place = self.tree.enter(above)
         try:
@@ -333,7 +333,7 @@ class Trees:
             os.close(place)
 
     def adorn(self, place, inside):
-        """Give a directory that was there the wanted attributes; tells whether that changes anything."""
+        """Return a directory that was there the wanted attributes; tells whether that changes anything."""
         wanted = self.wanted.but(mode=self.module.args["directory_mode"] or None)
         return bool(files.apply(".", wanted, self.module.check_mode, inside, place))
 
@@ -388,7 +388,7 @@ class Entry:
         return os.open(self.name, flags, dir_fd=self.directory)
 
     def dangles(self):
-        """Tell whether it is a link that leads nowhere."""
+        """Whether it is a link that leads nowhere."""
         try:
             os.stat(self.name, dir_fd=self.directory)
         except OSError as error:

@@ -74,7 +74,7 @@ class Crontab:
         return "".join(lines)
 
     def render(self):
-        """Give the crontab's text."""
+        """Return the crontab's text."""
         return "".join(line + "\n" for line in self.lines)
 
     def write(self):
@@ -93,21 +93,21 @@ class Crontab:
             os.unlink(self.path)
 
     def superfluous(self):
-        """Tell whether this is a file that has lost its last entry."""
+        """Whether this is a file that has lost its last entry."""
         return bool(self.path) and self.text != "" and not self.lines and not self.module.args["env"]
 
     def title(self):
-        """Give what the table is called in diffs."""
+        """Return what the table is called in diffs."""
         if self.path:
             return self.path
         return 'crontab for user "%s"' % self.user if self.user else "crontab"
 
     def names(self):
-        """Give the names of the entries."""
+        """Return the names of the entries."""
         return [line[len(MARK) :] for line in self.lines if line.startswith(MARK)]
 
     def variables(self):
-        """Give the names of the variables."""
+        """Return the names of the variables."""
         return [match.group(1) for match in map(_VARIABLE.match, self.lines) if match]
 
 
@@ -118,7 +118,7 @@ def _me():
 
 
 def entry_line(args, path):
-    """Give the line of an entry."""
+    """Return the line of an entry."""
     if args["special_time"]:
         when = "@" + args["special_time"]
     else:
@@ -215,7 +215,7 @@ def run(module):
 
 
 def save(text):
-    """Keep a copy of the crontab and give its path."""
+    """Keep a copy of the crontab and return its path."""
     import tempfile  # noqa: PLC0415  # for this alone
 
     handle, path = tempfile.mkstemp(prefix="crontab")

@@ -58,12 +58,12 @@ _NAMES = {"name": "X-Repolib-Name", "uris": "URIs"}
 
 
 def field_name(option):
-    """Give the field's name for an option. Source: deb822 in sources.list(5)."""
+    """Return the field's name for an option. Source: deb822 in sources.list(5)."""
     return _NAMES.get(option) or "-".join(word.capitalize() for word in option.split("_"))
 
 
 def spell(value):
-    """Give a field's value."""
+    """Return a field's value."""
     if isinstance(value, bool):
         return "yes" if value else "no"
     if isinstance(value, list):
@@ -76,7 +76,7 @@ def spell(value):
 
 
 def source_text(args, signed_by):
-    """Give the file's text."""
+    """Return the file's text."""
     lines = []
     for option in sorted(args):
         value = signed_by if option == "signed_by" else args[option]
@@ -87,12 +87,12 @@ def source_text(args, signed_by):
 
 
 def slug(name):
-    """Give the name of the source's files, without their suffix."""
+    """Return the name of the source's files, without their suffix."""
     return re.sub(r"[\s/]", "-", name.strip())
 
 
 def fetch_key(module, url):
-    """Give the content of the key at `url`."""
+    """Return the content of the key at `url`."""
     from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are given
 
     try:

@@ -40,7 +40,7 @@ OPTIONS = {
 
 
 def answers(module):
-    """Give {question: answer} of the package."""
+    """Return {question: answer} of the package."""
     _, out, _ = module.run_command(
         [module.find_program("debconf-show", required=True), module.args["name"]], check=True
     )
@@ -52,7 +52,7 @@ def answers(module):
 
 
 def password_of(module):
-    """Give the stored password, which debconf-show hides; None where the program that tells it is not installed."""
+    """Return the stored password, which debconf-show hides; None where the program that tells it is not installed."""
     program = module.find_program("debconf-get-selections")
     if program is None:
         program = module.find_program("debconf-communicate", required=True)
@@ -68,7 +68,7 @@ def password_of(module):
 
 
 def spell(module):
-    """Give the answer as debconf stores it."""
+    """Return the answer as debconf stores it."""
     value, kind = module.args["value"], module.args["vtype"]
     if kind == "boolean":
         text = str(value).lower()
@@ -81,7 +81,7 @@ def spell(module):
 
 
 def same(module, wanted, have):
-    """Tell whether the stored answer is the wanted one; the order of a multiselect's items does not count."""
+    """Whether the stored answer is the wanted one; the order of a multiselect's items does not count."""
     if module.args["vtype"] == "multiselect":
         return sorted(re.split(r",\s*", wanted)) == sorted(re.split(r",\s*", have or ""))
     if module.args["vtype"] == "boolean":

@@ -57,7 +57,7 @@ class Question:
         self.answers = [str(answer) for answer in answers] if self.many else [str(answers)]
 
     def answer(self):
-        """Give the next answer as bytes, None where there is none left."""
+        """Return the next answer as bytes, None where there is none left."""
         if not self.answers:
             return None
         text = self.answers.pop(0) if self.many else self.answers[0]
@@ -98,7 +98,7 @@ class Dialogue:
             os.close(slave)
 
     def talk(self, timeout):
-        """Answer until the program ends; gives whether it did before nothing was asked for `timeout` seconds."""
+        """Answer until the program ends; returns whether it did before nothing was asked for `timeout` seconds."""
         import select  # noqa: PLC0415  # as above
         import time  # noqa: PLC0415
 
@@ -186,7 +186,7 @@ def take_terminal():
 
 
 def read_timeout(module):
-    """Give the timeout in seconds, None for ever."""
+    """Return the timeout in seconds, None for ever."""
     value = module.args["timeout"]
     if value is None or str(value).lower() in ("", "none", "null"):
         return None
@@ -197,7 +197,7 @@ def read_timeout(module):
 
 
 def read_questions(module):
-    """Give the questions of the option responses."""
+    """Return the questions of the option responses."""
     questions = []
     for pattern, answers in module.args["responses"].items():
         try:

@@ -38,7 +38,7 @@ OPTIONS = {
 
 
 def pieces(path):
-    """Give a file's content in pieces."""
+    """Yield a file's content in pieces."""
     with open(path, "rb", buffering=0) as stream:
         for block in iter(lambda: stream.read(channel.PIECE), b""):
             yield block

@@ -61,7 +61,7 @@ class Task:
         self.changed = False
 
     def follow_link(self):
-        """Go on with what the link leads to; gives its status."""
+        """Go on with what the link leads to; returns its status."""
         self.path = self.before["path"] = self.after["path"] = os.path.realpath(self.path)
         return files.lstat(self.path)
 
@@ -87,7 +87,7 @@ class Task:
         self.changed = self.changed or bool(changes)
 
     def result(self, key="path", **more):
-        """Give the module's result, with what is now at the path."""
+        """Return the module's result, with what is now at the path."""
         described = files.describe(self.path)
         if self.check and described["state"] == "absent" and "state" in self.after:
             described = {"state": self.after["state"]}
@@ -99,7 +99,7 @@ class Task:
 
 
 def times(task, status):
-    """Give the two times (atime, mtime; nanoseconds) that the options ask for, None for one that stays."""
+    """Return the two times (atime, mtime; nanoseconds) that the options ask for, None for one that stays."""
     args = task.module.args
     fresh = "now" if args["state"] == "touch" else "preserve"
     now = time.time_ns() if hasattr(time, "time_ns") else int(time.time() * 1e9)
@@ -182,7 +182,7 @@ def ensure_absent(task, status):
 
 
 def content(path):
-    """Give the files and directories below a directory, for the diff."""
+    """Return the files and directories below a directory, for the diff."""
     below = {"directories": [], "files": []}
     for base, directories, names in os.walk(path):
         below["directories"].extend(os.path.join(base, name) for name in sorted(directories))
@@ -349,7 +349,7 @@ def _link_attributes(task):
 
 
 def ensure_hard(task, status):
-    """Give the file `src` a second name."""
+    """Return the file `src` a second name."""
     kind = files.kind_of(status)
     try:
         source = os.stat(task.src)

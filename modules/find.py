@@ -93,7 +93,7 @@ _BYTES = {"b": 1, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}
 
 
 def amount(module, option, text, units):
-    """Read an amount with a unit; gives the number, negative for "at most", None where the option is not given."""
+    """Read an amount with a unit; returns the number, negative for "at most", None where the option is not given."""
     if text is None:
         return None
     match = re.match(r"(-?\d+)([a-zA-Z]?)\w*$", text.strip())
@@ -127,7 +127,7 @@ class Filter:
         return [re.compile(text) for text in texts]
 
     def name(self, name):
-        """Tell whether a name fits."""
+        """Whether a name fits."""
         if not self.args["hidden"] and name.startswith("."):
             return False
         if self.patterns and not any(pattern.match(name) for pattern in self.patterns):
@@ -135,7 +135,7 @@ class Filter:
         return not any(pattern.match(name) for pattern in self.excludes)
 
     def status(self, status):
-        """Tell whether kind, age, size and mode fit."""
+        """Whether kind, age, size and mode fit."""
         args = self.args
         kinds = {"file": stat.S_ISREG, "directory": stat.S_ISDIR, "link": stat.S_ISLNK}
         if args["file_type"] != "any" and not kinds[args["file_type"]](status.st_mode):
@@ -153,7 +153,7 @@ class Filter:
         return have == wanted if args["exact_mode"] else have & wanted == wanted
 
     def content(self, path):
-        """Tell whether the content fits. Raises LookupError, UnicodeError where it is not of the encoding."""
+        """Whether the content fits. Raises LookupError, UnicodeError where it is not of the encoding."""
         if self.contains is None or self.args["file_type"] != "file":
             return True
         try:
@@ -166,7 +166,7 @@ class Filter:
 
 
 def facts(path, status, args):
-    """Give what the result says of a file."""
+    """Return what the result says of a file."""
     entry_facts = status_facts(path, status)
     for key, look, number in (("pw_name", _user, status.st_uid), ("gr_name", _group, status.st_gid)):
         entry_facts[key] = look(number)
@@ -214,7 +214,7 @@ class Search:
         self.top = ""
 
     def full(self):
-        """Tell whether the limit is reached."""
+        """Whether the limit is reached."""
         return self.args["limit"] is not None and len(self.found) >= self.args["limit"]
 
     def walk(self, top):
@@ -240,7 +240,7 @@ class Search:
             directories[:] = sorted(directories) if self.args["recurse"] else []
 
     def deep(self, base):
-        """Tell whether a directory is below `depth`: what is in it counts as examined (as in Ansible), no more."""
+        """Whether a directory is below `depth`: what is in it counts as examined (as in Ansible), no more."""
         depth = self.args["depth"]
         level = base.rstrip("/").count("/") - self.top.rstrip("/").count("/") + 1
         return self.args["recurse"] and depth and level > depth

@@ -64,12 +64,12 @@ OPTIONS = {
 
 
 def request(args, url=None, headers=None):
-    """Give the request that the options describe."""
+    """Return the request that the options describe."""
     return urls.request_of(args, url, dict(args["headers"] or {}, **(headers or {})))
 
 
 def expected_checksum(module, result):
-    """Give (algorithm, digest) of the option checksum, ("", "") where it is not given."""
+    """Return (algorithm, digest) of the option checksum, ("", "") where it is not given."""
     text = module.args["checksum"].strip()
     if not text:
         return "", ""
@@ -107,7 +107,7 @@ def listed_checksum(module, url):
 
 
 def file_name(url, headers):
-    """Give the name for a file that goes into a directory: the server's, else the URL's."""
+    """Return the name for a file that goes into a directory: the server's, else the URL's."""
     disposition = headers.get("Content-Disposition") if headers is not None else None
     if disposition:
         match = re.search(r'filename="?([^";]+)"?', disposition)
@@ -118,7 +118,7 @@ def file_name(url, headers):
 
 
 def settle(module, result, dest):
-    """Apply owner, mode and the like to the file that is there; gives the result."""
+    """Apply owner, mode and the like to the file that is there; returns the result."""
     changes = files.apply(os.path.realpath(dest), files.Wanted.from_args(module.args), module.check_mode, dest)
     result.update(files.describe(dest), changed=result["changed"] or bool(changes))
     return result
@@ -152,7 +152,7 @@ def run(module):
 
 
 def _may_be_newer(args):
-    """Tell whether the server can be asked if it has a newer file."""
+    """Whether the server can be asked if it has a newer file."""
     return args["url"].lower().startswith(("http:", "https:", "file:", "ftp:"))
 
 
@@ -209,7 +209,7 @@ class Measure:
         self.size = 0
 
     def __enter__(self):
-        """Give itself."""
+        """Return itself."""
         return self
 
     def __exit__(self, *raised):

@@ -80,7 +80,7 @@ class Repository:
         self.bare = args["bare"]
 
     def there(self):
-        """Tell whether a repository is at `dest`."""
+        """Whether a repository is at `dest`."""
         place = os.path.join(self.dest, "HEAD" if self.bare else ".git")
         return bool(self.dest) and os.path.exists(place)
 
@@ -99,26 +99,26 @@ class Repository:
         return out
 
     def head(self):
-        """Give the commit that is checked out, None where there is none."""
+        """Return the commit that is checked out, None where there is none."""
         rc, out, _ = self.ask("rev-parse", "HEAD")
         return out.strip() if rc == 0 else None
 
     def modified(self):
-        """Tell whether tracked files were changed here."""
+        """Whether tracked files were changed here."""
         if self.bare:
             return False
         out = self.do("status", "--porcelain")
         return any(line and not line.startswith("??") for line in out.splitlines())
 
     def remote_heads(self):
-        """Give {reference: commit} of the remote repository."""
+        """Return {reference: commit} of the remote repository."""
         words = ["ls-remote", self.args["repo"]]
         out = self.do(*words, cwd=self.dest if os.path.isdir(self.dest) else "/")
         rows = (line.split("\t") for line in out.splitlines() if "\t" in line)
         return {name: commit for commit, name in rows}
 
     def wanted(self, heads):
-        """Give (commit, kind) that the version means at the remote; kind is branch, tag, commit or other."""
+        """Return (commit, kind) that the version means at the remote; kind is branch, tag, commit or other."""
         version = self.args["version"]
         if version == "HEAD":
             return heads.get("HEAD"), "branch"
@@ -132,14 +132,14 @@ class Repository:
         return (version.lower(), "commit") if _COMMIT.match(version) else (None, "other")
 
     def default_branch(self):
-        """Give the branch that the remote's HEAD is."""
+        """Return the branch that the remote's HEAD is."""
         out = self.do("ls-remote", "--symref", self.args["repo"], "HEAD")
         match = re.search(r"^ref: refs/heads/(\S+)\s+HEAD", out, re.MULTILINE)
         return match.group(1) if match else None
 
 
 def ssh_command(args):
-    """Give the ssh that git shall use."""
+    """Return the ssh that git shall use."""
     words = shlex.split(os.environ.get("GIT_SSH_COMMAND", "")) or ["ssh"]
     words += ["-o", "BatchMode=yes"]
     if args["accept_hostkey"]:
@@ -331,7 +331,7 @@ def run(module):
 
 
 def _with_diff(repository, result):
-    """Give the result with what differs between the two commits, as far as both are here."""
+    """Return the result with what differs between the two commits, as far as both are here."""
     before, after = result["before"], result["after"]
     if not repository.module.diff or before == after:
         return result

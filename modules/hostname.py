@@ -49,7 +49,7 @@ class Static:
         self.module = module
 
     def read(self):
-        """Give the name that is kept, "" for none."""
+        """Return the name that is kept, "" for none."""
         for line in Root().lines(self.path):
             if line.strip() and not line.startswith("#"):
                 return line.strip()
@@ -67,7 +67,7 @@ class Static:
             return self.module.fail("cannot read %s: %s" % (self.path, error.strerror or error))
 
     def current(self):
-        """Give the name that the host has now."""
+        """Return the name that the host has now."""
         return os.uname().nodename
 
     def set_current(self, name):
@@ -103,7 +103,7 @@ class Assignment(Static):
         self.quote = quote
 
     def read(self):
-        """Give the name that is kept, "" for none."""
+        """Return the name that is kept, "" for none."""
         return assignments(Root().text(self.path, "")).get(self.key, "")
 
     def write(self, name):
@@ -137,7 +137,7 @@ class Scutil(Static):
     """Kept by macOS's scutil, under three names."""
 
     def read(self):
-        """Give the name that is kept, "" for none."""
+        """Return the name that is kept, "" for none."""
         rc, out, _ = self.module.run_command(["scutil", "--get", "HostName"])
         return out.strip() if rc == 0 else ""
 
@@ -152,7 +152,7 @@ class Scutil(Static):
 
 
 def choose(module):
-    """Give the way in which this host keeps its name."""
+    """Return the way in which this host keeps its name."""
     use = module.args["use"]
     if use is None:
         system = os.uname().sysname
@@ -188,7 +188,7 @@ def choose(module):
 
 
 def run(module):
-    """Give the host its name."""
+    """Return the host its name."""
     name = module.args["name"]
     if len(name) > 64 or not name or any(letter.isspace() or letter == "/" for letter in name):
         module.fail("%r cannot be a host's name" % name)

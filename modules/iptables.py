@@ -231,7 +231,7 @@ def extensions(rule, args):
 
 
 def words_of(args, version):
-    """Give the rule's words, the wait for the lock first. Raises ValueError."""
+    """Return the rule's words, the wait for the lock first. Raises ValueError."""
     rule = Rule()
     conditions(rule, args)
     target(rule, args)
@@ -269,16 +269,16 @@ class Tables:
         return self.call("-L", ["--numeric"] if self.args["numeric"] else [], check=check)
 
     def policy(self):
-        """Give the policy of the chain, None for a chain of the user's."""
+        """Return the policy of the chain, None for a chain of the user's."""
         head = self.listing()[1].splitlines()[0]
         return head.split("(policy ", 1)[1].split()[0].rstrip(")") if "(policy " in head else None
 
     def has_chain(self):
-        """Tell whether the chain is there."""
+        """Whether the chain is there."""
         return self.listing(check=False)[0] == 0
 
     def has_rule(self, words):
-        """Tell whether the rule is there."""
+        """Whether the rule is there."""
         return self.call("-C", words, check=False)[0] == 0
 
 

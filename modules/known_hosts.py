@@ -34,7 +34,7 @@ _KINDS = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
 
 
 def fits(pattern, name):
-    """Tell whether the first field of a line means the server: a list of names, or one that is hashed.
+    """Whether the first field of a line means the server: a list of names, or one that is hashed.
 
     Source: sshd(8), SSH_KNOWN_HOSTS FILE FORMAT: |1|salt|HMAC-SHA1 of the name|.
     """
@@ -48,7 +48,7 @@ def fits(pattern, name):
 
 
 def hashed(name):
-    """Give a server's name hashed with a new salt."""
+    """Return a server's name hashed with a new salt."""
     salt = os.urandom(20)
     digest = hmac.new(salt, name.encode(), hashlib.sha1).digest()
     return "|1|%s|%s" % (base64.b64encode(salt).decode(), base64.b64encode(digest).decode())
@@ -80,7 +80,7 @@ def asked(module):
 
 
 def edit(module, lines):
-    """Give the new lines of the file."""
+    """Return the new lines of the file."""
     args = module.args
     wanted = None
     if args["state"] == "present" or args["key"]:
@@ -101,14 +101,14 @@ def edit(module, lines):
 
 
 def _goes(parts, name, wanted):
-    """Tell whether a line is to be removed: the one that is named, else those that are keys of the server itself."""
+    """Whether a line is to be removed: the one that is named, else those that are keys of the server itself."""
     if parts is None or not fits(parts[1], name):
         return False
     return not parts[0] if wanted is None else _same(parts, wanted)
 
 
 def _same(parts, wanted):
-    """Tell whether two lines say the same of a key: a key, that it is revoked, or that it is an authority's."""
+    """Whether two lines say the same of a key: a key, that it is revoked, or that it is an authority's."""
     return (parts[0], parts[2], parts[3]) == (wanted[0], wanted[2], wanted[3])
 
 

@@ -55,7 +55,7 @@ class PatternError(ValueError):
 
 
 def compiled(pattern):
-    """Give a pattern, compiled. Raises PatternError."""
+    """Return a pattern, compiled. Raises PatternError."""
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     try:
@@ -75,7 +75,7 @@ class Matcher:
         self.bare = (self.line or "").rstrip("\r\n")
 
     def __call__(self, line):
-        """Give something true where `line` (with its end) is meant."""
+        """Return something true where `line` (with its end) is meant."""
         if self.pattern is not None:
             return self.pattern.search(line)
         if self.text is not None:
@@ -84,7 +84,7 @@ class Matcher:
 
 
 def last_or_first(lines, test, first):
-    """Give index and answer of the last (or first) line for which `test` is true; (-1, None) for none."""
+    """Return index and answer of the last (or first) line for which `test` is true; (-1, None) for none."""
     hit = (-1, None)
     for index, line in enumerate(lines):
         answer = test(line)
@@ -96,12 +96,12 @@ def last_or_first(lines, test, first):
 
 
 def ended(line):
-    """Give a line with a newline at its end."""
+    """Return a line with a newline at its end."""
     return line if line.endswith("\n") else line + "\n"
 
 
 def find_all(lines, text):
-    """Give where the lines of `text`, one or more, stand one after another in `lines`, as indexes of the first."""
+    """Return where the lines of `text`, one or more, stand one after another in `lines`, as indexes of the first."""
     wanted = [line.rstrip("\r") for line in text.split("\n")]
     bare = [line.rstrip("\r\n") for line in lines]
     last = len(bare) - len(wanted)
@@ -109,7 +109,7 @@ def find_all(lines, text):
 
 
 def insert(lines, line, before, after, first):
-    """Put `line` at its place; gives the message."""
+    """Put `line` at its place; returns the message."""
     if before == "BOF":
         lines.insert(0, ended(line))
         return "line added"
@@ -131,7 +131,7 @@ def insert(lines, line, before, after, first):
 
 
 def present(lines, args):
-    """Edit `lines` so that the line is there; gives the message, "" where nothing is to be done."""
+    """Edit `lines` so that the line is there; returns the message, "" where nothing is to be done."""
     matcher = Matcher(args)
     index, match = last_or_first(lines, matcher, args["firstmatch"])
     line = matcher.line

@@ -49,17 +49,17 @@ FIELDS = ("src", "name", "fstype", "opts", "dump", "passno")
 
 
 def escape(text):
-    r"""Give a field as fstab holds it: blanks as \040. Source: fstab(5)."""
+    r"""Return a field as fstab holds it: blanks as \040. Source: fstab(5)."""
     return text.replace("\\", "\\134").replace(" ", "\\040").replace("\t", "\\011") if text else text
 
 
 def unescape(text):
-    r"""Give a field without its \040."""
+    r"""Return a field without its \040."""
     return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match.group(1), 8)), text)
 
 
 def wanted_line(args):
-    """Give the fields of the line."""
+    """Return the fields of the line."""
     opts = args["opts"] or "defaults"
     if not args["boot"] and "noauto" not in opts.split(","):
         opts += ",noauto"
@@ -68,7 +68,7 @@ def wanted_line(args):
 
 
 def parse(line):
-    """Give the fields of a line of fstab, None for what is no entry."""
+    """Return the fields of a line of fstab, None for what is no entry."""
     words = line.split()
     if len(words) not in (4, 5, 6) or line.lstrip().startswith("#"):
         return None
@@ -77,14 +77,14 @@ def parse(line):
 
 
 def is_ours(fields, wanted):
-    """Tell whether a line is about the wanted mount; swap and none have no mount point that tells them apart."""
+    """Whether a line is about the wanted mount; swap and none have no mount point that tells them apart."""
     if fields is None or fields["name"] != wanted["name"]:
         return False
     return wanted["name"] not in ("none", "swap") or wanted["src"] is None or fields["src"] == wanted["src"]
 
 
 def edit(lines, wanted, present):
-    """Give the lines of fstab with the entry set or without it; fields that the task leaves open stay."""
+    """Return the lines of fstab with the entry set or without it; fields that the task leaves open stay."""
     kept, done = [], False
     for line in lines:
         fields = parse(line)
@@ -116,17 +116,17 @@ class Mounts:
                 }
 
     def at(self, path):
-        """Give what is mounted at a path, None for nothing."""
+        """Return what is mounted at a path, None for nothing."""
         return self.points.get(os.path.realpath(path))
 
 
 def is_bind(args):
-    """Tell whether the options ask for a bind mount."""
+    """Whether the options ask for a bind mount."""
     return bool({"bind", "rbind"} & set((args["opts"] or "").split(",")))
 
 
 def same_source(args, mounted):
-    """Tell whether what is mounted is what the task names."""
+    """Whether what is mounted is what the task names."""
     if is_bind(args):
         there, here = os.stat(args["src"]), os.stat(args["path"])
         return (there.st_dev, there.st_ino) == (here.st_dev, here.st_ino)
@@ -245,7 +245,7 @@ class Task:
             raise
 
     def options_differ(self):
-        """Tell whether a mount that is not in fstab lacks an option that the kernel shows."""
+        """Whether a mount that is not in fstab lacks an option that the kernel shows."""
         shown = {"ro", "rw", "nosuid", "nodev", "noexec", "noatime", "relatime", "sync"}
         wanted = set((self.args["opts"] or "").split(",")) & shown
         return self.mounted is not None and not wanted <= self.mounted["opts"]

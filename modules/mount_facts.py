@@ -52,7 +52,7 @@ _AIX = re.compile(
 
 
 def unescape(text):
-    r"""Give a field of fstab or mtab with its \040 read."""
+    r"""Return a field of fstab or mtab with its \040 read."""
     return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match.group(1), 8)), text)
 
 
@@ -124,7 +124,7 @@ READERS = {"/etc/vfstab": vfstab, "/etc/mnttab": mnttab, "/etc/filesystems": fil
 
 
 def wanted_sources(module):
-    """Give the sources in order, names of groups replaced; the program stands for itself as None."""
+    """Return the sources in order, names of groups replaced; the program stands for itself as None."""
     program = module.args["mount_binary"]
     names = module.args["sources"]
     chosen = []
@@ -145,7 +145,7 @@ def wanted_sources(module):
 
 
 def collect(module):
-    """Give (source, line, mount) of everything that the sources tell."""
+    """Yield (source, line, mount) of everything that the sources tell."""
     seen, dynamic = set(), False
     for source in wanted_sources(module):
         if source is None or (source is False and not dynamic):
@@ -172,7 +172,7 @@ def late(module, text):
 
 
 def program_output(module):
-    """Give what the program that lists mounts prints."""
+    """Return what the program that lists mounts prints."""
     from pyplay.remote.module_utils import process  # noqa: PLC0415  # most hosts have the files
 
     argv = module.args["mount_binary"]
@@ -190,13 +190,13 @@ def program_output(module):
 
 
 def sizes(module, path):
-    """Give the sizes of the file system at `path`, None where it took too long."""
+    """Return the sizes of the file system at `path`, None where it took too long."""
     timeout = module.args["timeout"]
     return usage(path) if timeout is None else usage_in_time(path, timeout)
 
 
 def uuids():
-    """Give {device: UUID}."""
+    """Return {device: UUID}."""
     top = "/dev/disk/by-uuid"
     if not os.path.isdir(top):
         return {}
@@ -204,7 +204,7 @@ def uuids():
 
 
 def uuid_of(device, known):
-    """Give the UUID of a device, as it is named by or as udev knows it."""
+    """Return the UUID of a device, as it is named by or as udev knows it."""
     if device.upper().startswith("UUID="):
         return device[5:].strip('"')
     return known.get(os.path.realpath(device)) if device.startswith("/") else None

@@ -127,7 +127,7 @@ def delete(tree, path):
 
 
 def received(module):
-    """Give the path of a temporary file with the patch that the controller sends."""
+    """Return the path of a temporary file with the patch that the controller sends."""
     import tempfile  # noqa: PLC0415  # only for patches of the controller
 
     handle, path = tempfile.mkstemp(prefix=".pyplay-patch-")
@@ -138,7 +138,7 @@ def received(module):
 
 
 def apply(module, source):
-    """Apply or take back the patch in `source`; gives whether that changes anything."""
+    """Apply or take back the patch in `source`; returns whether that changes anything."""
     directory, name = locate(module.args)
     patch = Patch(module, source, name)
     try:

@@ -19,7 +19,7 @@ OPTIONS = {
 
 
 def run(module):
-    """Give back `data`."""
+    """Return `data`."""
     if module.args["data"] == "crash":
         raise RuntimeError("boom")
     return {"ping": module.args["data"]}

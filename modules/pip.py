@@ -55,7 +55,7 @@ _REQUIREMENT = re.compile(r"\s*([A-Za-z0-9][\w.-]*)\s*(\[[^\]]*\])?\s*(.*)$")
 
 
 def split_names(names):
-    """Give requirements one by one: a comma splits names too, but not conditions (`a>=1,<2`) or extras."""
+    """Return requirements one by one: a comma splits names too, but not conditions (`a>=1,<2`) or extras."""
     requirements = []
     for text in names:
         if (requirements and re.match(r"\s*([<>=!~]=?|===)\s*[\w.*+!-]+\s*$", text)) or (
@@ -68,12 +68,12 @@ def split_names(names):
 
 
 def canonical(name):
-    """Give a package's name as it is compared. Source: PEP 503."""
+    """Return a package's name as it is compared. Source: PEP 503."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
 def numbers(version):
-    """Give a version as something that can be compared, pre-releases before their release."""
+    """Return a version as something that can be compared, pre-releases before their release."""
 
     def part(word):
         return (1, int(word)) if word.isdigit() else (2, 0) if word == "post" else (0, ord(word[0]))
@@ -85,7 +85,7 @@ def numbers(version):
 
 
 def satisfies(version, conditions):
-    """Tell whether a version meets conditions (==1.*, >=1,<2, ~=1.4); None where it cannot be told."""
+    """Whether a version meets conditions (==1.*, >=1,<2, ~=1.4); None where it cannot be told."""
     for condition in conditions.split(","):
         match = re.match(r"\s*(===|==|!=|>=|<=|~=|>|<)\s*([\w.*+!-]+)\s*$", condition)
         if match is None:
@@ -125,7 +125,7 @@ class Pip:
         self.asked = {}  # the question for what is installed, and its answer
 
     def find(self):
-        """Find pip, making the virtual environment where it is missing; gives whether one was (or would be) made."""
+        """Find pip, making the virtual environment where it is missing; returns whether one was (or would be) made."""
         args = self.args
         if args["virtualenv"]:
             made = not os.path.exists(os.path.join(args["virtualenv"], "bin", "activate"))
@@ -177,7 +177,7 @@ class Pip:
         return out
 
     def installed(self):
-        """Give {name: version} of the installed packages."""
+        """Return {name: version} of the installed packages."""
         if not os.path.exists(self.command[0]):
             return {}
         rc, out, err = self.module.run_command(
@@ -191,7 +191,7 @@ class Pip:
 
 
 def words_for(args, names):
-    """Give pip's words for what is asked."""
+    """Return pip's words for what is asked."""
     words = ["uninstall", "-y"] if args["state"] == "absent" else ["install"]
     if args["state"] == "latest":
         words.append("-U")
@@ -208,7 +208,7 @@ def words_for(args, names):
 
 
 def is_met(name, have):
-    """Tell whether a requirement is met by what is installed; None where that cannot be told."""
+    """Whether a requirement is met by what is installed; None where that cannot be told."""
     match = _REQUIREMENT.match(name)
     if match is None or "://" in name or os.sep in name or match.group(3).startswith("@"):
         return None

@@ -30,13 +30,13 @@ _FLAGS = re.compile(r"(?:\(\?[aiLmsux]+\))*")
 
 
 def parted(pattern):
-    """Give a pattern without the flags that it begins with, and these, which Python wants at the very beginning."""
+    """Return a pattern without the flags that it begins with, and these, which Python wants at the very beginning."""
     flags = _FLAGS.match(pattern or "").group()
     return pattern and pattern[len(flags) :], flags
 
 
 def section(text, after, before):
-    """Give start and end of the part between the patterns, None where they are not found."""
+    """Return start and end of the part between the patterns, None where they are not found."""
     if after is None and before is None:
         return 0, len(text)
     (after, first), (before, second) = parted(after), parted(before)

@@ -22,7 +22,7 @@ OPTIONS = {
 
 
 def content_of(module):
-    """Give the key's file as bytes, None where the option names a key by its id."""
+    """Return the key's file as bytes, None where the option names a key by its id."""
     key = module.args["key"]
     if "://" in key:
         from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are files
@@ -41,7 +41,7 @@ def content_of(module):
 
 
 def id_of(module):
-    """Give the key id that the option names."""
+    """Return the key id that the option names."""
     text = re.sub(r"^0X", "", module.args["key"].replace(" ", "").upper())
     if not re.match(r"[0-9A-F]{8,}$", text):
         key = module.args["key"]
@@ -50,7 +50,7 @@ def id_of(module):
 
 
 def installed(module, rpm, wanted):
-    """Give the names of rpm's packages that hold a key; rpm names them after its id or (6.0) its fingerprint."""
+    """Return the names of rpm's packages that hold a key; rpm names them after its id or (6.0) its fingerprint."""
     rc, out, _ = module.run_command([rpm, "-q", "gpg-pubkey", "--qf", "%{NAME}-%{VERSION}-%{RELEASE}\\n"])
     keys = []
     for line in out.splitlines() if rc == 0 else []:

@@ -21,7 +21,7 @@ OPTIONS = {
 
 
 def running(module):
-    """Give the value that is in effect, None where it cannot be asked."""
+    """Return the value that is in effect, None where it cannot be asked."""
     rc, out, err = module.run_command([module.find_program("getsebool", required=True), module.args["name"]])
     match = re.search(r"--> (on|off)", out)
     if match is None:
@@ -32,7 +32,7 @@ def running(module):
 
 
 def kept(module):
-    """Give the value that the policy keeps, None where it has none of its own."""
+    """Return the value that the policy keeps, None where it has none of its own."""
     _, out, _ = module.run_command([module.find_program("semanage", required=True), "boolean", "-l", "-n"], check=True)
     for line in out.splitlines():
         match = re.match(r"(\S+)\s+\(\s*(on|off)\s*,\s*(on|off)\s*\)", line)

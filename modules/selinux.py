@@ -45,7 +45,7 @@ ENFORCE = "/sys/fs/selinux/enforce"
 
 
 def running():
-    """Give the mode of the running kernel."""
+    """Return the mode of the running kernel."""
     try:
         with open(ENFORCE) as stream:
             return "enforcing" if stream.read().strip() == "1" else "permissive"
@@ -54,13 +54,13 @@ def running():
 
 
 def setting(text, name):
-    """Give a setting of the configuration file, None where it has none."""
+    """Return a setting of the configuration file, None where it has none."""
     match = re.search(r"^\s*%s=\s*(\S*)" % name, text, re.MULTILINE)
     return match.group(1) if match else None
 
 
 def with_setting(text, name, value):
-    """Give the file's text with a setting changed or added."""
+    """Return the file's text with a setting changed or added."""
     line = "%s=%s" % (name, value)
     changed, count = re.subn(r"^\s*%s=.*$" % name, line, text, flags=re.MULTILINE)
     if count:
@@ -69,7 +69,7 @@ def with_setting(text, name, value):
 
 
 def kernel_words(module):
-    """Give (grubby, whether every kernel is told selinux=0)."""
+    """Return (grubby, whether every kernel is told selinux=0)."""
     grubby = module.find_program("grubby", required=True)
     _, out, _ = module.run_command([grubby, "--info=ALL"], check=True)
     lines = [line for line in out.splitlines() if line.startswith("args=")]

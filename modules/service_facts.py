@@ -15,7 +15,7 @@ OPTIONS = {
 
 
 def systemd(module):
-    """Give the services of systemd: those loaded, and those that have a unit file."""
+    """Return the services of systemd: those loaded, and those that have a unit file."""
     services = {}
     how = ["--no-pager", "--type", "service", "--all", "--plain", "--no-legend"]
     _, out, _ = module.run_command(["systemctl", "list-units"] + how)
@@ -46,7 +46,7 @@ def systemd(module):
 
 
 def active_states(module, names):
-    """Give the state of each unit, asked for in one call."""
+    """Return the state of each unit, asked for in one call."""
     if not names:
         return []
     _, out, _ = module.run_command(["systemctl", "show", "--property", "ActiveState", "--"] + names)
@@ -54,7 +54,7 @@ def active_states(module, names):
 
 
 def init_scripts(module):
-    """Give the services that service(8) lists."""
+    """Return the services that service(8) lists."""
     services = {}
     program = module.find_program("service")
     if program is None or not os.path.isdir("/etc/init.d"):
@@ -69,7 +69,7 @@ def init_scripts(module):
 
 
 def openrc(module):
-    """Give the services of OpenRC."""
+    """Return the services of OpenRC."""
     services = {}
     if module.find_program("rc-status") is None:
         return services

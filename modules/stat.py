@@ -42,7 +42,7 @@ OPTIONS = {
 
 
 def basic_facts(path, status):
-    """Give what the status of a file tells."""
+    """Return what the status of a file tells."""
     facts = dict(
         status_facts(path, status),
         exists=True,
@@ -75,7 +75,7 @@ _NO_FILE = (
 
 
 def mime_facts(path, follow, known):
-    """Give mimetype and charset, `unknown` where the program file is not there or cannot tell.
+    """Return mimetype and charset, `unknown` where the program file is not there or cannot tell.
 
     `known` are the facts that tell what it is: of what has no content file says the same everywhere, and takes 6 ms.
     But for links that lead nowhere: of these it has more to say.
@@ -97,7 +97,7 @@ def mime_facts(path, follow, known):
 
 
 def look(args):
-    """Give what is asked for about the file. Raises OSError, FileNotFoundError if it is not there (any more)."""
+    """Return what is asked for about the file. Raises OSError, FileNotFoundError if it is not there (any more)."""
     path = args["path"]
     facts = basic_facts(path, os.stat(path) if args["follow"] else os.lstat(path))
     if facts["islnk"]:

@@ -48,7 +48,7 @@ class Svn:
         self.old = None
 
     def by_stdin(self):
-        """Tell whether svn reads the password from stdin, where no other process can see it (1.10 and newer)."""
+        """Whether svn reads the password from stdin, where no other process can see it (1.10 and newer)."""
         if self.old is None:
             _, out, _ = self.module.run_command([self.program, "--version", "--quiet"], check=True)
             numbers = [int(number) for number in re.findall(r"\d+", out)[:2]]
@@ -77,7 +77,7 @@ class Svn:
         return rc, out
 
     def is_working_copy(self):
-        """Tell whether `dest` is a working copy."""
+        """Whether `dest` is a working copy."""
         return self.call(["info", self.dest], check=False)[0] == 0
 
     def checkout(self, force):
@@ -102,23 +102,23 @@ class Svn:
         return "Reverted " in self.call(["revert", "-R", self.dest])[1]
 
     def state(self):
-        """Give [revision, URL] of the working copy."""
+        """Return [revision, URL] of the working copy."""
         return picked(self.call(["info", self.dest])[1])
 
     def has_local_changes(self):
-        """Tell whether versioned files were changed."""
+        """Whether versioned files were changed."""
         _, out = self.call(["status", "--quiet", "--ignore-externals", self.dest])
         return any(line and not line.startswith(("?", "X")) for line in out.splitlines())
 
     def newest(self):
-        """Give (current, wanted) revision lines and whether the working copy is behind."""
+        """Return (current, wanted) revision lines and whether the working copy is behind."""
         _, here = self.call(["info", self.dest])
         _, there = self.call(["info", "-r", self.revision, self.repo])
         have, want = picked(here)[0], picked(there)[0]
         return have, want, number(have) != number(want)
 
     def remote(self):
-        """Give the repository's revision line."""
+        """Return the repository's revision line."""
         return picked(self.call(["info", "-r", self.revision, self.repo])[1])[0]
 
 
@@ -128,12 +128,12 @@ def changes_files(out):
 
 
 def number(line):
-    """Give the number of a revision line."""
+    """Return the number of a revision line."""
     return int(re.search(r"\d+", line).group())
 
 
 def picked(out):
-    """Give the lines of svn info that tell revision and URL."""
+    """Return the lines of svn info that tell revision and URL."""
     revision, url = _REVISION.search(out), _URL.search(out)
     return [
         revision.group() if revision else "Unable to get revision",

@@ -55,13 +55,13 @@ MOST_OUTPUT = 1 << 27  # bytes: rsync passes on whatever the other side writes, 
 
 
 def is_remote(path):
-    """Tell whether rsync reaches a path over SSH."""
+    """Whether rsync reaches a path over SSH."""
     head = path.split("/", 1)[0]
     return ":" in head and not path.startswith("rsync://") and "::" not in re.sub(r"\[.*\]", "", head)
 
 
 def ssh_words(args):
-    """Give the command line of SSH."""
+    """Return the command line of SSH."""
     words = ["ssh"]
     if not args["ssh_connection_multiplexing"]:
         words += ["-S", "none"]
@@ -76,7 +76,7 @@ def ssh_words(args):
 
 
 def attributes(args):
-    """Give the words that say what of a file is kept."""
+    """Return the words that say what of a file is kept."""
     words = ["--archive"] if args["archive"] else []
     for name in ("recursive", "links", "perms", "times", "owner", "group"):
         if args["archive"] and args[name] is False:
@@ -87,7 +87,7 @@ def attributes(args):
 
 
 def command(args, program, check):
-    """Give the words for rsync."""
+    """Return the words for rsync."""
     words = [program]
     if args["delay_updates"]:
         words.append("--delay-updates")
@@ -119,7 +119,7 @@ def command(args, program, check):
 
 
 def spell(word):
-    """Give a word as it stands in a shell line, the value of an option quoted by itself."""
+    """Return a word as it stands in a shell line, the value of an option quoted by itself."""
     name, equals, value = word.partition("=")
     return name + equals + shlex.quote(value) if word.startswith("--") and equals else shlex.quote(word)
 

@@ -31,13 +31,13 @@ OPTIONS = {
 
 
 def plain(text):
-    """Give a value as it is written: without blanks around it, truth as 1 and 0."""
+    """Return a value as it is written: without blanks around it, truth as 1 and 0."""
     text = text.strip()
     return {"yes": "1", "true": "1", "on": "1", "no": "0", "false": "0", "off": "0"}.get(text.lower(), text)
 
 
 def proc_path(name):
-    """Give the parameter's file in /proc/sys. Source: sysctl(8): the first separator tells which one is used."""
+    """Return the parameter's file in /proc/sys. Source: sysctl(8): the first separator tells which one is used."""
     first = re.search(r"[./]", name)
     if first and first.group() == ".":
         name = name.translate(str.maketrans("./", "/."))
@@ -45,12 +45,12 @@ def proc_path(name):
 
 
 def same_name(one, other):
-    """Tell whether two names mean one parameter."""
+    """Whether two names mean one parameter."""
     return proc_path(one) == proc_path(other)
 
 
 def edit(text, name, value):
-    """Give the file's text with the parameter set to `value` (see `plain`), or without it where that is None."""
+    """Return the file's text with the parameter set to `value` (see `plain`), or without it where that is None."""
     kept, done = [], False
     for line in text.splitlines():
         key, equals, old = line.partition("=")
@@ -65,7 +65,7 @@ def edit(text, name, value):
 
 
 def current(name):
-    """Give the kernel's value, None where it knows no such parameter."""
+    """Return the kernel's value, None where it knows no such parameter."""
     try:
         with open(proc_path(name)) as stream:
             return stream.read()

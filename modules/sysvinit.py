@@ -50,7 +50,7 @@ class Script(initscripts.InitScript):
         self.module.run_command([tool, "--level", "".join(levels), self.name, word], check=True)
 
     def enabled(self):
-        """Tell whether it starts in the runlevels that are asked for, or in any."""
+        """Whether it starts in the runlevels that are asked for, or in any."""
         levels = set(self.module.args["runlevels"] or ())
         return levels <= self.runlevels() if levels else bool(self.runlevels())
 
@@ -87,7 +87,7 @@ def _untold():
 
 
 def change(service, state, running, pause):
-    """Have the script do what is asked for; gives what it said last."""
+    """Have the script do what is asked for; returns what it said last."""
     if state == "restarted" and running:
         service.act("stop")
         time.sleep(pause)

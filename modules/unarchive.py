@@ -81,7 +81,7 @@ class Tar:
         self.in_place = tar_options.works_in_place(self.options)
 
     def opens(self):
-        """Tell whether this is such an archive."""
+        """Whether this is such an archive."""
         with open(self.path, "rb") as stream:
             magic = stream.read(6)
         for head, word in ((b"\x1f\x8b", "-z"), (b"BZh", "-j"), (b"\xfd7zXZ", "-J"), (b"\x28\xb5\x2f\xfd", "--zstd")):
@@ -101,7 +101,7 @@ class Tar:
         return ["tar", verb] + ([self.pack] if self.pack else []) + ["-f", self.path]
 
     def members(self):
-        """Give the archive's entries, unpacking as a stream where Python does not know the packing."""
+        """Return the archive's entries, unpacking as a stream where Python does not know the packing."""
         modes = {"-z": "r:gz", "-j": "r:bz2", "-J": "r:xz", "": "r:"}
         if self.pack in modes:
             with tarfile.open(self.path, modes[self.pack]) as archive:
@@ -171,11 +171,11 @@ class Zip:
         self.path = path
 
     def opens(self):
-        """Tell whether this is such an archive."""
+        """Whether this is such an archive."""
         return zipfile.is_zipfile(self.path)
 
     def members(self):
-        """Give the archive's entries."""
+        """Return the archive's entries."""
         listed = []
         with zipfile.ZipFile(self.path) as archive:
             for info in archive.infolist():
@@ -244,7 +244,7 @@ class Zip:
 
 
 def inside(module, top, name):
-    """Give the path of a member below `top`; fails for one that would lie elsewhere."""
+    """Return the path of a member below `top`; fails for one that would lie elsewhere."""
     path = os.path.normpath(os.path.join(top, name))
     real = os.path.realpath(os.path.dirname(path))
     base = os.path.realpath(top)
@@ -327,7 +327,7 @@ class Destination:
         return value & 0xFFFFFFFF
 
     def settle(self, names):
-        """Give what is at the names the wanted attributes; tells whether that changed anything."""
+        """Return what is at the names the wanted attributes; tells whether that changed anything."""
         attributes = files.Wanted.from_args(self.module.args)
         changed = False
         for name in names:
@@ -339,7 +339,7 @@ class Destination:
 
 
 def wanted(name, names, excluded):
-    """Tell whether a member is to be unpacked."""
+    """Whether a member is to be unpacked."""
     plain = name.rstrip("/")
     for pattern in excluded:
         if fnmatch.fnmatch(plain, pattern) or plain.startswith(pattern.rstrip("/") + "/"):
@@ -353,7 +353,7 @@ def wanted(name, names, excluded):
 
 
 def differs(member, there, args):
-    """Tell whether what is there, in the `Destination`, is not what the archive has."""
+    """Whether what is there, in the `Destination`, is not what the archive has."""
     status = there.status(member.name)
     if status is None:
         return True
@@ -380,7 +380,7 @@ def differs(member, there, args):
 
 
 def itemized(member, there):
-    """Give the line of a diff for a member that differs, in the form of rsync's lists."""
+    """Return the line of a diff for a member that differs, in the form of rsync's lists."""
     status = there.status(member.name)
     kind = {"directory": "d", "link": "L"}.get(member.kind, "f")
     if status is None:
@@ -396,7 +396,7 @@ def itemized(member, there):
 
 
 def masked(mode):
-    """Give the mode that an unpacked file gets: tar honours the umask but for root."""
+    """Return the mode that an unpacked file gets: tar honours the umask but for root."""
     return mode if os.geteuid() == 0 else mode & ~current_umask()
 
 
@@ -465,7 +465,7 @@ class Source:
 
 
 def choose(module, path):
-    """Give the archive as what it is; fails for what is none."""
+    """Return the archive as what it is; fails for what is none."""
     for kind in (Zip, Tar):
         archive = kind(module, path)
         if archive.opens():
@@ -513,7 +513,7 @@ def attributed(members):
 
 
 def bring(module, archive, members, there):
-    """Unpack what differs and set attributes; gives whether anything changed, and the beginning of the result."""
+    """Unpack what differs and set attributes; returns whether anything changed, and the beginning of the result."""
     below = [member for member in members if member.name not in ("", ".", "./")]
     different = [member for member in below if differs(member, there, module.args)]
     result = {}

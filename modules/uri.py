@@ -101,7 +101,7 @@ _OURS |= {"invocation", "results", "deprecations", "redirected", "elapsed", "sta
 
 
 def outgoing(module, headers):
-    """Give the content to send; adds its type to `headers`."""
+    """Return the content to send; adds its type to `headers`."""
     args = module.args
     if args["src"] is not None:
         return source(module)
@@ -127,7 +127,7 @@ def outgoing(module, headers):
 
 
 def form(body):
-    """Give a mapping or pairs as a form's text; text stays."""
+    """Return a mapping or pairs as a form's text; text stays."""
     if isinstance(body, str):
         return body
     pairs = body.items() if isinstance(body, dict) else body
@@ -138,7 +138,7 @@ def form(body):
 
 
 def source(module):
-    """Give the content of the file to send."""
+    """Return the content of the file to send."""
     path = module.args["src"]
     if not module.args["remote_src"] and channel.connected():
         try:
@@ -166,7 +166,7 @@ def store(module, data, response, status):
 
 
 def answer(module, response, status, result):
-    """Give the result for an answer."""
+    """Return the result for an answer."""
     args = module.args
     data = urls.body(response, args["decompress"]).read()
     if "Location" in response.headers:

@@ -112,7 +112,7 @@ class Account:
             change(*words, **how)
 
     def wanted_groups(self):
-        """Give the names of the further groups; fails for one that is not there."""
+        """Return the names of the further groups; fails for one that is not there."""
         names = set()
         for name in self.args["groups"] or ():
             if not name.strip():
@@ -124,7 +124,7 @@ class Account:
         return names
 
     def primary(self):
-        """Give the primary group's entry that is asked for; fails where it is not there."""
+        """Return the primary group's entry that is asked for; fails where it is not there."""
         group = accounts.find_group(self.args["group"], self.args["local"])
         if group is None:
             self.module.fail("the group %s is not there" % self.args["group"], lacks=("group", self.args["group"]))
@@ -194,7 +194,7 @@ def modify(account):
 
 
 def group_change(account):
-    """Give the change of the further groups, {} for none."""
+    """Return the change of the further groups, {} for none."""
     if account.args["groups"] is None:
         return {}
     have = set(accounts.groups_of(account.name, account.entry.pw_gid, account.args["local"]))
@@ -209,7 +209,7 @@ def group_change(account):
 
 
 def expiry_change(account):
-    """Give the change of the day on which the account expires."""
+    """Return the change of the day on which the account expires."""
     seconds = account.args["expires"]
     if seconds is None:
         return {}
@@ -220,7 +220,7 @@ def expiry_change(account):
 
 
 def lock_change(account):
-    """Give the change that locks or unlocks."""
+    """Return the change that locks or unlocks."""
     wanted = account.args["password_lock"]
     if wanted is None or account.shadow is None or wanted == account.shadow.locked:
         return {}
@@ -240,7 +240,7 @@ def change_password(account):
 
 
 def login_seuser(account):
-    """Give the SELinux user that the login maps to."""
+    """Return the SELinux user that the login maps to."""
     rc, out, _ = account.module.run_command(["semanage", "login", "-l", "-n"])
     for line in out.splitlines() if rc == 0 else ():
         words = line.split()
@@ -277,7 +277,7 @@ def home_directory(account):
 
 
 def login_umask():
-    """Give the umask that /etc/login.defs has for homes."""
+    """Return the umask that /etc/login.defs has for homes."""
     try:
         with open("/etc/login.defs") as stream:
             match = re.search(r"^\s*UMASK\s+(\d+)", stream.read(), re.MULTILINE)

@@ -75,11 +75,11 @@ class Wait:
             module.fail("Invalid regular expression in search_regex: %s" % error)
 
     def elapsed(self):
-        """Give the seconds since the start, whole."""
+        """Return the seconds since the start, whole."""
         return int(time.monotonic() - self.begin)
 
     def left(self):
-        """Give the seconds that are left."""
+        """Return the seconds that are left."""
         return self.limit - time.monotonic()
 
     def until(self, test, what):
@@ -90,7 +90,7 @@ class Wait:
             time.sleep(max(0, min(self.args["sleep"], self.left())))
 
     def connect(self):
-        """Open a connection to the port; gives the socket, None where it is refused or does not answer."""
+        """Open a connection to the port; returns the socket, None where it is refused or does not answer."""
         patience = max(0.1, min(self.args["connect_timeout"], self.left() or 0.1))
         try:
             return socket.create_connection((self.args["host"], self.args["port"]), patience)
@@ -98,7 +98,7 @@ class Wait:
             return None
 
     def port_open(self):
-        """Tell whether the port answers, and says what it shall."""
+        """Whether the port answers, and says what it shall."""
         connection = self.connect()
         if connection is None:
             return False
@@ -131,14 +131,14 @@ class Wait:
         return False
 
     def port_closed(self):
-        """Tell whether the port refuses."""
+        """Whether the port refuses."""
         connection = self.connect()
         if connection is not None:
             connection.close()
         return connection is None
 
     def file_there(self):
-        """Tell whether the file is there, and says what it shall."""
+        """Whether the file is there, and says what it shall."""
         path = self.args["path"]
         if self.pattern is None:
             return os.path.exists(path)
@@ -157,15 +157,15 @@ class Wait:
         return self.match is not None
 
     def file_gone(self):
-        """Tell whether the file is gone, or does not say it."""
+        """Whether the file is gone, or does not say it."""
         return not self.file_there() if self.pattern is not None else not os.path.exists(self.args["path"])
 
     def drained(self):
-        """Tell whether no connection to the port is left."""
+        """Whether no connection to the port is left."""
         return connections(self.args) == 0
 
     def groups(self):
-        """Give the groups of the match, numbered and named."""
+        """Return the groups of the match, numbered and named."""
         if self.match is None:
             return [], {}
         numbered = [_text(group) for group in self.match.groups()]
@@ -197,7 +197,7 @@ def _resolve(names):
 
 
 def connections(args):
-    """Give how many connections to the port there are, of the states and peers that count."""
+    """Return how many connections to the port there are, of the states and peers that count."""
     states = {_STATES[name] for name in args["active_connection_states"] if name in _STATES}
     excluded = _resolve(args["exclude_hosts"] or ())
     anywhere = args["host"] in ("0.0.0.0", "::", "")  # compared, not bound

@@ -105,7 +105,7 @@ _OBSOLETE = (
 
 
 def settings(args):
-    """Give {key: text} of the repository's section."""
+    """Return {key: text} of the repository's section."""
     values = {}
     for name, value in args.items():
         if name in _OWN or value is None:
@@ -135,7 +135,7 @@ def read(path, module):
 
 
 def dump(parser):
-    """Give a parser's text."""
+    """Return a parser's text."""
     stream = io.StringIO()
     parser.write(stream)
     return stream.getvalue()

@@ -15,13 +15,13 @@ _CODE = re.compile(r"^```.*?^```|^ {4}.*?$|`[^`\n]*`", re.MULTILINE | re.DOTALL)
 
 
 def headings(path: Path) -> set[str]:
-    """Give the anchors of a document's headings, as GitHub makes them."""
+    """Return the anchors of a document's headings, as GitHub makes them."""
     found = filter(None, map(_HEADING.fullmatch, path.read_text().splitlines()))
     return {re.sub(r"[^\w\- ]", "", match[1].lower()).replace(" ", "-") for match in found}
 
 
 def faults(path: Path) -> list[str]:
-    """Give the links of a document that lead nowhere."""
+    """Return the links of a document that lead nowhere."""
     wrong: list[str] = []
     for link in _LINK.findall(_CODE.sub("", path.read_text())):
         name, _, anchor = link.partition("#")

@@ -32,7 +32,7 @@ def module_name(path: Path) -> str:
 
 @cache
 def imports_of(path: Path) -> set[str]:
-    """Give the pyplay modules that `path` imports, without the leading `pyplay.`."""
+    """Return the pyplay modules that `path` imports, without the leading `pyplay.`."""
     tree = ast.parse(path.read_text())
     found: set[str] = set()
     for node in ast.walk(tree):

@@ -52,7 +52,7 @@ def _names() -> list[str]:
 
 
 def table() -> str:
-    """Give the table as Markdown."""
+    """Return the table as Markdown."""
     return HEAD + "".join(_line(name) for name in _names())
 
 

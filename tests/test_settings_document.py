@@ -38,7 +38,7 @@ def _line(name: str, row: Setting) -> str:
 
 
 def tables() -> str:
-    """Give the tables as Markdown."""
+    """Return the tables as Markdown."""
     head = "| name | default | set by | what it decides |\n|---|---|---|---|\n"
     base = "\n".join(_line(f"`{ansible_name(row)}`", row) for row in BASE)
     chosen = {(option.type, option.plugin, option.name): option.rows[-1] for option in PLUGIN_OPTIONS}

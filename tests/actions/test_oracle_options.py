@@ -60,7 +60,7 @@ def test_a_table_holds_together(name: str) -> None:
 
 @pytest.fixture(scope="module")
 def documented() -> dict[str, dict[str, Any]]:
-    """Give the documented options by name, asked for at once."""
+    """Return the documented options by name, asked for at once."""
     done = subprocess.run([f"{ORACLE}/ansible-doc", "--json", *OWN], capture_output=True, check=True)
     return {name.rpartition(".")[2]: entry["doc"].get("options", {}) for name, entry in json.loads(done.stdout).items()}
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def echo() -> Iterator[str]:
-    """Serve what is posted; gives the address."""
+    """Serve what is posted; yields the address."""
 
     class Echo(BaseHTTPRequestHandler):
         def do_POST(self) -> None:

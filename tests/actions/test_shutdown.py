@@ -31,7 +31,7 @@ class Elsewhere:
 
 
 def shut_down(args: dict[str, Any], *, check_mode: bool = False, local: bool = False) -> dict[str, Any]:
-    """Give the result of the action."""
+    """Return the result of the action."""
     call = SimpleNamespace(args=args, remote=Elsewhere(local=local), check_mode=check_mode)
     return asyncio.run(shutdown.run(call))  # type: ignore[arg-type]  # what the action uses of a call
 

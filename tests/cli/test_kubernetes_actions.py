@@ -35,7 +35,7 @@ def tree(pyplay: CommandLine) -> CommandLine:
 
 
 def result_of(tree: CommandLine, task: str, *words: str) -> dict[str, Any]:
-    """Give the result of a task on this machine."""
+    """Return the result of a task on this machine."""
     text = f"- hosts: localhost\n  gather_facts: false\n  tasks:\n  - {task}\n    register: found\n    ignore_errors: true\n"
     tree.write({"p.yml": f"{text}  - copy: {{content: '{{{{ found | to_json }}}}', dest: '{tree.root}/found.json'}}\n"})
     done = tree("p.yml", *words)

@@ -26,7 +26,7 @@ PLAYBOOK = """
 
 
 def loads(*words: str) -> list[str]:
-    """Give the modules that a run of pyplay imports, as often as its processes do."""
+    """Return the modules that a run of pyplay imports, as often as its processes do."""
     command = [sys.executable, "-X", "importtime", "-m", "pyplay", *words]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -34,7 +34,7 @@ def loads(*words: str) -> list[str]:
 
 
 def imported(*words: str) -> set[str]:
-    """Give the modules that a run of pyplay imports, in all of its processes."""
+    """Return the modules that a run of pyplay imports, in all of its processes."""
     return set(loads(*words))
 
 

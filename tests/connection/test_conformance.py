@@ -35,7 +35,7 @@ KINDS = [
 def over(
     request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> Callable[[Callable[[Connection], Awaitable[Any]]], Any]:
-    """Give a function that runs a check over one kind of connection."""
+    """Return a function that runs a check over one kind of connection."""
 
     if request.param == "docker":
         _stand_in_docker(tmp_path, monkeypatch)
@@ -69,7 +69,7 @@ def _stand_in_docker(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 async def collect(process: Process, stdin: bytes | None = None) -> tuple[int, bytes, bytes]:
-    """Feed a program, and give its status and outputs."""
+    """Feed a program, and return its status and outputs."""
 
     async def feed() -> None:
         for at in range(0, len(stdin or b""), 65536):

@@ -132,7 +132,7 @@ RUNS = [
 
 
 def run(command: list[str], directory: Path, files: dict[str, str], **environment: str) -> str:
-    """Give what `command` writes to standard error in `directory` with `files`; it must succeed."""
+    """Return what `command` writes to standard error in `directory` with `files`; it must succeed."""
     for name, text in files.items():
         path = directory / name
         path.parent.mkdir(exist_ok=True)
@@ -146,7 +146,7 @@ def run(command: list[str], directory: Path, files: dict[str, str], **environmen
 
 @pytest.fixture(scope="module")
 def text_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], str]:
-    """Give a function that tells what a command writes for all rows, run once."""
+    """Return a function that tells what a command writes for all rows, run once."""
 
     @functools.cache
     def text_of(which: str) -> str:
@@ -157,7 +157,7 @@ def text_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], str]:
 
 
 def place_of(row: Row) -> str:
-    """Give `line:column` in the playbook where `row.at` begins."""
+    """Return `line:column` in the playbook where `row.at` begins."""
     start = SITE.index(row.at, SITE.index(f"    - {row.task}\n"))
     return f"{SITE.count(chr(10), 0, start) + 1}:{start - SITE.rfind(chr(10), 0, start)}"
 

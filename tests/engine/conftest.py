@@ -404,7 +404,7 @@ class Stage:
 
     @property
     def trace(self) -> list[str]:
-        """Give what was run, a word per round: `task:hosts`."""
+        """What was run, a word per round: `task:hosts`."""
         found: list[str] = []
         for work in self.pool.rounds:
             task = self.pool.tasks[work.task_id]
@@ -412,7 +412,7 @@ class Stage:
         return found
 
     def figures(self, host: str) -> str:
-        """Give the figures of a host that are not zero, as the recap writes them."""
+        """Return the figures of a host that are not zero, as the recap writes them."""
         stats = self.batch.context.stats.frozen().get(host)
         names = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
         return " ".join(f"{n}={getattr(stats, n)}" for n in names if getattr(stats, n)) if stats else ""
@@ -420,17 +420,17 @@ class Stage:
 
 @pytest.fixture
 def stage(tmp_path: Any) -> Stage:
-    """Give an empty stage."""
+    """Return an empty stage."""
     return Stage(tmp_path)
 
 
 @pytest.fixture
 def build() -> PlayBuilder:
-    """Give a builder of plays."""
+    """Return a builder of plays."""
     return PlayBuilder()
 
 
 @pytest.fixture
 def include_call() -> Callable[..., IncludeCall]:
-    """Give a function that makes the call of an include of a file."""
+    """Return a function that makes the call of an include of a file."""
     return lambda name, **item_vars: IncludeCall(args={"_raw_params": name}, item_vars=item_vars)

@@ -12,7 +12,7 @@ from pyplay.source.options import RunOptions
 
 @pytest.fixture
 def apart(stage: Any) -> Any:
-    """Give a stage whose hosts answer one by one."""
+    """Return a stage whose hosts answer one by one."""
     stage.pool.one_by_one = True
     return stage
 

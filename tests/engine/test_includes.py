@@ -11,7 +11,7 @@ from pyplay.workers.contract.messages import IncludeCall
 
 
 def includes(stage: Any, include_call: Any, plan: dict[str, dict[str, list[Any]]]) -> Any:
-    """Give a script: `plan` tells by task and host which files are included."""
+    """Return a script: `plan` tells by task and host which files are included."""
 
     def script(host: str, task: Any) -> Any:
         calls = plan.get(task.name or "", {}).get(host)

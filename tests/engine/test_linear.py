@@ -12,7 +12,7 @@ from pyplay.workers.contract.messages import TaskResult
 
 
 def failing(*pairs: str):
-    """Give a script in which each `task:hosts` fails."""
+    """Return a script in which each `task:hosts` fails."""
     bad = {(name, host) for pair in pairs for name, _, hosts in [pair.partition(":")] for host in hosts}
     return lambda host, task: "failed" if (task.name, host) in bad else "ok"
 

@@ -43,7 +43,7 @@ def reference(items: list[Any], bad: set[str], seen: list[str]) -> None:
 
 
 def numbered(items: list[Any], counter: list[int]) -> list[Any]:
-    """Give the tree with a name for each leaf, without blocks that hold nothing (tags leave those out)."""
+    """Return the tree with a name for each leaf, without blocks that hold nothing (tags leave those out)."""
     found: list[Any] = []
     for item in items:
         if item is None:
@@ -115,7 +115,7 @@ def test_every_host_visits_what_the_reference_visits(
 
 @pytest.fixture
 def stage_maker(tmp_path: Path, stage: Any) -> Any:
-    """Give a function that makes fresh stages, for properties that need many."""
+    """Return a function that makes fresh stages, for properties that need many."""
     return lambda: type(stage)(tmp_path)
 
 

@@ -73,7 +73,7 @@ class Play:
 
 
 def walked(stage: Any, shape: Sequence[Any], strategy: str, answers: list[str], *, on: bool) -> tuple[Any, ...]:
-    """Run a play of this shape; give its rounds, what was answered to each, and what was shown and counted."""
+    """Run a play of this shape; return its rounds, what was answered to each, and what was shown and counted."""
     told: dict[tuple[str, int], str] = {}
     hosts = "a" if strategy == "linear" else "a b"
 
@@ -93,7 +93,7 @@ def walked(stage: Any, shape: Sequence[Any], strategy: str, answers: list[str], 
 
 @pytest.fixture
 def stages(tmp_path: Path, stage: Any) -> Callable[[], Any]:
-    """Give a function that makes fresh stages."""
+    """Return a function that makes fresh stages."""
     return lambda: type(stage)(tmp_path)
 
 
@@ -117,7 +117,7 @@ def test_what_is_named_comes(stages: Any, strategy: str, shape: list[Any], answe
 
 
 def names_ahead(stage: Any) -> list[str]:
-    """Give for each round which tasks it named as following."""
+    """Return for each round which tasks it named as following."""
     return [" ".join(stage.pool.tasks[n].name for n in work.ahead) for work in stage.pool.rounds]
 
 

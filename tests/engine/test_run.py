@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def playbook(stage: Any) -> Callable[..., int]:
-    """Give a function that runs plays (mappings of Play's fields, tasks as texts) on hosts a, b, c."""
+    """Return a function that runs plays (mappings of Play's fields, tasks as texts) on hosts a, b, c."""
     for name in ("a", "b", "c"):
         stage.inventory.add_host(name)
     stage.settings = stage.settings.changed(gathering="explicit")

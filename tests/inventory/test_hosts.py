@@ -30,7 +30,7 @@ def asked_for_all(inventory: Inventory) -> list[Host]:
 
 
 def read(sources: list[list[str]], *, asking: bool) -> Inventory:
-    """Give the inventory of INI `sources`; with `asking` every host is asked for after each of them."""
+    """Return the inventory of INI `sources`; with `asking` every host is asked for after each of them."""
     inventory = Inventory()
     for number, lines in enumerate(sources):
         parse_ini("\n".join(lines) + "\n", f"hosts{number}").merge_into(inventory, f"/inv/hosts{number}")

@@ -67,7 +67,7 @@ def change(inventory: Inventory, changes: list[Change]) -> None:
 
 
 def seen(inventory: Inventory) -> dict[str, Any]:
-    """Give all that readers of an inventory see."""
+    """Return all that readers of an inventory see."""
     hosts = [*inventory.hosts.values(), *filter(None, [inventory.localhost()])]
     return {
         "version": inventory.version,

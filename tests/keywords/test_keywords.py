@@ -25,7 +25,7 @@ def kinds_of(keyword: str) -> frozenset[str]:
 
 
 def runs() -> list[list[Variant]]:
-    """Give the plays of the table, those together that can be plays of one run."""
+    """Return the plays of the table, those together that can be plays of one run."""
     together: list[Variant] = []
     apart: list[list[Variant]] = []
     for keyword, entry in TABLE.items():

@@ -34,7 +34,7 @@ def load_module(name: str) -> Any:
 
 
 def run_module(name: str, /, *, check: bool = False, diff: bool = False, **args: Any) -> dict[str, Any]:
-    """Run a module and give its result without what was asked."""
+    """Run a module and return its result without what was asked."""
     loaded = load_module(name)
     given = {key: str(value) if isinstance(value, Path) else value for key, value in args.items()}
     given.update(_ansible_check_mode=check, _ansible_diff=diff)

@@ -29,7 +29,7 @@ MODULES = HERE.parents[1] / "modules"
 
 
 def snapshot(top: Path) -> dict[str, Any]:
-    """Give all that can be seen of a tree, but for the database of svn, which writes it while it looks."""
+    """Return all that can be seen of a tree, but for the database of svn, which writes it while it looks."""
     seen: dict[str, Any] = {}
     for path in sorted(top.rglob("*")):
         if ".svn" in path.parts:
@@ -45,12 +45,12 @@ def snapshot(top: Path) -> dict[str, Any]:
 
 
 def contents(seen: dict[str, Any]) -> dict[str, Any]:
-    """Give a snapshot without the times of directories: a download is compared beside the file that is there."""
+    """Return a snapshot without the times of directories: a download is compared beside the file that is there."""
     return {path: (mode, ino, stat.S_ISDIR(mode) or (time, data)) for path, (mode, time, ino, data) in seen.items()}
 
 
 def placed(value: Any, top: Path) -> Any:
-    """Give a value with the tree's path in place of `@`, wherever it stands alone or before a slash."""
+    """Return a value with the tree's path in place of `@`, wherever it stands alone or before a slash."""
     if isinstance(value, str):
         return str(top) if value == "@" else value.replace("@/", f"{top}/")
     if isinstance(value, list):
@@ -59,7 +59,7 @@ def placed(value: Any, top: Path) -> Any:
 
 
 def comparable(diff: Any) -> Any:
-    """Give a diff without times of now, which no check can foretell."""
+    """Return a diff without times of now, which no check can foretell."""
     diff = copy.deepcopy(diff)
     for part in diff if isinstance(diff, list) else [diff]:
         for side in ("before", "after"):
@@ -70,7 +70,7 @@ def comparable(diff: Any) -> Any:
 
 @pytest.fixture
 def prepared(load: Callable[[str], Any], tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[[Row], Any]:
-    """Give a function that builds a row's tree and gives a function that runs its module there."""
+    """Return a function that builds a row's tree and returns a function that runs its module there."""
     monkeypatch.setenv("TOP", str(tmp_path))
     monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
     os.umask(0o022)

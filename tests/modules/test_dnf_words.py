@@ -40,7 +40,7 @@ class Clock:
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Give the directory of programs, in which rpm knows no package."""
+    """Return the directory of programs, in which rpm knows no package."""
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setenv("LOG", str(tmp_path / "log"))
     (tmp_path / "log").touch()
@@ -55,7 +55,7 @@ def play(folder: Path, name: str, text: str) -> None:
 
 
 def told(folder: Path, name: str) -> list[str]:
-    """Give what a program was told."""
+    """Return what a program was told."""
     return [line for line in (folder / "log").read_text().splitlines() if line.startswith(f"{name} ")]
 
 

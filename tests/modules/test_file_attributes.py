@@ -22,7 +22,7 @@ SELINUX, KEPT = "security.selinux", "user.label"
 
 @pytest.fixture
 def label(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Callable[[Path], str]:
-    """Put a kernel with SELinux in the place of this one; gives what reads a file's label.
+    """Put a kernel with SELinux in the place of this one; returns what reads a file's label.
 
     Labels are kept in an attribute that any user may set; a file without one has that of a new file.
     """

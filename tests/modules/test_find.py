@@ -24,7 +24,7 @@ def tree(tmp_path: Path) -> Path:
 
 
 def names(result: dict[str, Any]) -> list[str]:
-    """Give the base names found, sorted."""
+    """Return the base names found, sorted."""
     return sorted(Path(entry["path"]).name for entry in result["files"])
 
 

@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.skipif(not LAB, reason="PYPLAY_LAB na
 
 
 def packed(name: str) -> bytes:
-    """Give a module as a zip that Python runs."""
+    """Return a module as a zip that Python runs."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w") as archive:
         archive.writestr("__main__.py", (ROOT / "modules" / (name + ".py")).read_text())

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def placed(value: Any, top: Path) -> Any:
-    """Give a value with the tree's path in place of `@`."""
+    """Return a value with the tree's path in place of `@`."""
     if isinstance(value, str):
         return str(top) if value == "@" else value.replace("@/", f"{top}/")
     if isinstance(value, list):
@@ -32,7 +32,7 @@ def placed(value: Any, top: Path) -> Any:
 
 
 def tree(top: Path) -> dict[str, Any]:
-    """Give the files of a tree with their modes and contents, by name."""
+    """Return the files of a tree with their modes and contents, by name."""
     seen: dict[str, Any] = {}
     for path in sorted(top.rglob("*")):
         status = path.lstat()
@@ -42,7 +42,7 @@ def tree(top: Path) -> dict[str, Any]:
 
 
 def spoken(value: Any, words: Mapping[str, str]) -> Any:
-    """Give a value with what the server's words mean in their place."""
+    """Return a value with what the server's words mean in their place."""
     if isinstance(value, str):
         for word, meaning in words.items():
             value = value.replace(word, meaning)
@@ -107,7 +107,7 @@ def test_leaving_it_out_changes_the_outcome(
 
 @pytest.fixture(scope="module")
 def words(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
-    """Serve the web; gives the words for it."""
+    """Serve the web; yields the words for it."""
     if shutil.which("openssl") is None:
         pytest.skip("not installed: openssl")
     with web(tmp_path_factory.mktemp("web")) as words:

@@ -29,7 +29,7 @@ FREE = re.compile(r"(?<![\w.])([a-z_]\w*)=")
 
 
 def table(name: str) -> dict[str, Any]:
-    """Give the options of a module, with those of its action."""
+    """Return the options of a module, with those of its action."""
     own = action_table(name) or {}
     shipped = read_table(MODULES / f"{own.get('extends', name)}.py") or {}
     return options_of({**shipped, **own, "options": {**shipped.get("options", {}), **own.get("options", {})}})
@@ -39,7 +39,7 @@ def table(name: str) -> dict[str, Any]:
 
 
 def given_in(tree: ast.Module) -> Iterator[tuple[set[str], set[str]]]:
-    """Give, for each top-level piece of a test file, the texts in it and the names that are given values in it.
+    """Yield, for each top-level piece of a test file, the texts in it and the names that are given values in it.
 
     What a piece uses of the file's constants, fixtures and helpers counts as its own.
     """
@@ -90,7 +90,7 @@ def tasks_in(value: Any, above: tuple[int, ...] = ()) -> Iterator[tuple[str, Any
 
 
 def given_by_tasks(text: str) -> Iterator[tuple[str, set[str]]]:
-    """Give the module and the names of its arguments of every task in a text of YAML."""
+    """Yield the module and the names of its arguments of every task in a text of YAML."""
     try:
         parsed = list(yaml.load_all(text, Loader))  # the safe loader's heir
     except (yaml.YAMLError, ValueError):
@@ -104,7 +104,7 @@ def given_by_tasks(text: str) -> Iterator[tuple[str, set[str]]]:
 
 
 def texts_of(path: Path) -> Iterator[str]:
-    """Give the texts of a file that may be playbooks."""
+    """Yield the texts of a file that may be playbooks."""
     if path.suffix in (".yml", ".yaml"):
         yield path.read_text(errors="replace")
     elif path.suffix == ".py":
@@ -125,7 +125,7 @@ def parsed(path: Path) -> ast.Module:
 
 @pytest.fixture(scope="module")
 def tried() -> dict[str, set[str]]:
-    """Give, for each module, the names of options that some test gives a value."""
+    """Return, for each module, the names of options that some test gives a value."""
     found: dict[str, set[str]] = defaultdict(set)
     for row in (*ROWS, *WEB_ROWS):
         found[row.base.module] |= {row.option, *row.base.args}

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.parity, pytest.mark.skipif(not ORACLE, reason="PYPLAY_
 
 @pytest.fixture(scope="module")
 def documented() -> dict[str, dict[str, Any]]:
-    """Give the documented options of all modules, asked for at once."""
+    """Return the documented options of all modules, asked for at once."""
     done = subprocess.run([f"{ORACLE}/ansible-doc", "--json", *NAMES], capture_output=True, check=True)
     found = json.loads(done.stdout)
     return {name.rpartition(".")[2]: entry["doc"].get("options", {}) for name, entry in found.items()}
@@ -37,7 +37,7 @@ def ours(name: str) -> dict[str, Any]:
 
 
 def plain(kind: str, value: Any) -> Any:
-    """Give a default in one form: documents write booleans as words and leave empty lists out."""
+    """Return a default in one form: documents write booleans as words and leave empty lists out."""
     if value is None or value in ([], {}, ""):
         return None
     return str(CONVERTERS[kind](value)) if kind not in ("raw", "dict") else str(value)

@@ -31,7 +31,7 @@ def program(folder: Path, name: str, text: str) -> None:
 
 @pytest.fixture
 def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Give a directory that comes first on PATH."""
+    """Return a directory that comes first on PATH."""
     (tmp_path / "bin").mkdir()
     monkeypatch.setenv("PATH", f"{tmp_path / 'bin'}:{os.environ['PATH']}")
     monkeypatch.setenv("STORE", str(tmp_path / "store"))
@@ -40,7 +40,7 @@ def programs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 @pytest.fixture
 def file(tmp_path: Path) -> Path:
-    """Give a file on a file system that keeps ACLs."""
+    """Return a file on a file system that keeps ACLs."""
     path = tmp_path / "f"
     path.write_text("x")
     path.chmod(0o640)

@@ -196,7 +196,7 @@ esac
 
 @pytest.fixture
 def rules(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """Put programs in the place of iptables and ip6tables; gives the log of their calls."""
+    """Put programs in the place of iptables and ip6tables; returns the log of their calls."""
     for name in ("iptables", "ip6tables"):
         (tmp_path / name).write_text("#!/bin/sh\n" + TABLES)
         (tmp_path / name).chmod(0o755)

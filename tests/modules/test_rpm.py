@@ -223,7 +223,7 @@ def test_the_words_for_dnf5(
 
 @pytest.fixture
 def key(tmp_path: Path) -> Path:
-    """Make a key; gives the file of its public half, armored, and beside it the binary one."""
+    """Make a key; returns the file of its public half, armored, and beside it the binary one."""
     if shutil.which("gpg") is None:
         pytest.skip("gpg is not installed")
     home = tmp_path / "gpg"

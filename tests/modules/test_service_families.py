@@ -231,7 +231,7 @@ esac
 
 @pytest.fixture
 def naps(monkeypatch: pytest.MonkeyPatch) -> list[float]:
-    """Give the seconds that modules meant to sleep."""
+    """Return the seconds that modules meant to sleep."""
     taken: list[float] = []
     monkeypatch.setattr(time, "sleep", taken.append)
     return taken
@@ -251,7 +251,7 @@ def scripted(host: Callable[..., Path], monkeypatch: pytest.MonkeyPatch) -> Call
 
 
 def lines_of(top: Path) -> list[str]:
-    """Give what init scripts were told, but for questions."""
+    """Return what init scripts were told, but for questions."""
     lines = (top / "log").read_text().splitlines() if (top / "log").exists() else []
     return [line for line in lines if " status" not in line]
 

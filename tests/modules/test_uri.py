@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture(scope="module")
 def address() -> Iterator[str]:
-    """Serve the web; gives the address."""
+    """Serve the web; yields the address."""
     with plain_web() as served:
         yield served
 

@@ -78,7 +78,7 @@ class Case:
 
 
 def read(path: Path) -> Case:
-    """Give the case that a file describes; raises AssertionError for sections that there are not."""
+    """Return the case that a file describes; raises AssertionError for sections that there are not."""
     sections = yaml.safe_load(path.read_text())
     assert sections.keys() <= SECTIONS, f"{path.name}: unknown {sections.keys() - SECTIONS}"
     assert "present" in sections, f"{path.name}: nothing is tried"
@@ -88,7 +88,7 @@ def read(path: Path) -> Case:
 
 
 def playbook(case: Case, variables: dict[str, str], results: Path) -> tuple[str, list[str]]:
-    """Give the text of the playbook that writes all results to `results`, and the names they have there, in order.
+    """Return the text of the playbook that writes all results to `results`, and the names they have there, in order.
 
     `variables` are those that every run has, such as `d`.
     """
@@ -122,13 +122,13 @@ def playbook(case: Case, variables: dict[str, str], results: Path) -> tuple[str,
 
 
 def _registered(tasks: list[Task]) -> list[str]:
-    """Give the names that tasks register themselves, those in blocks included."""
+    """Return the names that tasks register themselves, those in blocks included."""
     inner = [name for task in tasks for key in BLOCKS for name in _registered(task.get(key, []))]
     return [task["register"] for task in tasks if "register" in task] + inner
 
 
 def _renamed(value: Any, names: dict[str, str]) -> Any:
-    """Give tasks with other names for what they register."""
+    """Return tasks with other names for what they register."""
     if isinstance(value, dict):
         return {key: _renamed(each, names) for key, each in value.items()}
     if isinstance(value, list):
@@ -139,7 +139,7 @@ def _renamed(value: Any, names: dict[str, str]) -> Any:
 
 
 def _named(tasks: list[Task], prefix: str, names: list[str]) -> list[Task]:
-    """Give tasks that all register something, and add the names to `names`."""
+    """Return tasks that all register something, and add the names to `names`."""
     given: list[Task] = []
     for number, task in enumerate(tasks, 1):
         name = f"{prefix}_{number}"
@@ -156,7 +156,7 @@ def _named(tasks: list[Task], prefix: str, names: list[str]) -> list[Task]:
 
 
 def tasks_by_name(case: Case) -> dict[str, Task]:
-    """Give the task that each registered name of the errors and of the runs that change stands for."""
+    """Return the task that each registered name of the errors and of the runs that change stands for."""
     found: dict[str, Task] = {}
     for section in (*THRICE, "errors"):
         for number, task in enumerate(case.sections.get(section, []), 1):
@@ -166,7 +166,7 @@ def tasks_by_name(case: Case) -> dict[str, Task]:
 
 
 def shape(value: Any, case: Case) -> Any:
-    """Give a result as it is compared: what differs between any two runs is left as the name of its type alone.
+    """Return a result as it is compared: what differs between any two runs is left as the name of its type alone.
 
     Of failures and skipped tasks our own words are left out, too.
     """
@@ -188,7 +188,7 @@ def _shape_of(key: str, value: Any, case: Case) -> Any:
 
 
 def kinder(actual: Any, expected: Any, name: str) -> Any:
-    """Give our result without what it may tell beyond ansible-core's.
+    """Return our result without what it may tell beyond ansible-core's.
 
     That is more of a failure, more of what check mode would do (all, where ansible-core only skips, or fails for want of
     what earlier tasks would have made), a diff where it has none, and the attributes that change behind the diff of a
@@ -215,7 +215,7 @@ def kinder(actual: Any, expected: Any, name: str) -> Any:
 
 
 def differences(actual: Any, expected: Any, where: str = "") -> list[str]:
-    """Give a line for every place in which two values differ."""
+    """Return a line for every place in which two values differ."""
     if isinstance(actual, dict) and isinstance(expected, dict):
         missing = object()
         pairs = [
@@ -235,7 +235,7 @@ def differences(actual: Any, expected: Any, where: str = "") -> list[str]:
 
 
 def load(path: Path, renamed: dict[str, str], case: Case) -> dict[str, Any]:
-    """Give the results that a run wrote, as they are compared; the words of `renamed` are replaced in all texts."""
+    """Return the results that a run wrote, as they are compared; the words of `renamed` are replaced in all texts."""
     text = path.read_text()
     for word, other in renamed.items():
         text = re.sub(
@@ -245,7 +245,7 @@ def load(path: Path, renamed: dict[str, str], case: Case) -> dict[str, Any]:
 
 
 def tree(directory: Path, own: str) -> dict[str, tuple[int, bytes]]:
-    """Give names, modes and contents below `directory`; names made at random are not told."""
+    """Return names, modes and contents below `directory`; names made at random are not told."""
     found: dict[str, tuple[int, bytes]] = {}
     for path in sorted(directory.rglob("*")):
         name = MADE.sub("MADE", str(path.relative_to(directory)))

@@ -39,7 +39,7 @@ pytestmark = [
 
 
 def cases() -> list[object]:
-    """Give the cases; those that need real hosts are marked, those of ansible.posix skipped without the collection."""
+    """Return the cases; those that need real hosts are marked, those of ansible.posix skipped without the collection."""
     given: list[object] = []
     for path in sorted(CASES.glob("*.yml")):
         case = read(path)
@@ -57,7 +57,7 @@ def cases() -> list[object]:
 
 
 def inventory(case: Case, host: str) -> str:
-    """Give an inventory with the host `host` of the case, and `here`, which is where results are written."""
+    """Return an inventory with the host `host` of the case, and `here`, which is where results are written."""
     here = f"here ansible_connection=local ansible_python_interpreter={PYTHON}\n"
     if case.where == "local":
         return f"host ansible_connection=local ansible_python_interpreter={PYTHON}\n{here}"
@@ -70,7 +70,7 @@ def inventory(case: Case, host: str) -> str:
 
 
 def run(command: list[str], case: Case, directory: Path, host: str, web: str) -> tuple[str, list[str]]:
-    """Run the case's playbook in `directory`; give the output, and the names under which results were written."""
+    """Run the case's playbook in `directory`; return the output, and the names under which results were written."""
     (directory / "work").mkdir(parents=True)
     (directory / "home").mkdir()
     if (CASES / "files").exists():
@@ -122,7 +122,7 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
 
 
 def words(directory: Path, host: str) -> dict[str, str]:
-    """Give what is told of the place of a run, and the word that stands for it in comparisons."""
+    """Return what is told of the place of a run, and the word that stands for it in comparisons."""
     return {str(directory): "@", host: "HOST", f"198.18.0.1{host[1:]}": "ADDRESS"}
 
 

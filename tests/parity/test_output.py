@@ -82,7 +82,7 @@ def lines(command: list[str], directory: Path, settings: dict[str, str], options
 
 
 def told(text: str, *, oneline: bool) -> list[str]:
-    """Give the lines that are compared: no excerpts of failing tasks, no times; of `oneline` no blanks, no debug."""
+    """Return the lines that are compared: no excerpts of failing tasks, no times; of `oneline` no blanks, no debug."""
     kept: list[str] = []
     excerpt = False
     for line in text.splitlines():

@@ -55,7 +55,7 @@ def run(command: list[str], directory: Path, arguments: list[str]) -> Outcome:
 
 
 def without(value: Any, keys: set[str]) -> Any:
-    """Give results without the keys that a case does not compare."""
+    """Return results without the keys that a case does not compare."""
     if isinstance(value, dict):
         return {key: without(each, keys) for key, each in value.items() if key not in keys}
     if isinstance(value, (list, tuple)):
@@ -64,7 +64,7 @@ def without(value: Any, keys: set[str]) -> Any:
 
 
 def as_much_as(expected: list[Any], actual: list[Any]) -> list[Any]:
-    """Give the tasks of a run in check mode without what our results tell beyond ansible-core's."""
+    """Return the tasks of a run in check mode without what our results tell beyond ansible-core's."""
     return [
         (
             name,

@@ -39,7 +39,7 @@ MADE = re.compile(r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|\.\d+\.\d{4}-\
 
 @pytest.fixture(scope="module")
 def variables(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """Give the variables that reach an SSH server which lasts as long as the module's tests."""
+    """Yield the variables that reach an SSH server which lasts as long as the module's tests."""
     directory = tmp_path_factory.mktemp("hosts")
     command = [sys.executable, str(ROOT / "examples/embedded_hosts.py"), "--hosts", "1", "--dir", str(directory)]
     with subprocess.Popen([*command, "--until-eof"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hosts:
@@ -53,7 +53,7 @@ def variables(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 
 def run(case: Path, directory: Path, variables: str, *, ahead: bool) -> list[str]:
-    """Run a case's command lines; give what they printed, without what two runs never share."""
+    """Run a case's command lines; return what they printed, without what two runs never share."""
     shutil.copytree(case, directory)
     for name in ("work", "home"):
         (directory / name).mkdir()
@@ -76,7 +76,7 @@ def run(case: Path, directory: Path, variables: str, *, ahead: bool) -> list[str
 
 
 def files(directory: Path) -> dict[str, tuple[int, bytes]]:
-    """Give what a case has left behind."""
+    """Return what a case has left behind."""
     found: dict[str, tuple[int, bytes]] = {}
     for path in sorted((directory / "work").rglob("*")):
         content = path.read_bytes().replace(str(directory).encode(), b"@") if path.is_file() else b""

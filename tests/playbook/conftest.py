@@ -45,24 +45,24 @@ class Project:
         return self.loader.load_playbook(str(self.root / "site.yml"))
 
     def tasks(self, text: str, files: dict[str, str] | None = None, **more: Any) -> list[Task]:
-        """Give the tasks that a list of tasks holds, blocks and imports opened."""
+        """Return the tasks that a list of tasks holds, blocks and imports opened."""
         play = "- hosts: all\n  tasks:\n" + "".join(f"    {line}\n" for line in dedent(text).strip("\n").split("\n"))
         (loaded,) = self.load(play, files, **more)
         return self.flat(loaded.tasks)
 
     def faults(self, text: str, files: dict[str, str] | None = None, **more: Any) -> list[tuple[str, int]]:
-        """Give code and line of the faults in a playbook."""
+        """Return code and line of the faults in a playbook."""
         with pytest.raises(PlaybookError) as caught:
             self.load(text, files, **more)
         return [(d.code, d.origin.line if d.origin else 0) for d in caught.value.diagnostics]
 
     def order(self, play: Play) -> list[str]:
-        """Give what runs, in order: names of tasks, `!` before implicit ones."""
+        """Return what runs, in order: names of tasks, `!` before implicit ones."""
         found = self.flat(compile_play(play))
         return [f"!{t.args['_raw_params']}" if t.implicit else str(t.label) for t in found]
 
     def flat(self, items: Iterable[Task | Block]) -> list[Task]:
-        """Give the tasks in `items`, blocks opened."""
+        """Return the tasks in `items`, blocks opened."""
         found: list[Task] = []
         for item in items:
             if isinstance(item, Block):

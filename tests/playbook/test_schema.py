@@ -20,7 +20,7 @@ SCHEMA = playbook_schema({"copy": {"dest": {"type": "path", "aliases": ["name"]}
 
 
 def fits(value: Any, schema: dict[str, Any]) -> bool:
-    """Tell whether `value` fits a schema made of the words that ours are made of."""
+    """Whether `value` fits a schema made of the words that ours are made of."""
     if "$ref" in schema:
         return fits(value, SCHEMA["$defs"][schema["$ref"].rpartition("/")[2]])
     known = {"description", "title", "$schema", "$defs"} | CHECKS.keys() | {"patternProperties", "additionalProperties"}

@@ -43,7 +43,7 @@ BROKEN = "import sys\nfrom pyplay.remote.module_utils import options\noptions.op
 
 @asynccontextmanager
 async def client_on(python: str) -> AsyncIterator[RunnerClient]:
-    """Give a Runner on this machine."""
+    """Yield a Runner on this machine."""
     connector = Connector()
     connection = await connector.open(local_options())
     client = await RunnerClient.start(connection, None, python, host="h", address="a")
@@ -55,7 +55,7 @@ async def client_on(python: str) -> AsyncIterator[RunnerClient]:
 
 
 def call_on(python: str, library: Path, *calls: tuple[str, dict[str, Any], dict[str, str]]) -> list[dict[str, Any]]:
-    """Give the results of these calls (module, arguments, environment) in one Runner."""
+    """Return the results of these calls (module, arguments, environment) in one Runner."""
 
     async def go() -> list[dict[str, Any]]:
         modules = builder(library)

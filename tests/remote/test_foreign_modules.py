@@ -46,7 +46,7 @@ main()
 
 
 def call(tmp_path: Path, source: str, given: dict[str, Any], python: Path = PYTHONS[0]) -> dict[str, Any]:
-    """Give the result of a module that is built and then run by hand under an interpreter without site-packages."""
+    """Return the result of a module that is built and then run by hand under an interpreter without site-packages."""
     path = write_module(tmp_path / "library", "m.py", source)
     zipped = tmp_path / "m.pyz"
     zipped.write_bytes(builder(path.parent).build("m").zip_bytes)
@@ -265,7 +265,7 @@ class Answers(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def server() -> Iterator[str]:
-    """Give the URL of a server on loopback."""
+    """Yield the URL of a server on loopback."""
     with ThreadingHTTPServer(("127.0.0.1", 0), Answers) as serving:
         threading.Thread(target=serving.serve_forever, daemon=True).start()
         yield f"http://127.0.0.1:{serving.server_port}/"

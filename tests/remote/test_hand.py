@@ -50,7 +50,7 @@ if __name__ == "__main__":
 
 @asynccontextmanager
 async def client_of(*, share: bool = True, interpreter: str | None = None) -> AsyncIterator[RunnerClient]:
-    """Give a Runner on this machine."""
+    """Yield a Runner on this machine."""
     connector = Connector()
     connection = await connector.open(local_options())
     client = await RunnerClient.start(connection, None, interpreter, host="h", address="a", share=share)
@@ -62,7 +62,7 @@ async def client_of(*, share: bool = True, interpreter: str | None = None) -> As
 
 
 def probe(tmp_path: Path, text: str = PROBE) -> BuiltModule:
-    """Give a module that may share a process though it is none of ours, and does there what it is told."""
+    """Return a module that may share a process though it is none of ours, and does there what it is told."""
     write_module(tmp_path / "lib", "probe.py", text)
     built = builder(tmp_path / "lib").build("probe")
     assert built.style == "pyplay"
@@ -75,7 +75,7 @@ async def ask(client: RunnerClient, module: BuiltModule, do: str = "pass", **how
 
 
 def children_of(client: RunnerClient) -> list[int]:
-    """Give the processes that carry the Runner's marker: itself, guard, children."""
+    """Return the processes that carry the Runner's marker: itself, guard, children."""
     found: list[int] = []
     for entry in Path("/proc").iterdir():
         try:
@@ -286,7 +286,7 @@ def test_content_that_was_not_read_to_its_end_does_not_reach_the_next_call(tmp_p
 
 
 def any_call(chance: random.Random, root: Path) -> tuple[str, dict[str, Any], dict[str, bytes]]:
-    """Give a call of a module that shares a process: it may fail, change things or find all as it should be."""
+    """Return a call of a module that shares a process: it may fail, change things or find all as it should be."""
     path, text = f"{root}/{chance.choice('abc')}", chance.choice(["one\n", "two\n", "ü\n" * 40])
     mode = chance.choice([None, "0600", "u+x", "0755", "nonsense"])
     state = chance.choice(["touch", "absent", "directory", "file"])
@@ -333,7 +333,7 @@ TOLD = (
 
 
 def outcome(root: Path, seed: int, *, share: bool) -> list[Any]:
-    """Run a series of calls in an empty `root`; gives what they answered and what is there in the end."""
+    """Run a series of calls in an empty `root`; returns what they answered and what is there in the end."""
     root.mkdir()
 
     async def go() -> list[Any]:

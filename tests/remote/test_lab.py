@@ -27,7 +27,7 @@ PYTHONS = lab_exec("h1", "ls -d /opt/pythons/3.*/bin/python3.* | grep -v config 
 
 @contextlib.asynccontextmanager
 async def there(become: BecomeOptions | None = None, interpreter: str | None = None) -> AsyncIterator[RunnerClient]:
-    """Give a Runner on the lab's first host."""
+    """Yield a Runner on the lab's first host."""
     connector = Connector()
     try:
         connection = await connector.open(lab_options())

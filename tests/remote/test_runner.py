@@ -29,7 +29,7 @@ SHOW = HEAD + "args = json.load(sys.stdin)['ANSIBLE_MODULE_ARGS']\n"
 
 
 def run_module(tmp_path: Path, text: str, args: dict[str, Any] | None = None, **call: Any) -> dict[str, Any]:
-    """Run one module of this text in a Runner and give its result."""
+    """Run one module of this text in a Runner and return its result."""
     write_module(tmp_path / "lib", "probe.py", text)
 
     async def go() -> dict[str, Any]:
@@ -371,7 +371,7 @@ def test_built_in_modules_run_bare(tmp_path: Path) -> None:
 
 
 def spinning(tmp_path: Path) -> tuple[str, Any]:
-    """Give a mark to be found in the process list, and a module that runs for a minute under it."""
+    """Return a mark to be found in the process list, and a module that runs for a minute under it."""
     mark = f"pyplay-mark-{os.getpid()}-{time.monotonic_ns()}"
     text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 60; :', '{mark}'])\n"
     write_module(tmp_path, "spin.py", text)
@@ -387,7 +387,7 @@ async def start_client(*, share: bool = True) -> tuple[Connector, RunnerClient]:
 
 
 def pids_of(mark: str) -> list[int]:
-    """Give the processes whose command line holds `mark`."""
+    """Return the processes whose command line holds `mark`."""
     found = []
     for entry in Path("/proc").iterdir():
         if entry.name.isdigit():
@@ -511,14 +511,14 @@ def test_a_steady_task_costs_one_frame_each_way_and_at_most_one_fork(tmp_path: P
 
 
 def job_text(lines: str) -> str:
-    """Give a module that takes a moment, then says `lines`."""
+    """Return a module that takes a moment, then says `lines`."""
     return SHOW + f"time.sleep(args.get('s', 0))\n{lines}\n"
 
 
 def run_job(
     tmp_path: Path, text: str, args: dict[str, Any], limit: int, name: str = "work.py"
 ) -> tuple[dict[str, Any], Path]:
-    """Start a job, end the Runner at once, and give the answer and the status file."""
+    """Start a job, end the Runner at once, and return the answer and the status file."""
     write_module(tmp_path / "lib", name, text)
     job = AsyncJob(f"j{time.monotonic_ns()}.1", limit, str(tmp_path / "jobs"))
 
@@ -531,7 +531,7 @@ def run_job(
 
 
 def final(path: Path) -> dict[str, Any]:
-    """Wait for a job's end and give its status."""
+    """Wait for a job's end and return its status."""
     assert drive(until(lambda: json.loads(path.read_text())["finished"], 15))
     return json.loads(path.read_text())
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture(params=["posix_spawn", "subprocess"])
 def run(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Callable[..., tuple[Any, Any, Any]]:
-    """Give what runs a program, in both ways."""
+    """Return what runs a program, in both ways."""
     if request.param == "subprocess":
         monkeypatch.setattr(spawn, "_tells_why", lambda: False)
     elif not spawn._tells_why():

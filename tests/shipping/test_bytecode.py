@@ -21,7 +21,7 @@ FAR_APART = "x = 1\n" + "\n" * 5000 + "y = [\n 1 / 0\n for _ in\n [0]]\n"
 
 
 def every(code: CodeType) -> Iterator[CodeType]:
-    """Give a code and those inside it."""
+    """Yield a code and those inside it."""
     yield code
     for each in code.co_consts:
         if isinstance(each, CodeType):
@@ -29,7 +29,7 @@ def every(code: CodeType) -> Iterator[CodeType]:
 
 
 def places(code: CodeType) -> list[tuple[int, int | None]]:
-    """Give the line of each instruction."""
+    """Return the line of each instruction."""
     return [(at, line) for start, end, line in code.co_lines() for at in range(start, end, 2)]
 
 

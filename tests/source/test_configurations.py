@@ -33,7 +33,7 @@ def _environ(home: str) -> dict[str, str]:
 
 
 def _meaning(path: Path, project: Path) -> dict[str, Any]:
-    """Give the settings that the file at `path` makes no default, by Ansible's names; `TYPE.PLUGIN.OPTION` for plugins."""
+    """Return the settings that the file at `path` makes no default, by Ansible's names; `TYPE.PLUGIN.OPTION` for plugins."""
     (project / "ansible.cfg").write_text(path.read_text())
     environ, cwd = _environ(str(project.parent / "home")), str(project)
     catalogue = Catalogue(load_settings(environ, cwd), environ, cwd)
@@ -66,7 +66,7 @@ def test_what_is_stored_is_what_ansible_config_says_now(path: Path, tmp_path: Pa
 
 
 def oracle_meaning(binaries: str, path: Path, place: Path) -> dict[str, Any]:
-    """Give what the ansible-config in the directory `binaries` says about a file, of what is known here."""
+    """Return what the ansible-config in the directory `binaries` says about a file, of what is known here."""
     project = place / "srv" / "project"
     (project.parent / "home").mkdir(parents=True)
     project.mkdir()

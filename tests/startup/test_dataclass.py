@@ -52,7 +52,7 @@ def pair(make: Any, **options: Any) -> Any:
 
 
 def outcome(work: Any) -> Any:
-    """Give what `work` gives or raises, without the names of the classes."""
+    """Return what `work` gives or raises, without the names of the classes."""
     try:
         return work()
     except (TypeError, dataclasses.FrozenInstanceError) as error:

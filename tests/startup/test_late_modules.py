@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def heavy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
-    """Give the name of a module that can be imported, and that `sys.modules` forgets afterwards."""
+    """Return the name of a module that can be imported, and that `sys.modules` forgets afterwards."""
     name = "heavy_of_late_modules"
     (tmp_path / f"{name}.py").write_text("ANSWER = 42\n")
     monkeypatch.syspath_prepend(tmp_path)

@@ -14,23 +14,23 @@ VAULTED = "$ANSIBLE_VAULT;1.1;AES256\n3330\n"
 
 
 def template(text: str, **given: Any) -> tuple[str, dict[str, Any], Files]:
-    """Give a call of template, and the template."""
+    """Return a call of template, and the template."""
     return "template", {"src": "t.j2", "dest": "@/f", **given}, {"t.j2": text}
 
 
 def variables(**files: str) -> tuple[str, dict[str, Any], Files]:
-    """Give a call that reads all variables of a directory, and its files; `__` stands for a slash, `_` for a dot."""
+    """Return a call that reads all variables of a directory, and its files; `__` stands for a slash, `_` for a dot."""
     named = {f"v/{name.replace('__', '/').replace('_', '.')}": text for name, text in files.items()}
     return "include_vars", {"dir": "v"}, named
 
 
 def sealed(module: str, opened: str | bytes, **given: Any) -> tuple[str, dict[str, Any], Files]:
-    """Give a call that takes a vault file (the only one of its directory, for assemble), which holds `opened`."""
+    """Return a call that takes a vault file (the only one of its directory, for assemble), which holds `opened`."""
     return module, given, {"v/1" if module == "assemble" else "v": VAULTED, "opened": opened}
 
 
 def spec(**given: Any) -> tuple[str, dict[str, Any], Files]:
-    """Give a call that checks a and b, which are optional."""
+    """Return a call that checks a and b, which are optional."""
     args = {"argument_spec": {"a": {}, "b": {}}, "provided_arguments": given}
     return "validate_argument_spec", args, {}
 

@@ -43,7 +43,7 @@ class Row:
 
 
 def row(module: str, label: str, **args: Any) -> Row:
-    """Give a row that needs the tree alone."""
+    """Return a row that needs the tree alone."""
     return Row(module, label, args)
 
 
@@ -122,7 +122,7 @@ ED25519 = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ
 
 
 def unit(label: str, **args: Any) -> list[Row]:
-    """Give the same row for both names of the module."""
+    """Return the same row for both names of the module."""
     return [
         Row(name, label, {"name": "u", **args}, UNIT, {"systemctl": SYSTEMCTL})
         for name in ("systemd", "systemd_service")

@@ -28,7 +28,7 @@ LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))
 
 
 def _pythons() -> list[Path]:
-    """Give the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (paths parted by :), the oldest first.
+    """Return the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (paths parted by :), the oldest first.
 
     The directory above its `bin` says the version of each.
     """
@@ -47,7 +47,7 @@ def drive(coroutine: Coroutine[object, object, object], seconds: float = 60) -> 
 
 
 def ssh_options(fleet: Fleet, host: EmbeddedHost, **changes: object) -> ConnectionOptions:
-    """Give the options that reach an embedded host."""
+    """Return the options that reach an embedded host."""
     values: dict[str, object] = {
         "host": host.name,
         "address": "127.0.0.1",
@@ -61,7 +61,7 @@ def ssh_options(fleet: Fleet, host: EmbeddedHost, **changes: object) -> Connecti
 
 @contextlib.asynccontextmanager
 async def embedded(tmp_path: Path, count: int = 1, **rules: object) -> AsyncIterator[tuple[Fleet, Connector]]:
-    """Give running embedded hosts and a connector."""
+    """Yield running embedded hosts and a connector."""
     fleet = Fleet(tmp_path / "fleet", [f"e{number}" for number in range(1, count + 1)], HostRules(**rules))
     await fleet.start()
     connector = Connector()
@@ -73,12 +73,12 @@ async def embedded(tmp_path: Path, count: int = 1, **rules: object) -> AsyncIter
 
 
 def local_options(**changes: object) -> ConnectionOptions:
-    """Give the options of a local connection."""
+    """Return the options of a local connection."""
     return ConnectionOptions(**{"kind": "local", "host": "localhost", "address": "localhost", **changes})
 
 
 def lab_options(**changes: object) -> ConnectionOptions:
-    """Give the options that reach the lab's first host."""
+    """Return the options that reach the lab's first host."""
     values: dict[str, object] = {
         "host": "h1",
         "address": "198.18.0.11",
@@ -99,7 +99,7 @@ def lab_exec(host: str, command: str) -> str:
 async def runner(
     interpreter: str | None = None, become: object = None, **options: object
 ) -> AsyncIterator[RunnerClient]:
-    """Give a Runner on this machine."""
+    """Yield a Runner on this machine."""
     connector = Connector()
     try:
         connection = await connector.open(local_options(**options))
@@ -113,7 +113,7 @@ async def runner(
 
 
 def builder(*library: Path) -> ModuleBuilder:
-    """Give a builder that finds modules in these directories, then the built-in ones."""
+    """Return a builder that finds modules in these directories, then the built-in ones."""
     return ModuleBuilder(ModuleSearch(None, module_path=[str(folder) for folder in library]))
 
 
@@ -126,7 +126,7 @@ def write_module(folder: Path, name: str, text: str) -> Path:
 
 
 async def until(condition: object, seconds: float = 10) -> bool:
-    """Wait until `condition()` holds; gives whether it does."""
+    """Wait until `condition()` holds; returns whether it does."""
     for _ in range(int(seconds / 0.05)):
         if condition():
             return True

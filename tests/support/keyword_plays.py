@@ -68,7 +68,7 @@ class Variant:
         return [f"{name}{self.number}" for name in self.entry.get("hosts", ["a"])]
 
     def play(self) -> dict[str, Any]:
-        """Give the play as data."""
+        """Return the play as data."""
         play: dict[str, Any] = {"name": f"p{self.number}", "hosts": f"g{self.number}", "gather_facts": False}
         play |= self.entry.get("more") or {}
         tasks = [dict(task) for task in self.entry.get("tasks") or ()]
@@ -116,7 +116,7 @@ class Variant:
 
 
 def variants(keyword: str, entry: Mapping[str, Any], kinds: frozenset[str], number: int = 0) -> Iterator[Variant]:
-    """Give the plays that `entry` describes for the objects `kinds`, numbered from after `number`."""
+    """Yield the plays that `entry` describes for the objects `kinds`, numbered from after `number`."""
     for kind in (kind for kind in KINDS if kind in kinds):
         merged = {**entry, **(entry.get(kind) or {})}
         for variant in (GIVEN, LEFT_OUT):
@@ -125,7 +125,7 @@ def variants(keyword: str, entry: Mapping[str, Any], kinds: frozenset[str], numb
 
 
 def run(command: list[str], directory: Path, plays: list[Variant]) -> list[list[str]]:
-    """Run `plays` in turn with `command` in `directory`, and give what each showed."""
+    """Run `plays` in turn with `command` in `directory`, and return what each showed."""
     shutil.copytree(PROJECT, directory)
     (directory / "home").mkdir()
     inventory = []
@@ -153,7 +153,7 @@ def run(command: list[str], directory: Path, plays: list[Variant]) -> list[list[
 
 
 def environment(directory: Path) -> dict[str, str]:
-    """Give an environment without settings, in which `sudo` and `su` are the stand-ins of the project."""
+    """Return an environment without settings, in which `sudo` and `su` are the stand-ins of the project."""
     kept = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PYPLAY_"))}
     python = "/usr/bin/python3" if Path("/usr/bin/python3").exists() else sys.executable
     return (
@@ -170,7 +170,7 @@ def environment(directory: Path) -> dict[str, str]:
 
 
 def _parts(stdout: str) -> list[str]:
-    """Give what was shown play by play; the batches of one play follow each other and are one part."""
+    """Return what was shown play by play; the batches of one play follow each other and are one part."""
     parts: list[str] = []
     last = None
     for line in stdout.splitlines():
@@ -186,7 +186,7 @@ def _parts(stdout: str) -> list[str]:
 
 
 def lines(part: str, play: Variant) -> list[str]:
-    """Give in short lines what a play showed: `state host (item) text`, text being what a task printed."""
+    """Return in short lines what a play showed: `state host (item) text`, text being what a task printed."""
     found: list[str] = []
     for banner, entries in parse(0, part).tasks:
         name = re.sub(r"\d+", "", banner).strip()

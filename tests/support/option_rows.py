@@ -32,11 +32,11 @@ class Base:
     root: bool = False  # only root may do it
 
     def but(self, **args: Any) -> Base:
-        """Give the same with other arguments too."""
+        """Return the same with other arguments too."""
         return replace(self, args={**self.args, **args})
 
     def after(self, prepare: str) -> Base:
-        """Give the same in a tree where more was done."""
+        """Return the same in a tree where more was done."""
         return replace(self, prepare=f"{self.prepare}\n{prepare}")
 
 

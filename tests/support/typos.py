@@ -27,7 +27,7 @@ class Typo:
 
 
 def typos(text: str) -> Iterator[Typo]:
-    """Give `text` with one slip each."""
+    """Yield `text` with one slip each."""
     lines = text.split("\n")
     for index, line in enumerate(lines):
         for kind, changed in _of_line(line):
@@ -66,7 +66,7 @@ def _of_line(line: str) -> Iterator[tuple[str, str]]:
 
 
 def mended(text: str, fault: Diagnostic) -> str:
-    """Give `text` as it is when the help of `fault` is followed. Raises ValueError where it says nothing to do."""
+    """Return `text` as it is when the help of `fault` is followed. Raises ValueError where it says nothing to do."""
     if fault.origin is None or not fault.origin.line:
         raise ValueError(NOT_MENDED)
     lines = text.split("\n")

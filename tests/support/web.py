@@ -23,7 +23,7 @@ KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFlnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ2dnZ
 
 
 def archive() -> bytes:
-    """Give an archive with the file `packed`."""
+    """Return an archive with the file `packed`."""
     stream = io.BytesIO()
     with tarfile.open(fileobj=stream, mode="w:gz") as tar:
         tar.addfile(tarfile.TarInfo("packed"))
@@ -37,7 +37,7 @@ class Handler(BaseHTTPRequestHandler):
         """Say nothing."""
 
     def address_string(self) -> str:
-        """Give no name: a client by a Unix socket has none."""
+        """Return no name: a client by a Unix socket has none."""
         return ""
 
     def answer(self, status: int, body: bytes, kind: str = "text/plain", **headers: str) -> None:
@@ -136,7 +136,7 @@ def serving(server: socketserver.BaseServer) -> Iterator[None]:
 
 @contextlib.contextmanager
 def plain_web() -> Iterator[str]:
-    """Serve without TLS; gives the address."""
+    """Serve without TLS; yields the address."""
     server = Server(("127.0.0.1", 0), Handler)
     with serving(server):
         yield f"http://127.0.0.1:{server.server_address[1]}"
@@ -144,7 +144,7 @@ def plain_web() -> Iterator[str]:
 
 @contextlib.contextmanager
 def web(directory: Path) -> Iterator[dict[str, str]]:
-    """Serve; gives what the words of rows mean: `%http`, `%https`, `%socket`, and `%pki` for the certificates."""
+    """Serve; yields what the words of rows mean: `%http`, `%https`, `%socket`, and `%pki` for the certificates."""
     certificates(directory)
     plain, secure = Server(("127.0.0.1", 0), Handler), Server(("127.0.0.1", 0), Handler)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

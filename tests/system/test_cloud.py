@@ -82,7 +82,7 @@ PLAYBOOK = """
 
 @pytest.fixture
 def endpoint(tmp_path: Path) -> Iterator[str]:
-    """Start moto's server; gives its address."""
+    """Start moto's server; yields its address."""
     log = (tmp_path / "moto.log").open("w+")
     server = subprocess.Popen([CLOUD / "bin" / "moto_server", "-H", "127.0.0.1", "-p", "0"], stdout=log, stderr=log)
     try:
@@ -105,7 +105,7 @@ def address_in(log: Path) -> str:
 
 
 def waited(ask: Callable[[], str]) -> str:
-    """Give what is asked for once it is there."""
+    """Return what is asked for once it is there."""
     end = time.monotonic() + 60
     while time.monotonic() < end:
         answer = ask()
@@ -117,7 +117,7 @@ def waited(ask: Callable[[], str]) -> str:
 
 @pytest.fixture
 def machines(tmp_path: Path) -> Iterator[tuple[Path, list[int]]]:
-    """Start two SSH servers; gives their directory and their ports."""
+    """Start two SSH servers; yields their directory and their ports."""
     words = ["--dir", str(tmp_path / "hosts"), "--hosts", "2", "--until-eof"]
     program = [sys.executable, str(ROOT / "examples" / "embedded_hosts.py"), *words]
     hosts = subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)

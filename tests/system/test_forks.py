@@ -25,7 +25,7 @@ HOSTS = "".join(f"h{n} ansible_connection=local ansible_python_interpreter=/usr/
 
 
 def log_of(directory: Path, playbook: str, forks: int) -> list[str]:
-    """Run a playbook and give what the hosts wrote, in the order in which they did."""
+    """Run a playbook and return what the hosts wrote, in the order in which they did."""
     (directory / "site.yml").write_text(playbook)
     (directory / "hosts.ini").write_text(HOSTS)
     command = [sys.executable, "-m", "pyplay", "-f", str(forks), "-i", "hosts.ini", "site.yml"]

@@ -198,7 +198,7 @@ def inventory(lab, user: str, key: str | None, words: str, variables: Mapping[st
 
 
 def key_file(lab, name: str | None) -> str | None:
-    """Give the lab's key, or a copy of it that has a passphrase."""
+    """Return the lab's key, or a copy of it that has a passphrase."""
     if name != "sealed":
         return None if name is None else str(lab.state / name)
     path = lab.directory / "sealed"

@@ -33,7 +33,7 @@ PING = "- hosts: h1\n  gather_facts: false\n  tasks: [ping: ]\n"
 
 
 def knowing(lab, known: Path) -> str:
-    """Give an inventory of h1 whose known hosts are those in the file `known`."""
+    """Return an inventory of h1 whose known hosts are those in the file `known`."""
     inventory = Path(lab.inventory(hosts="h1"))
     inventory.write_text(inventory.read_text().replace(f"{lab.state}/known_hosts", str(known)))
     return str(inventory)

@@ -60,7 +60,7 @@ MATRIX = (
 
 
 def inventory(lab, *, words: str = "", port: int = PORT, user: str = "deploy", key: bool = True, more: str = "") -> str:
-    """Give an inventory of h1 that is reached by these words."""
+    """Return an inventory of h1 that is reached by these words."""
     known = (
         f"-o UserKnownHostsFile={lab.state}/known_hosts -o GlobalKnownHostsFile=/dev/null -o StrictHostKeyChecking=yes"
     )

@@ -20,7 +20,7 @@ from typing import Any
 
 
 def observe(variables: dict[str, Any], expressions: list[str], directory: Path) -> list[dict[str, Any]]:
-    """Give the outcome of each expression in ansible-core, evaluated with a playbook in `directory`."""
+    """Return the outcome of each expression in ansible-core, evaluated with a playbook in `directory`."""
     tasks: list[dict[str, Any]] = [
         {"debug": {"msg": f"{{{{ ({text}) | to_json }}}}"}, "register": f"r_{number}", "ignore_errors": True}
         for number, text in enumerate(expressions)

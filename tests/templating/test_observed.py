@@ -26,7 +26,7 @@ OURS: dict[str, Any] = json.loads((HERE / "differences.json").read_text())
 
 
 def checked(function: Any) -> Any:
-    """Give the function as the engine calls it: no undefined argument unless it is lazy."""
+    """Return the function as the engine calls it: no undefined argument unless it is lazy."""
     if is_lazy(function):
         return function
 
@@ -48,7 +48,7 @@ def environment() -> jinja2.Environment:
 
 
 def evaluate(expression: str, variables: dict[str, Any]) -> Any:
-    """Give what an expression gives, written as JSON and read back; backslashes in it are meant literally, as in core."""
+    """Return what an expression gives, written as JSON and read back; backslashes in it are meant literally, as in core."""
     value = environment().compile_expression(expression.replace("\\", "\\\\"), undefined_to_none=False)(**variables)
     return json.loads(FILTERS["to_json"](value))
 

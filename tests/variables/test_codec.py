@@ -45,7 +45,7 @@ VALUES = st.recursive(
 
 
 def shape(value: Any) -> Any:
-    """Give everything about `value` that has to survive."""
+    """Return everything about `value` that has to survive."""
     if isinstance(value, dict):
         members: Any = {key: shape(member) for key, member in value.items()}
         return type(value), members, origin_of(value), getattr(value, "key_origins", None)

@@ -18,7 +18,7 @@ HOSTS = ["h1", "h2.example.com"]
 
 
 def ready(world: Any) -> Any:
-    """Give `world` with something to see for every magic variable."""
+    """Return `world` with something to see for every magic variable."""
     world.options = replace(
         world.options,
         check=True,

@@ -164,12 +164,12 @@ class Bench:
 
 
 def make_task(text: str) -> Task:
-    """Give the task that `text` spells in YAML."""
+    """Return the task that `text` spells in YAML."""
     return task_of(load_text(text, "site.yml"))
 
 
 def task_of(entry: dict[str, Any]) -> Task:
-    """Give the task of a parsed entry: its first key that is no keyword is the action."""
+    """Return the task of a parsed entry: its first key that is no keyword is the action."""
     fields = set(Task.__dataclass_fields__)
     given: dict[str, Any] = {}
     action, args = "", {}
@@ -216,7 +216,7 @@ class PickleCodec:
 
 
 def setup_of(bench: Bench, tasks: dict[int, Task], **more: Any) -> WorkerSetup:
-    """Give what workers inherit, made of a bench."""
+    """Return what workers inherit, made of a bench."""
     return WorkerSetup(
         options=bench.options, settings=bench.settings, variables=bench, environment=bench.environment,
         known=SharedTasks(tasks, {1: bench.play}, PickleCodec()), search=bench.builder.search, log=None, **more,
@@ -224,7 +224,7 @@ def setup_of(bench: Bench, tasks: dict[int, Task], **more: Any) -> WorkerSetup:
 
 
 def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> WorkerPool:
-    """Give a pool whose workers have `setup`, inherited."""
+    """Return a pool whose workers have `setup`, inherited."""
     terminal = terminal or ControllerTerminal()
     setup.interactive = terminal.interactive
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))

@@ -73,7 +73,7 @@ UNSETTABLE = "inventory_hostname"  # a name of the host, no variable that sets a
 
 
 def spellings() -> list[Any]:
-    """Give (option, kind of name, name) for every name of every option."""
+    """Return (option, kind of name, name) for every name of every option."""
     return [
         pytest.param(known["option"], kind, name, id=f"{known['option']}-{kind}-{name}")
         for known in KNOWN
@@ -109,7 +109,7 @@ def destination(
 
 
 def found(where: Destination, path: str) -> Any:
-    """Give the part of a destination that `path` names."""
+    """Return the part of a destination that `path` names."""
     part, name = path.split(".")
     return getattr(getattr(where, part), name)
 

@@ -29,7 +29,7 @@ FORK = re.compile(r"^(\d+) .*?(?:clone3?|v?fork)\b.* = (\d+)$")
 
 @pytest.fixture(scope="module")
 def trace(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
-    """Give what strace saw of a run on one local host whose Runner has an interpreter of its own name."""
+    """Return what strace saw of a run on one local host whose Runner has an interpreter of its own name."""
     if STRACE is None:
         pytest.skip("no strace")
     directory = tmp_path_factory.mktemp("trace")
@@ -64,7 +64,7 @@ def whole(lines: list[str]) -> list[str]:
 
 
 def runner_of(trace: list[str]) -> str:
-    """Give the process id of the one Runner."""
+    """Return the process id of the one Runner."""
     started = [line.split()[0] for line in trace if "host-python" in line and "execve(" in line and " = 0" in line]
     assert len(started) == 1, "one Python start per host and user"
     return started[0]

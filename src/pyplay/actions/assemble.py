@@ -39,7 +39,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _told(result: dict[str, Any], data: bytes, src: str, folder: str) -> dict[str, Any]:
-    """Give copy's result as that of assemble: one diff, of the content alone, and always the MD5."""
+    """Return copy's result as that of assemble: one diff, of the content alone, and always the MD5."""
     diff: Any = result.pop("diff", None)
     told = {**result, "src": src}
     same = told.pop("path", None)  # the content was there already
@@ -56,7 +56,7 @@ def _told(result: dict[str, Any], data: bytes, src: str, folder: str) -> dict[st
 
 
 def _assembled(call: ActionCall, folder: str) -> bytes:
-    """Give the fragments one after the other, `delimiter` on a line of its own between them."""
+    """Return the fragments one after the other, `delimiter` on a line of its own between them."""
     args = call.args
     regexp = text(args, "regexp")
     try:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the job's status, as the module on the host tells it."""
+    """Return the job's status, as the module on the host tells it."""
     args = dict(call.args)
     directory = await call.render(_directory, call)
     if directory is not None:

@@ -62,7 +62,7 @@ class Prompter(Protocol):
 
     @property
     def interactive(self) -> bool:
-        """Tell whether somebody can answer."""
+        """Whether somebody can answer."""
         ...
 
 
@@ -79,7 +79,7 @@ class Remote(Protocol):
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
     ) -> dict[str, Any]:
-        """Run module `name` on the host with rendered `args` and give its result.
+        """Run module `name` on the host with rendered `args` and return its result.
 
         `blobs` are contents the module may ask for by name (bytes, or the path of a local file to stream): nothing is
         sent unless it asks. `sink` takes the bytes that the module streams back (fetch). Environment, become, module
@@ -98,11 +98,11 @@ class Remote(Protocol):
         ...
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
-        """Give how the host is reached and as whom the task runs there, None for the user that logs in."""
+        """Return how the host is reached and as whom the task runs there, None for the user that logs in."""
         ...
 
     async def is_local(self) -> bool:
-        """Tell whether the task runs on the controller's own host, without a connection."""
+        """Whether the task runs on the controller's own host, without a connection."""
         ...
 
 

@@ -79,7 +79,7 @@ def _read(call: ActionCall, path: str, decrypt: bool) -> Content:  # noqa: FBT00
 
 
 def _text_of(content: Any) -> bytes:
-    """Give the bytes of `content`: mappings and lists as JSON in ASCII, anything else as text, as core writes them."""
+    """Return the bytes of `content`: mappings and lists as JSON in ASCII, anything else as text, as in core."""
     if isinstance(content, bytes):
         return content
     shown = json.dumps(content) if isinstance(content, (dict, list, tuple)) else str(content)

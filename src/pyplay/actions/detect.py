@@ -30,7 +30,7 @@ async def host_fact(call: ActionCall, name: str) -> str | None:
 
 
 def _known(call: ActionCall, name: str) -> Any:
-    """Give the fact if it was gathered before, or is set as a variable; a delegate's from its own variables."""
+    """Return the fact if it was gathered before, or is set as a variable; a delegate's from its own variables."""
     if call.delegate:
         where = f"hostvars[{call.delegate!r}]"
         return _value(call, f"{where}.ansible_facts.{name} | default({where}.ansible_{name}) | default('')")

@@ -74,7 +74,7 @@ def _finish(answer: dict[str, Any], incoming: _Incoming, target: Path, src: str,
 
 
 def _target(call: ActionCall, src: str, dest: str, *, flat: bool) -> Path:
-    """Give the local file: `dest` itself, `dest/NAME`, or `dest/HOST/PATH`."""
+    """Return the local file: `dest` itself, `dest/NAME`, or `dest/HOST/PATH`."""
     base = Path(call.templar.basedir or ".").absolute()
     place = Path(dest).expanduser()
     place = place if place.is_absolute() else base / place
@@ -119,7 +119,7 @@ class _Incoming:
         self._digest.update(data)
 
     def checksum(self) -> str:
-        """Give the SHA-1 of what has come."""
+        """Return the SHA-1 of what has come."""
         return self._digest.hexdigest()
 
     def commit(self) -> None:

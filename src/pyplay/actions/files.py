@@ -27,12 +27,12 @@ class Content:
 
     @classmethod
     def of(cls, data: bytes) -> Content:
-        """Give the content that `data` is."""
+        """Return the content that `data` is."""
         return cls(data, hashlib.sha1(data, usedforsecurity=False).hexdigest(), len(data))
 
 
 def search(call: ActionCall, subdir: str, name: str) -> str:
-    """Give the path of the file or directory `name`, searched as Ansible does. Raises ActionRefused."""
+    """Return the path of the file or directory `name`, searched as Ansible does. Raises ActionRefused."""
     basedir = call.templar.basedir
     path = find_file(call.search_path, basedir, subdir, name)
     if path is None:
@@ -42,7 +42,7 @@ def search(call: ActionCall, subdir: str, name: str) -> str:
 
 
 def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
-    """Give the content of a local file; a vault file is decrypted in memory. Raises ActionFailed. May take long."""
+    """Return the content of a local file; a vault file is decrypted in memory. Raises ActionFailed. May take long."""
     try:
         with Path(path).open("rb") as stream:
             start = stream.read(len(VAULT_HEADER))
@@ -58,7 +58,7 @@ def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
 
 
 def read_bytes(call: ActionCall, path: str, *, decrypt: bool = True) -> bytes:
-    """Give what a local file holds, decrypted if it is a vault file and `decrypt` says so. Raises ActionFailed."""
+    """Return what a local file holds, decrypted if it is a vault file and `decrypt` says so. Raises ActionFailed."""
     reader = call.templar.environment.read_bytes
     try:
         return reader(path) if decrypt and reader is not None else Path(path).read_bytes()
@@ -67,12 +67,12 @@ def read_bytes(call: ActionCall, path: str, *, decrypt: bool = True) -> bytes:
 
 
 def preserved_mode(path: str) -> str:
-    """Give the mode of a local file as octal text, for `mode: preserve`."""
+    """Return the mode of a local file as octal text, for `mode: preserve`."""
     return f"0{Path(path).stat().st_mode & 0o7777:03o}"
 
 
 def with_mode(args: dict[str, Any], path: str) -> dict[str, Any]:
-    """Give `args` with `mode: preserve` replaced by the mode of the local file `path`.
+    """Return `args` with `mode: preserve` replaced by the mode of the local file `path`.
 
     With no path, for content of the task itself, that is 0600: Ansible puts it into a temporary file of this mode.
     """

@@ -40,7 +40,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 async def _definition(call: ActionCall, template: Any) -> str:
-    """Give the text of all templates, as documents of one YAML text."""
+    """Return the text of all templates, as documents of one YAML text."""
     if any(call.args.get(key) is not None for key in _DEFINITIONS):
         raise ActionFailed("template is mutually exclusive with resource_definition and src")
     entries: list[Any] = cast("list[Any]", template) if isinstance(template, list) else [template]

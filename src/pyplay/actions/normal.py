@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def module_name(task: Task) -> str:
-    """Give the name to search the module by.
+    """Return the name to search the module by.
 
     A bare name stays bare, so that `library/NAME.py` may override the built-in; a redirected one is taken as resolved.
     """

@@ -41,7 +41,7 @@ class Options:
         self._plain = {} if self._defaults is None else _plain_types(table, self._options)
 
     def check(self, args: Mapping[str, Any]) -> dict[str, Any]:
-        """Give `args` as the table says: canonical names, converted; defaults, where there are any.
+        """Return `args` as the table says: canonical names, converted; defaults, where there are any.
 
         Raises ActionRefused naming every fault.
         """
@@ -61,7 +61,10 @@ class Options:
         return checked | others
 
     def _as_given(self, known_args: Mapping[str, Any]) -> dict[str, Any] | None:
-        """Give the one argument of most calls, where it is of its type already; None where the rules must be asked."""
+        """Return the one argument of most calls, where it is of its type already.
+
+        Returns None where the rules must be asked.
+        """
         if len(known_args) != 1:
             return None
         for key, value in known_args.items():
@@ -71,7 +74,7 @@ class Options:
         return {self._known[key]: value for key, value in known_args.items()}
 
     def _validated(self, known_args: Mapping[str, Any]) -> dict[str, Any]:
-        """Give the arguments that are set as all rules of the table have them. Raises ActionRefused."""
+        """Return the arguments that are set as all rules of the table have them. Raises ActionRefused."""
         checked = validated(self._table, known_args, None if self._defaults is None else _never)
         if checked.faults:
             raise ActionRefused("; ".join(str(fault) for fault in checked.faults))
@@ -81,14 +84,14 @@ class Options:
 
 
 def _constant_defaults(table: Mapping[str, Any], options: Mapping[str, Any]) -> dict[str, Any] | None:
-    """Give the defaults of a table, converted once for all calls; None where they depend on more than the table."""
+    """Return the defaults of a table, converted once for all calls; None where they depend on more than the table."""
     if any(option.get("env") or option.get("options") for option in options.values()):
         return None
     return {key: value for key, value in validated(table, {}).args.items() if value is not None}
 
 
 def _plain_types(table: Mapping[str, Any], options: Mapping[str, Mapping[str, Any]]) -> dict[str, type]:
-    """Give the type that makes a value right, of each option by its names that nothing else is said about."""
+    """Return the type that makes a value right, of each option by its names that nothing else is said about."""
     if any(table.get(rule) for rule in _RULES) or any(option.get("required") for option in options.values()):
         return {}
     kinds = {
@@ -116,7 +119,7 @@ def _unsupported(name: str, unknown: list[str], known: Collection[str]) -> str:
 
 
 def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> bool:
-    """Give a boolean option. Raises ActionRefused for what is none."""
+    """Return a boolean option. Raises ActionRefused for what is none."""
     value = args.get(option)
     if value is None:
         return default
@@ -127,7 +130,7 @@ def boolean(args: Mapping[str, Any], option: str, *, default: bool = False) -> b
 
 
 def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
-    """Give a whole number. Raises ActionRefused for what is none."""
+    """Return a whole number. Raises ActionRefused for what is none."""
     value = args.get(option)
     if value is None:
         return default
@@ -138,7 +141,7 @@ def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
 
 
 def strings(args: Mapping[str, Any], option: str) -> list[str]:
-    """Give a list of strings; a string is taken apart at commas."""
+    """Return a list of strings; a string is taken apart at commas."""
     value = args.get(option)
     if value is None:
         return []
@@ -150,6 +153,6 @@ def strings(args: Mapping[str, Any], option: str) -> list[str]:
 
 
 def text(args: Mapping[str, Any], option: str) -> str | None:
-    """Give an option as text, None if it is not given."""
+    """Return an option as text, None if it is not given."""
     value = args.get(option)
     return None if value is None else str(value)

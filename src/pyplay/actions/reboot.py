@@ -120,7 +120,7 @@ async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
 
 
 def _shutdown(paths: list[str], minutes: int, message: str) -> str:
-    """Give the line that runs the shutdown of `paths`, and with the PATH of the host, as it may be a script."""
+    """Return the line that runs the shutdown of `paths`, and with the PATH of the host, as it may be a script."""
     told = shlex.quote(f"there is no shutdown in {', '.join(paths)}")
     program = f"$(PATH={shlex.quote(':'.join(paths))}; command -v shutdown)"
     return f"s={program} || {{ echo {told} >&2; exit 127; }}; $s -r +{minutes} {shlex.quote(message)}"

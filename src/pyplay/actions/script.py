@@ -75,7 +75,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _split(call: ActionCall, line: str) -> tuple[str, str]:
-    """Give the path of the script and the words behind it, as they were written."""
+    """Return the path of the script and the words behind it, as they were written."""
     try:
         first = shlex.split(line)[0]
     except (ValueError, IndexError) as error:
@@ -87,7 +87,7 @@ def _split(call: ActionCall, line: str) -> tuple[str, str]:
 
 
 def _rest(line: str) -> str:
-    """Give what follows the first word of a shell line, as it was written."""
+    """Return what follows the first word of a shell line, as it was written."""
     stream = io.StringIO(line)
     lexer = shlex.shlex(stream, posix=True)
     lexer.whitespace_split, lexer.commenters = True, ""
@@ -101,7 +101,7 @@ def _plain(path: str) -> bytes:
 
 
 async def _unneeded(call: ActionCall) -> str:
-    """Give why the script need not run, "" if it must."""
+    """Return why the script need not run, "" if it must."""
     creates, removes = text(call.args, "creates"), text(call.args, "removes")
     if creates and await _exists(call, creates):
         return f"{creates} exists, matching creates option"

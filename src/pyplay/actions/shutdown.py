@@ -50,7 +50,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 async def _command(call: ActionCall, args: dict[str, Any]) -> str:
-    """Give the command that shuts the host down. Raises ActionFailed if it has none."""
+    """Return the command that shuts the host down. Raises ActionFailed if it has none."""
     answer = await call.remote.raw(_FIND.format(folders=" ".join(map(shlex.quote, args["search_paths"]))))
     system, *programs = str(answer["stdout"]).split("\n")
     program = next((line.strip() for line in programs if line.strip()), "")

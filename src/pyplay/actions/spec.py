@@ -46,7 +46,7 @@ class Checked:
 
 
 def options_in(table: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
-    """Give the options of a table by name, those common to files included where it asks for them."""
+    """Return the options of a table by name, those common to files included where it asks for them."""
     return _host_side.options_of(table)
 
 
@@ -63,10 +63,10 @@ def validated(
 
 
 def names_in(options: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:
-    """Give the option that each name means, aliases included."""
+    """Return the option that each name means, aliases included."""
     return {alias: own for own, option in options.items() for alias in (own, *option.get("aliases", ()))}
 
 
 def is_unset(value: Any, option: Mapping[str, Any]) -> bool:
-    """Tell whether `value` says that `option` is not given."""
+    """Whether `value` says that `option` is not given."""
     return bool(_host_side.is_unset(value, option))

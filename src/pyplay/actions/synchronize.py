@@ -117,7 +117,7 @@ def _check_expansion(call: ActionCall) -> None:
 
 
 def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]:
-    """Give the arguments with paths of this side as the search of files finds them."""
+    """Return the arguments with paths of this side as the search of files finds them."""
     args = dict(call.args)
     pull = args.get("mode") == _PULL
     for name in ("src", "dest") if both else ("dest",) if pull else ("src",):
@@ -126,7 +126,7 @@ def _with_local_paths(call: ActionCall, *, both: bool = False) -> dict[str, Any]
 
 
 def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
-    """Give a path of this side; what is not found stays beside the playbook, for rsync to complain about."""
+    """Return a path of this side; what is not found stays beside the playbook, for rsync to complain about."""
     path = os.path.expanduser(path)  # noqa: PTH111  # a slash at the end means something
     if os.path.isabs(path) or ":" in path.split("/", 1)[0]:  # noqa: PTH117  # as above
         return path
@@ -140,7 +140,7 @@ def _local_path(call: ActionCall, path: str, *, exists: bool) -> str:
 
 
 def _over_ssh(args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
-    """Give the arguments with the host's path made remote, and what SSH needs to get there."""
+    """Return the arguments with the host's path made remote, and what SSH needs to get there."""
     there = {"host": connection.address, "user": connection.user, "port": connection.port}
     there["key"] = connection.private_key_file
     if boolean(args, "use_ssh_args"):
@@ -150,7 +150,7 @@ def _over_ssh(args: dict[str, Any], connection: ConnectionOptions, become: Becom
 
 
 def _through(args: dict[str, Any], there: Mapping[str, Any], become: BecomeOptions | None) -> dict[str, Any]:
-    """Give the arguments with the path of the host `there` made remote, and rsync started as the user to become."""
+    """Return the arguments with the path of the host `there` made remote, and rsync started as the user to become."""
     if become is not None and text(args, "rsync_path") is None:
         if become.method not in _BECOME:
             raise ActionFailed(f"synchronize cannot become {become.user} by {become.method}: rsync_path must say how")
@@ -159,7 +159,7 @@ def _through(args: dict[str, Any], there: Mapping[str, Any], become: BecomeOptio
 
 
 def _towards(args: Mapping[str, Any], there: Mapping[str, Any]) -> dict[str, Any]:
-    """Give the arguments with the path of the host `there` made remote."""
+    """Return the arguments with the path of the host `there` made remote."""
     module_args = dict(args)
     side = "src" if module_args.get("mode") == _PULL else "dest"
     module_args[side] = _remote_path(
@@ -182,7 +182,7 @@ def _remote_path(path: str, there: Mapping[str, Any], *, named: bool) -> str:
 
 
 def _of_the_host(call: ActionCall) -> dict[str, Any]:
-    """Give how the delegate reaches the task's host, from the host's variables."""
+    """Return how the delegate reaches the task's host, from the host's variables."""
     templar = call.templar
     host = read_option(templar, "ansible_host") or read_option(templar, "ansible_ssh_host") or call.host
     user = read_option(templar, "ansible_user") or read_option(templar, "ansible_ssh_user")

@@ -69,7 +69,7 @@ def _kind(option: Mapping[str, Any]) -> str:
 
 
 def read_table(path: str | Path, *, ours: bool = True) -> dict[str, Any] | None:
-    """Give the literal OPTIONS of a file, None if it has none. `ours`: a file of this project."""
+    """Return the literal OPTIONS of a file, None if it has none. `ours`: a file of this project."""
     try:
         with open(path, "rb") as file:  # noqa: PTH123  # plain text
             source = file.read()
@@ -84,12 +84,12 @@ def read_table(path: str | Path, *, ours: bool = True) -> dict[str, Any] | None:
 
 
 def _evaluated(literal: str) -> Any:
-    """Give the value of a literal of ours; `literal_eval`, which judges every part of it, takes twice as long."""
+    """Return the value of a literal of ours; `literal_eval`, which judges every part of it, takes twice as long."""
     return eval(literal, {"__builtins__": {}})  # noqa: S307  # a file of this package
 
 
 def action_table(short: str) -> dict[str, Any] | None:
-    """Give the table that the action of the built-in `short` declares, None where there is none."""
+    """Return the table that the action of the built-in `short` declares, None where there is none."""
     if short in STATEMENTS:
         return STATEMENTS[short]
     name = ACTIONS.get(short)
@@ -111,7 +111,7 @@ class OptionTables:
         self._of_actions: dict[str, dict[str, Any] | None] = {}
 
     def of(self, task: Task) -> OptionTable | None:
-        """Give the table for the task's arguments, None for modules that declare none that can be read as data."""
+        """Return the table for the task's arguments, None for modules that declare none that can be read as data."""
         role = None if task.action.startswith(BUILTIN_PREFIX) else task.role
         key = (task.action, role.path if role else None)
         if key not in self._tables:
@@ -128,7 +128,7 @@ class OptionTables:
         return None if file is None else self._made(short, own, file)
 
     def _made(self, short: str, own: Mapping[str, Any] | None, file: ModuleFile | None) -> OptionTable | None:
-        """Give the table of an action alone, of a module alone, or of both."""
+        """Return the table of an action alone, of a module alone, or of both."""
         key = ("" if own is None else short, None if file is None else file.place)
         if key not in self._of_files:
             spec = None if file is None else read_table(file.place, ours=file.builtin)
@@ -143,7 +143,7 @@ class OptionTables:
         return self._of_actions[short]
 
     def _overridden(self, name: str, homes: Sequence[str]) -> bool:
-        """Tell whether a user's module stands where the built-in's host half would."""
+        """Whether a user's module stands where the built-in's host half would."""
         if name.startswith(BUILTIN_PREFIX):
             return False
         file = self._module(name, homes)

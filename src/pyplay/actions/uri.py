@@ -38,7 +38,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 async def _field(call: ActionCall, field: str, value: Any, blobs: dict[str, bytes | str]) -> Any:
-    """Give a field of a form; that of a file names the content that goes along."""
+    """Return a field of a form; that of a file names the content that goes along."""
     if not isinstance(value, dict) or value.get("content") is not None or not value.get("filename"):  # type: ignore[arg-type]
         return value  # pyright: ignore[reportUnknownVariableType]  # as the task wrote it
     part = cast("dict[str, Any]", value)

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def written_out(args: Sequence[str], parameters: Sequence[click.Parameter]) -> Iterator[str]:
-    """Give `args` with unambiguous beginnings of long options written out, and `-x=value` as `-xvalue`.
+    """Yield `args` with unambiguous beginnings of long options written out, and `-x=value` as `-xvalue`.
 
     A short option alone becomes its long one, too: click compares all names when it looks up the other.
     A word that is the value of the option before it stays as it is. Raises click's UsageError for a beginning that
@@ -48,7 +48,7 @@ def _short(word: str, options: dict[str, click.Option]) -> str:
 
 
 def _wants_value(word: str, options: dict[str, click.Option]) -> bool:
-    """Tell whether the next word is the value of `word`, an option or several short ones at once."""
+    """Whether the next word is the value of `word`, an option or several short ones at once."""
     if word.startswith("--"):
         return "=" not in word and _takes_value(options.get(word))
     if not word.startswith("-"):

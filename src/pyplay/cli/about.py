@@ -14,7 +14,7 @@ from pyplay.remote.module_utils.core_version import COMPATIBLE
 
 
 def about() -> str:
-    """Give pyplay's version, what it speaks, and where it runs from."""
+    """Return pyplay's version, what it speaks, and where it runs from."""
     python = f"{sys.version.split()[0].rstrip('+')} ({sys.executable})"
     return "\n".join(
         [
@@ -27,7 +27,7 @@ def about() -> str:
 
 
 def about_as(program: Program) -> str:
-    """Give the text in the form of ansible-core's `program`.
+    """Return the text in the form of ansible-core's `program`.
 
     Wrappers parse the first line, `config file`, `executable location` and the interpreter at the end of `python
     version`. Source: observed with ansible-core 2.21; what pyplay adds stands in the last line.

@@ -27,7 +27,7 @@ BUG = 250
 
 
 def run_command(words: list[str], zygote: Zygote | None = None) -> int:
-    """Run the command that `words` name, the program's own name first; give the exit code, with all output written.
+    """Run the command that `words` name, the program's own name first; return the exit code, with all output written.
 
     `zygote` was forked when it began, if it was.
     """
@@ -61,7 +61,7 @@ def _check_command(word: str) -> None:
 
 
 def guarded(run: Callable[[], int], program: Program | None = None) -> int:
-    """Give the exit code of `run`, with whatever it raises turned into a message and the documented code.
+    """Return the exit code of `run`, with whatever it raises turned into a message and the documented code.
 
     Under a name of Ansible's the messages begin as ansible-core's do.
     """
@@ -146,7 +146,7 @@ def _say(text: str) -> None:
 
 
 def _coloured() -> bool:
-    """Tell whether faults are coloured; only the environment is asked, the settings may be what is at fault."""
+    """Whether faults are coloured; only the environment is asked, the settings may be what is at fault."""
     from pyplay.source.booleans import read_boolean  # noqa: PLC0415  # only where there is a fault
 
     if read_boolean(os.environ.get("ANSIBLE_FORCE_COLOR")):
@@ -156,12 +156,12 @@ def _coloured() -> bool:
 
 
 def _is_output(error: OSError) -> bool:
-    """Tell whether `error` came from writing to one of our own streams: those name no file."""
+    """Whether `error` came from writing to one of our own streams: those name no file."""
     return error.filename is None and error.errno in (errno.ENOSPC, errno.EIO, errno.EDQUOT, errno.EFBIG, errno.EBADF)
 
 
 def _has_directory(name: str) -> bool:
-    """Tell whether the directory in which we were started is there; says so if it is not."""
+    """Whether the directory in which we were started is there; says so if it is not."""
     try:
         os.getcwd()  # noqa: PTH109  # asked for its fault
     except OSError as error:

@@ -42,7 +42,7 @@ def main(argv: Sequence[str] | None = None) -> None:
 
 
 def _zygote() -> Zygote | None:
-    """Give a zygote that loads beside us, None where there is nothing beside us."""
+    """Return a zygote that loads beside us, None where there is nothing beside us."""
     if len(os.sched_getaffinity(0)) < 2:
         return None
     try:

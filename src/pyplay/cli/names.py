@@ -65,11 +65,11 @@ class Program:
 
     @property
     def is_ansible(self) -> bool:
-        """Tell whether it goes by a name of Ansible's."""
+        """Whether it goes by a name of Ansible's."""
         return self.command is not None
 
     def called(self, command: str) -> str:
-        """Give how `command` is called in usage lines."""
+        """Return how `command` is called in usage lines."""
         return self.name if self.is_ansible or command == "playbook" else f"{self.name} {command}"
 
 
@@ -85,13 +85,13 @@ def interruption(started_as: str) -> str:
 
 
 def program_of(started_as: str, zygote: Zygote | None = None) -> Program:
-    """Give the program that the path `started_as` (the process's first word) names; pyplay for all other names."""
+    """Return the program that the path `started_as` (the process's first word) names; pyplay for all other names."""
     name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
     return Program(name, ANSIBLE_NAMES[name], zygote) if name in ANSIBLE_NAMES else Program(zygote=zygote)
 
 
 def will_run(words: Sequence[str]) -> bool:
-    """Tell whether the command of `words`, the program's name first, will probably run something on hosts.
+    """Whether the command of `words`, the program's name first, will probably run something on hosts.
 
     A wrong guess costs time, never a result.
     """
@@ -103,7 +103,7 @@ def will_run(words: Sequence[str]) -> bool:
 
 
 def refusal(started_as: str) -> str | None:
-    """Give what is said of a name of Ansible's that pyplay does not answer to, None for every other name."""
+    """Return what is said of a name of Ansible's that pyplay does not answer to, None for every other name."""
     name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
     mend = REFUSED_NAMES.get(name)
     return f"[ERROR]: pyplay is no {name}: {mend}" if mend else None

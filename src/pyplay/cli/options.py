@@ -61,7 +61,7 @@ class Seconds(click.ParamType[float]):
 
 
 def option(*names: str, **attributes: Any) -> Callable[[Any], Any]:
-    """Give a decorator that adds an option. Takes what `click.option` does."""
+    """Return a decorator that adds an option. Takes what `click.option` does."""
     return click.option(*names, cls=Option, **attributes)
 
 
@@ -77,7 +77,7 @@ class Command(click.Command):
     _help: Option | None = None
 
     def get_help_option(self, ctx: click.Context) -> Option | None:
-        """Give the option `--help`. click's own has a text that is looked up in the user's language, with `locale`."""
+        """Return the option `--help`. click's own text is looked up in the user's language, with `locale`."""
         names = self.get_help_option_names(ctx)
         if names and self._help is None:
             attributes = {"is_flag": True, "expose_value": False, "is_eager": True, "callback": _show_help}
@@ -108,7 +108,7 @@ def running_program() -> Program:
 
 
 def deprecations(params: Mapping[str, Any]) -> Iterator[Diagnostic]:
-    """Give the warnings for the deprecated ones among the options `params` to the command that runs."""
+    """Yield the warnings for the deprecated ones among the options `params` to the command that runs."""
     context = click.get_current_context(silent=True)
     names: list[str] = list(context.meta.get(_OLD, ())) if context else []
     names += [option for option, name in (("-o", "one_line"), ("-t", "tree")) if params.get(name)]
@@ -117,7 +117,7 @@ def deprecations(params: Mapping[str, Any]) -> Iterator[Diagnostic]:
 
 
 def shared(*groups: Sequence[Callable[..., Any]]) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
-    """Give a decorator that adds the options of `groups` in order."""
+    """Return a decorator that adds the options of `groups` in order."""
 
     def decorate(function: Callable[..., Any]) -> Callable[..., Any]:
         for group in reversed(groups):

@@ -12,7 +12,7 @@ from pyplay.source.paths import is_file
 
 
 def read_password(ask: bool, file: str | None, prompt: str) -> str | None:  # noqa: FBT001  # as the option says
-    """Give a password from a file, or from a prompt (without a terminal: the next line of standard input).
+    """Return a password from a file, or from a prompt (without a terminal: the next line of standard input).
 
     None if neither is wanted. Raises AuthorError.
     """
@@ -48,7 +48,7 @@ def _read(path: str) -> str:
 
 
 def _printed(path: str) -> str:
-    """Give what the program at `path` prints. It is called by its own name, which it may look at."""
+    """Return what the program at `path` prints. It is called by its own name, which it may look at."""
     import subprocess  # noqa: PLC0415  # few passwords come from programs
 
     done = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100  # links stay

@@ -31,7 +31,7 @@ def vault_secrets(
     prompt: Ask = ask_hidden,
     to_encrypt: bool = False,
 ) -> VaultSecrets:
-    """Give the vault passwords of a command whose options are the attributes of `words`.
+    """Return the vault passwords of a command whose options are the attributes of `words`.
 
     Those of the settings count, too: their ids first, their password file last. With `ask` one is asked for if neither
     names any; `to_encrypt`: only files of the settings' identity list may be missing. Raises AuthorError.

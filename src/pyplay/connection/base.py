@@ -38,7 +38,7 @@ class Process(Protocol):
         ...
 
     async def wait(self) -> int:
-        """Give the exit status, or minus the signal's number. -1 if it will never be known."""
+        """Return the exit status, or minus the signal's number. -1 if it will never be known."""
         ...
 
     def close(self) -> None:
@@ -59,12 +59,12 @@ class Connection(Protocol):
 
     @property
     def alive(self) -> bool:
-        """Tell whether the connection is usable as far as is known without asking the host."""
+        """Whether the connection is usable as far as is known without asking the host."""
         ...
 
     @property
     def far(self) -> bool:
-        """Tell whether the way to the host is long, or may be: what is sent first is short, then, and sent at once."""
+        """Whether the way to the host is long, or may be: what is sent first is short, then, and sent at once."""
         ...
 
     async def close(self) -> None:

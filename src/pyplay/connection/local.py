@@ -110,7 +110,7 @@ class LocalProcess:
         return await self._error.read(size)
 
     async def wait(self) -> int:
-        """Give the exit status, or minus the signal's number."""
+        """Return the exit status, or minus the signal's number."""
         if self._child.poll() is None:
             await _exited(self._child)
         return self._child.returncode
@@ -143,7 +143,7 @@ class _Given:
 
 
 def _environment(extra: Mapping[str, str] | None, directory: str | None) -> Mapping[str, str] | None:
-    """Give the environment of a program in `directory`: as from a shell there, PWD names it. None is ours."""
+    """Return the environment of a program in `directory`: as from a shell there, PWD names it. None is ours."""
     if directory is None:
         return extra
     own = os.environ if extra is None else extra

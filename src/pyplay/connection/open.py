@@ -60,7 +60,7 @@ class Connector:
         self._open: dict[ConnectionOptions, asyncio.Task[Connection]] = {}
 
     async def open(self, options: ConnectionOptions) -> Connection:
-        """Give a live connection for `options`. Raises HostUnreachable."""
+        """Return a live connection for `options`. Raises HostUnreachable."""
         task = self._open.get(options)
         if task is None or _is_dead(task):
             task = self._open[options] = asyncio.create_task(self._connect(options))
@@ -156,7 +156,7 @@ def _through_engine(options: ConnectionOptions) -> Connection:
 
 
 def _needs_program(options: ConnectionOptions) -> str | None:
-    """Give why the system's ssh is needed, if the options themselves say so."""
+    """Return why the system's ssh is needed, if the options themselves say so."""
     if options.ssh_executable not in PLAIN_PROGRAMS:
         return f"ssh_executable is {options.ssh_executable}"
     if options.pkcs11_provider:

@@ -34,7 +34,7 @@ class RelayedProcess:
         return await self._local.read_error(size)
 
     async def wait(self) -> int:
-        """Give the exit status as the process here gives it; OpenSSH says 255 for any signal."""
+        """Return the exit status as the process here gives it; OpenSSH says 255 for any signal."""
         return await self._local.wait()
 
     def close(self) -> None:

@@ -12,19 +12,22 @@ _REFUSALS = frozenset({errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.ENOMEM})
 
 
 def is_refusal(error: BaseException) -> bool:
-    """Tell whether `error` says that the system has no more processes, open files or memory for us."""
+    """Whether `error` says that the system has no more processes, open files or memory for us."""
     return isinstance(error, MemoryError) or (isinstance(error, OSError) and error.errno in _REFUSALS)
 
 
 def last_words(error: BaseException) -> tuple[str, str]:
-    """Give what is said of `error` in one line, and what to do about it. The traceback of a bug goes to a new file."""
+    """Return what is said of `error` in one line, and what to do about it.
+
+    The traceback of a bug goes to a new file.
+    """
     if is_refusal(error):
         return refused((isinstance(error, OSError) and error.strerror) or "no memory is left")
     return f"pyplay has a bug: {type(error).__name__}: {error}", _report(error)
 
 
 def refused(what: str) -> tuple[str, str]:
-    """Give what is said of `what` that the system answered instead of giving us what we need, and what to do."""
+    """Return what is said of `what` that the system answered instead of giving us what we need, and what to do."""
     return f"the system refuses what pyplay needs: {what}", "see its limits (ulimit -a), or give it less to do at once"
 
 

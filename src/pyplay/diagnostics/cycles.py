@@ -11,11 +11,11 @@ if TYPE_CHECKING:
 
 
 def arrows(names: Sequence[str]) -> str:
-    """Give `a → b → a`."""
+    """Return `a → b → a`."""
     return " → ".join(names)
 
 
 def places(names: Sequence[str], origins: Sequence[Origin | None]) -> tuple[str, ...]:
-    """Give a note for each step of `names`: `origins` tells where the first names the second, and so on."""
+    """Return a note for each step of `names`: `origins` tells where the first names the second, and so on."""
     steps = zip(names, names[1:], origins, strict=False)
     return tuple(f"{first} names {second} at {origin}" for first, second, origin in steps if origin is not None)

@@ -147,7 +147,7 @@ SETTINGS: Mapping[str, OldSetting] = {
 
 
 def deprecated(code: str, words: Mapping[str, str], origin: Origin | None = None, length: int = 0) -> Diagnostic:
-    """Give the warning of the row `code`, its words filled in. Raises KeyError for no row or a missing word."""
+    """Return the warning of the row `code`, its words filled in. Raises KeyError for no row or a missing word."""
     what, instead = SPELLINGS[code]
     return Diagnostic(
         code,

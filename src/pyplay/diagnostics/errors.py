@@ -51,15 +51,15 @@ class AuthorError(PyplayError):
         help: str = "",  # noqa: A002  # the field's name
         length: int = 0,
     ) -> Self:
-        """Give the error that holds one diagnostic made of these parts."""
+        """Return the error that holds one diagnostic made of these parts."""
         return cls([Diagnostic(code, message, origin, label=label, help=help, length=length)])
 
     def placed(self, origin: Origin | None) -> Self:
-        """Give the same error with `origin` for every fault that has no place of its own."""
+        """Return the same error with `origin` for every fault that has no place of its own."""
         return type(self)(d if d.origin is not None else replace(d, origin=origin) for d in self.diagnostics)
 
     def led(self, lead: str) -> Self:
-        """Give the same error with `lead` before every message: what was being done, `KEYWORD:` and the like."""
+        """Return the same error with `lead` before every message: what was being done, `KEYWORD:` and the like."""
         return type(self)(replace(d, message=f"{lead} {d.message}") for d in self.diagnostics)
 
 

@@ -35,7 +35,7 @@ class Origin(NamedTuple):
     column: int = 0
 
     def __str__(self) -> str:
-        """Give `path:line:column`, without the parts that are not known."""
+        """Return `path:line:column`, without the parts that are not known."""
         if not self.line:
             return self.path
         return f"{self.path}:{self.line}:{self.column}" if self.column else f"{self.path}:{self.line}"

@@ -26,7 +26,7 @@ MAX_SHOWN = 160
 
 
 def render_text(diagnostic: Diagnostic, *, color: bool = False, show_source: bool = True) -> str:
-    """Give `diagnostic` as text for people, without a newline at its end.
+    """Return `diagnostic` as text for people, without a newline at its end.
 
     The source line is read from the file named by the origin, if that is a readable file; a line that may hold a
     secret is left out with `show_source` false. Control characters are escaped.
@@ -47,7 +47,7 @@ CORE_TAGS = {Severity.DEPRECATION: "DEPRECATION WARNING"}
 
 
 def render_core_form(diagnostic: Diagnostic, *, color: bool = False) -> str:
-    """Give `diagnostic` as `render_text` does, but with first lines in the form of ansible-core's.
+    """Return `diagnostic` as `render_text` does, but with first lines in the form of ansible-core's.
 
     Programs that parse them (ansible-lint, editors) look for `[ERROR]: what` and `Origin: path:line:column`.
     """
@@ -68,7 +68,10 @@ def _source(diagnostic: Diagnostic) -> str | None:
 
 
 def source_line(origin: Origin) -> str | None:
-    """Give the line that `origin` points at, without its newline; None where no file has it that can be read again."""
+    """Return the line that `origin` points at, without its newline.
+
+    Returns None where no file has it that can be read again.
+    """
     if not origin.line or origin.path.startswith("<") or not os.path.isfile(origin.path):  # noqa: PTH113  # plain text
         return None
     try:
@@ -84,7 +87,7 @@ def source_line(origin: Origin) -> str | None:
 
 
 def escape(text: str) -> str:
-    """Give `text` with control characters (newline and tab aside) made visible, so that no terminal obeys them."""
+    """Return `text` with control characters (newline and tab aside) made visible, so that no terminal obeys them."""
     if text.isprintable():
         return text
     return "".join(c if c.isprintable() or c in "\n\t" else c.encode("unicode_escape").decode() for c in text)
@@ -105,7 +108,7 @@ def _gutter(origin: Origin | None, source: str | None) -> str:
 
 
 def _details(diagnostic: Diagnostic, source: str | None, gutter: str, paint: _Paint) -> list[str]:
-    """Give the lines below message and place: the excerpt, notes, help."""
+    """Return the lines below message and place: the excerpt, notes, help."""
     lines: list[str] = []
     if diagnostic.origin and source is not None:
         lines += _excerpt(diagnostic, diagnostic.origin, source, gutter, paint)
@@ -156,7 +159,7 @@ def _cut(source: str, column: int, length: int) -> tuple[str, str, str]:
 
 
 def _width(text: str) -> int:
-    """Give how many terminal columns `text` takes."""
+    """Return how many terminal columns `text` takes."""
     if text.isascii():
         return len(text)
     wide = sum(unicodedata.east_asian_width(c) in "WF" for c in text)

@@ -30,7 +30,7 @@ def distance(left: str, right: str, limit: int) -> int:
 
 
 def nearest(word: str, known: Iterable[str]) -> str | None:
-    """Give the word of `known` that is nearest to `word`, or None where none is near enough to be meant.
+    """Return the word of `known` that is nearest to `word`, or None where none is near enough to be meant.
 
     Case, and `-` for `_`, count as no difference. Of equally near words the first in alphabetical order wins.
     """
@@ -45,7 +45,7 @@ def nearest(word: str, known: Iterable[str]) -> str | None:
 
 
 def did_you_mean(word: str, known: Iterable[str]) -> str:
-    """Give a help text that names the nearest word of `known`, empty where there is none."""
+    """Return a help text that names the nearest word of `known`, empty where there is none."""
     match = nearest(word, known)
     return f"did you mean '{match}'?" if match is not None else ""
 

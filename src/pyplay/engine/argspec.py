@@ -30,7 +30,7 @@ _SUFFIXES = (".meta.yml", ".meta.yaml", ".meta.json", ".meta")
 
 
 def argspec_task(play: Play, renderer: Renderer, loader: Loader, read_file: Callable[[str], Any]) -> Task | None:
-    """Give the task that checks the variables of the play's hosts, None where none is asked for.
+    """Return the task that checks the variables of the play's hosts, None where none is asked for.
 
     `read_file` gives the value of a YAML file. Raises PlaybookError where the keyword is of another kind, or there is
     no such specification.
@@ -72,7 +72,7 @@ def _meta_file(play: Play) -> str:
 
 
 def _options(play: Play, path: str, name: str, document: Any) -> Any:
-    """Give the options of the specification `name` in `document`, the value of the file at `path`."""
+    """Return the options of the specification `name` in `document`, the value of the file at `path`."""
     specs: Any = document.get("argument_specs") if is_map(document) else None
     spec: Any = specs.get(name) if is_map(specs) else None
     options: Any = spec.get("options") if is_map(spec) else None

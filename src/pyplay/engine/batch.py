@@ -52,7 +52,7 @@ class Batch:
         self._forgiven: set[str] = set()  # those of them whose errors were cleared
 
     def wanted(self, task: Task) -> bool:
-        """Tell whether --tags and --skip-tags select `task`."""
+        """Whether --tags and --skip-tags select `task`."""
         options = self.context.options
         if options.tags == ("all",) and not options.skip_tags and not task.tags:
             return True
@@ -69,7 +69,7 @@ class Batch:
             self.context.pool.define(tasks)
 
     def fail(self, host: str) -> bool:
-        """Let the current task of `host` have failed. Gives whether a rescue takes it."""
+        """Let the current task of `host` have failed. Returns whether a rescue takes it."""
         self._forgiven.discard(host)
         rescued = self.iterator.mark_failed(host)
         if not rescued:
@@ -150,7 +150,7 @@ class Batch:
 
     @property
     def failed_share(self) -> float:
-        """Give the percentage of the batch's hosts that failed."""
+        """The percentage of the batch's hosts that failed."""
         failed = sum(host in self.context.failed_hosts.failed for host in self.hosts)
         return 100 * failed / self.size
 
@@ -174,7 +174,7 @@ class Batch:
         self.context.recorder.write("", "play", values)
 
     def _left_of_play(self, left: list[str], gone: set[str]) -> list[str]:
-        """Give the hosts of the play that are left, those of other batches included; `left` are those of this one."""
+        """Return the hosts of the play that are left, those of other batches included; `left` are those of this one."""
         if not self.play_hosts or self.play_hosts == self.hosts:
             return left
         staying, here = set(left), set(self.hosts)

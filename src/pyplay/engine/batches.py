@@ -20,7 +20,7 @@ _PERCENT = late_pattern(r"\s*(\d+(?:\.\d+)?)\s*%\s*")
 
 
 def ordered(hosts: Sequence[str], order: Any) -> list[str]:
-    """Give `hosts` (in inventory order) in the play's `order`. Raises PlaybookError for one that is not known."""
+    """Return `hosts` (in inventory order) in the play's `order`. Raises PlaybookError for one that is not known."""
     if order in (None, "inventory"):
         return list(hosts)
     if order == "reverse_inventory":
@@ -37,7 +37,7 @@ def ordered(hosts: Sequence[str], order: Any) -> list[str]:
 
 
 def batches(hosts: Sequence[str], serial: Sequence[Any], origin: Origin | None = None) -> Iterator[list[str]]:
-    """Give the batches that `serial` (rendered: numbers or percentages of all hosts) cuts `hosts` into.
+    """Yield the batches that `serial` (rendered: numbers or percentages of all hosts) cuts `hosts` into.
 
     The last size repeats until no host is left; a size of 0 or less, or none at all, takes all that are left.
     Raises PlaybookError for what is no size.
@@ -52,7 +52,7 @@ def batches(hosts: Sequence[str], serial: Sequence[Any], origin: Origin | None =
 
 
 def batch_size(size: Any, total: int, origin: Origin | None = None) -> int:
-    """Give the number of hosts that a size means: a percentage is rounded down, at least one host."""
+    """Return the number of hosts that a size means: a percentage is rounded down, at least one host."""
     if isinstance(size, int):
         return int(size)
     text = str(size)

@@ -98,7 +98,7 @@ class InventoryChanges:
         return changed
 
     def _are_members(self, host: str, groups: Iterable[str]) -> bool:
-        """Tell whether `host` is in all of `groups` already."""
+        """Whether `host` is in all of `groups` already."""
         known = self.inventory.groups
         names = [self.inventory.group_name(group) for group in groups]
         return all(name in known and host in known[name].hosts for name in names)

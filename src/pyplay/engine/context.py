@@ -29,7 +29,7 @@ class Variables(Protocol):
     """Where templates get their values: the variable manager."""
 
     def templar(self, host: str | None, play: Play, task: Task | None = None) -> Templar:
-        """Give the templar of a host, a play and perhaps a task. Without a host: extra vars and the play's vars."""
+        """Return the templar of a host, a play and perhaps a task. Without a host: extra vars and the play's vars."""
         ...
 
 
@@ -42,15 +42,15 @@ class Loader(Protocol):
         ...
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
-        """Give a numbered task of `play` that no user wrote, with the play's keywords and `fields`."""
+        """Return a numbered task of `play` that no user wrote, with the play's keywords and `fields`."""
         ...
 
     def find_tasks(self, path: str, parent: Task, *, handler: bool = False) -> str | None:
-        """Give the file that the include `parent` names `path`, None if there is none."""
+        """Return the file that the include `parent` names `path`, None if there is none."""
         ...
 
     def searched_tasks(self, path: str, parent: Task, *, handler: bool = False) -> list[str]:
-        """Give the places where the file that the include `parent` names `path` was searched, in order."""
+        """Return the places where the file that the include `parent` names `path` was searched, in order."""
         ...
 
     def load_tasks(
@@ -63,7 +63,7 @@ class Loader(Protocol):
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> list[Block]:
-        """Give the blocks of the file that `parent` includes as `path`, seeing `params`. Raises PlaybookError."""
+        """Return the blocks of the file that `parent` includes as `path`, seeing `params`. Raises PlaybookError."""
         ...
 
     def load_role(
@@ -75,7 +75,7 @@ class Loader(Protocol):
         params: Mapping[str, Any] | None = None,
         **options: Any,
     ) -> tuple[Role, list[Block]]:
-        """Give the role that `parent` includes, and its blocks, seeing `params`. Raises PlaybookError."""
+        """Return the role that `parent` includes, and its blocks, seeing `params`. Raises PlaybookError."""
         ...
 
 

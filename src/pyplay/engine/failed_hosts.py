@@ -25,17 +25,17 @@ class FailedHosts:
 
     @property
     def out(self) -> set[str]:
-        """Give the hosts that take no part any more."""
+        """The hosts that take no part any more."""
         return self.failed | self.unreachable
 
     @property
     def gone(self) -> set[str]:
-        """Give the hosts that take no part in the current batch any more."""
+        """The hosts that take no part in the current batch any more."""
         return self.failed | self.unreachable | self.ended
 
     @property
     def count(self) -> int:
-        """Give a number that changes whenever a host leaves."""
+        """A number that changes whenever a host leaves."""
         return len(self.failed) + len(self.unreachable) + len(self.ended)
 
     def clear(self) -> None:
@@ -45,17 +45,17 @@ class FailedHosts:
 
     @property
     def hosts(self) -> list[str]:
-        """Give the hosts that are out, in order of name."""
+        """The hosts that are out, in order of name."""
         return sorted(self.out)
 
     @property
     def exit_code(self) -> int:
-        """Give what the run ends with: 4 with an unreachable host, else 2 with a failed one, else 0."""
+        """What the run ends with: 4 with an unreachable host, else 2 with a failed one, else 0."""
         if self.unreachable:
             return 4
         return 2 if self.failed else 0
 
 
 def without(hosts: Sequence[str], dropped: AbstractSet[str]) -> Sequence[str]:
-    """Give `hosts` but those that are `dropped`: often none of thousands."""
+    """Return `hosts` but those that are `dropped`: often none of thousands."""
     return tuple([host for host in hosts if host not in dropped]) if dropped else hosts

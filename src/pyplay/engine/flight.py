@@ -86,7 +86,7 @@ class Flight:
             self._context.reporter.job_asked(answer)
 
     def _in_turn(self, answer: TaskResult | ItemResult | JobReport) -> Iterator[TaskResult | ItemResult | JobReport]:
-        """Give what may be taken now that `answer` came: the host at the head, and those behind it that are done."""
+        """Yield what may be taken now that `answer` came: the host at the head, and those behind it that are done."""
         self._held.setdefault(answer.host, []).append(answer)
         while self._turns and (answers := self._held.pop(next(iter(self._turns)), None)) is not None:
             if isinstance(answers[-1], TaskResult):

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
 
 
 def frozen(value: Any) -> Hashable:
-    """Give a key that is equal for equal values, whatever they hold."""
+    """Return a key that is equal for equal values, whatever they hold."""
     if isinstance(value, dict):
         pairs = dict[Any, Any](value)  # pyright: ignore[reportUnknownArgumentType]  # keys and values are of any type
         return "dict", tuple((key, frozen(part)) for key, part in pairs.items())

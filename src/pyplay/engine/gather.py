@@ -18,7 +18,7 @@ _OPTIONS = ("gather_subset", "gather_timeout", "fact_path")
 
 
 def gather_task(play: Play, settings: Settings, loader: Loader) -> Task:
-    """Give the task that gathers the facts of the play's hosts, with the play's keywords.
+    """Return the task that gathers the facts of the play's hosts, with the play's keywords.
 
     It runs whatever --tags says, unless the play has tags of its own.
     """
@@ -27,7 +27,7 @@ def gather_task(play: Play, settings: Settings, loader: Loader) -> Task:
 
 
 def inherited(play: Play) -> dict[str, Any]:
-    """Give the attributes that tasks of `play` inherit from its keywords."""
+    """Return the attributes that tasks of `play` inherit from its keywords."""
     rows = ((INHERITED.get(name), value) for name, value in play.keywords.items())
     return {row.field: value for row, value in rows if row is not None}
 
@@ -44,12 +44,12 @@ def _arguments(play: Play, settings: Settings) -> dict[str, Any]:
 
 
 def wants_facts(play: Play, gathering: str, flag: Callable[[Any], bool]) -> bool:
-    """Tell whether the play gathers facts, under the setting `gathering`; `flag` renders a boolean."""
+    """Whether the play gathers facts, under the setting `gathering`; `flag` renders a boolean."""
     if play.gather_facts is None:
         return gathering != "explicit"
     return flag(play.gather_facts)
 
 
 def known(facts: Mapping[str, Any]) -> bool:
-    """Tell whether the facts of a host were gathered (gathering = smart does not gather them again)."""
+    """Whether the facts of a host were gathered (gathering = smart does not gather them again)."""
     return "module_setup" in facts or "ansible_module_setup" in facts or "distribution" in facts

@@ -108,11 +108,11 @@ class Handlers:
         return handlers
 
     def knows(self, notification: str) -> bool:
-        """Tell whether `find` would find something."""
+        """Whether `find` would find something."""
         return notification in self._names or bool(self._topics.get(notification))
 
     def unknown(self, notification: str, origin: Origin | None) -> UnknownHandlerError:
-        """Give the error of a notification that nothing answers."""
+        """Return the error of a notification that nothing answers."""
         known = list(dict.fromkeys([*self._names, *self._topics]))
         close = nearest(notification, known)
         if close:
@@ -143,5 +143,5 @@ def qualified(name: str, task: Task) -> list[str]:
 
 
 def _key(task: Task) -> Hashable:
-    """Give what two handlers share that are the same: where they are written, and the variables of static imports."""
+    """Return what two handlers share that are the same: where they are written, and the variables of static imports."""
     return task.origin, frozen(task.block_vars)

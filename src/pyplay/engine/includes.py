@@ -195,7 +195,7 @@ class Includes:
 
 
 def include_origin(task: Task) -> Origin:
-    """Give where `task` names what it includes."""
+    """Return where `task` names what it includes."""
     for key in ("file", "name", "_raw_params"):
         origin = origin_of(task.args.get(key)) or task.arg_origins.get(key)
         if origin is not None:

@@ -47,15 +47,15 @@ class PlayIterator:
         self._changes: dict[tuple[int, Hashable], tuple[HostState, HostState]] = {}
 
     def state(self, host: str) -> HostState:
-        """Give where `host` stands."""
+        """Return where `host` stands."""
         return self._states[host]
 
     def peek(self, host: str) -> tuple[HostState, Task | None]:
-        """Give the next task of `host` and the state to commit when it is given to it."""
+        """Return the next task of `host` and the state to commit when it is given to it."""
         return self.step(self._states[host])
 
     def step(self, state: HostState) -> tuple[HostState, Task | None]:
-        """Give what `states.step` does. Hosts that come to `state` will find it worked out."""
+        """Return what `states.step` does. Hosts that come to `state` will find it worked out."""
         known = self._steps.get(id(state))
         if known is None:
             if len(self._steps) > _KEPT:
@@ -72,7 +72,7 @@ class PlayIterator:
         self._states.update(states)
 
     def next_round(self, hosts: Collection[str]) -> Lockstep:
-        """Give the task that the cursor comes to next, and which of `hosts` are on it. Only the cursor moves.
+        """Return the task that the cursor comes to next, and which of `hosts` are on it. Only the cursor moves.
 
         The cursor goes to the nearest task after its place that some host is on; hosts that were brought back behind
         it (clear_host_errors) are met when it starts over.
@@ -103,7 +103,7 @@ class PlayIterator:
         return Lockstep(task, on_task, ended)
 
     def _advance_cursor(self, peeks: Sequence[tuple[HostState, Task]]) -> Task:
-        """Move the cursor to the nearest of these places and give the task there."""
+        """Move the cursor to the nearest of these places and return the task there."""
         at, places = self._cursor.position, [(after.position, number) for number, (after, _) in enumerate(peeks)]
         ahead = [place for place in places if place[0] > at]
         self._cursor, task = peeks[min(ahead or places)[1]]
@@ -124,7 +124,7 @@ class PlayIterator:
             self._states[host] = known[1]
 
     def mark_failed(self, host: str) -> bool:
-        """Let the host's task have failed. Gives whether a rescue will take it, now or after an `always`."""
+        """Let the host's task have failed. Returns whether a rescue will take it, now or after an `always`."""
         rescued = self._states[host].guarded
         self.fail_all((host,))
         return rescued
@@ -171,7 +171,7 @@ class PlayIterator:
         self._change(hosts, ("end", role), lambda state: states.end_role(state, role))
 
     def failed(self, host: str) -> bool:
-        """Tell whether a failure ended the walk of `host`."""
+        """Whether a failure ended the walk of `host`."""
         return self._states[host].failed
 
     def start_at(self, wanted: Callable[[Task], bool]) -> bool:

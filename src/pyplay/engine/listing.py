@@ -65,7 +65,7 @@ def check_plays(plays: Iterable[Play], variables: Variables) -> None:
 def list_plays(
     plays: Iterable[Play], inventory: Inventory, variables: Variables, options: RunOptions
 ) -> Iterator[ListedPlay]:
-    """Give what is to be listed of each play. Raises InventoryError for a pattern that is wrong."""
+    """Yield what is to be listed of each play. Raises InventoryError for a pattern that is wrong."""
     for number, play in enumerate(plays, 1):
         renderer = Renderer(variables, play)
         pattern = tuple(str(part) for part in flattened(renderer.value(play.hosts)))
@@ -93,7 +93,7 @@ def _tasks(play: Play, renderer: Renderer, options: RunOptions) -> Iterator[List
 
 
 def _plain(items: Iterable[Task | Block]) -> Iterator[Task]:
-    """Give the tasks that run when all goes well: those of `rescue` and `always` are not listed, as in Ansible."""
+    """Yield the tasks that run when all goes well: those of `rescue` and `always` are not listed, as in Ansible."""
     for item in items:
         if isinstance(item, Block):
             yield from _plain(item.tasks)
@@ -104,7 +104,7 @@ def _plain(items: Iterable[Task | Block]) -> Iterator[Task]:
 def as_text(
     play: ListedPlay, *, hosts: bool = False, tasks: bool = False, tags: bool = False, addresses: bool = False
 ) -> str:
-    """Give the lines of one play as `ansible-playbook` prints them; several may be asked for at once."""
+    """Return the lines of one play as `ansible-playbook` prints them; several may be asked for at once."""
     lines = [f"  play #{play.number} ({','.join(play.pattern)}): {play.name}\tTAGS: [{','.join(play.tags)}]"]
     if hosts:
         lines += [f"    pattern: {_quoted(play.pattern)}", f"    hosts ({len(play.hosts)}):"]

@@ -48,7 +48,7 @@ class _Plan:
     roles: dict[Any, Role] = field(default_factory=dict[Any, "Role"])
 
     def meets(self, task: Task) -> bool:
-        """Take note of the role of `task`; tell whether it is not another use of one that was met."""
+        """Take note of the role of `task`; return whether it is not another use of one that was met."""
         role = task.role
         return role is None or self.roles.setdefault(role.identity, role) is role or role.allow_duplicates
 
@@ -74,7 +74,7 @@ class UpcomingTasks:
         return [RoundAhead(task.id, tuple(group), position, *ahead) for ahead, group in groups.items()]
 
     def _after(self, task: Task, host: str) -> Ahead:
-        """Give what `host` will be given after `task`, which it has just been given."""
+        """Return what `host` will be given after `task`, which it has just been given."""
         plan, state = self._plans.get(host), self._batch.iterator.state(host)
         if plan and plan.steps and self._is_next(plan, task, state):
             plan.steps.popleft()
@@ -92,7 +92,7 @@ class UpcomingTasks:
 
     @staticmethod
     def _is_next(plan: _Plan, task: Task, state: HostState) -> bool:
-        """Tell whether all went as planned: to the same task of an `always` a failure may have led, too."""
+        """Whether all went as planned: to the same task of an `always` a failure may have led, too."""
         planned, following = plan.steps[0]
         return following is task and planned.frames == state.frames
 
@@ -110,7 +110,7 @@ class UpcomingTasks:
             steps.append((after, following))
 
     def _knows(self, task: Task) -> bool:
-        """Tell whether `task` may be part of a stretch, and remember whether it is held."""
+        """Whether `task` may be part of a stretch, and remember whether it is held."""
         if task.id not in self._held:
             settings = self._batch.context.settings
             sure = may_send_task_ahead(task, settings) and all(self._batch.handlers.knows(name) for name in task.notify)

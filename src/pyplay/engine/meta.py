@@ -122,7 +122,7 @@ def _without_condition(name: str, task: Task) -> Diagnostic:
 def _chosen(
     batch: Batch, results: Results, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]
 ) -> Sequence[str]:
-    """Give those of `hosts` whose conditions hold. The others are shown as skipped, and count nowhere."""
+    """Return those of `hosts` whose conditions hold. The others are shown as skipped, and count nowhere."""
     if not task.when:
         return hosts
     chosen: list[str] = []

@@ -168,7 +168,7 @@ class PlayRun:
         return not batch.broken and (batch.ended or failed < batch.size)
 
     def hosts(self, renderer: Renderer, *, warn_of_unknown: bool = True) -> list[str]:
-        """Give the names of the hosts that the play's pattern matches, in its order. Raises InventoryError."""
+        """Return the names of the hosts that the play's pattern matches, in its order. Raises InventoryError."""
         pattern = renderer.keyword(self.play.hosts, "hosts")
         text = ",".join(map(str, flattened(pattern)))
         context = self.context

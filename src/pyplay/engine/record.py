@@ -18,7 +18,7 @@ class DeltaStore(Protocol):
         ...
 
     def facts(self, host: str) -> Mapping[str, Any]:
-        """Give the facts of `host`."""
+        """Return the facts of `host`."""
         ...
 
 
@@ -26,7 +26,7 @@ class DeltaLog(Protocol):
     """The log that workers read: the log's writer."""
 
     def append(self, delta: Delta) -> int:
-        """Write one change and give the length of the log after it."""
+        """Write one change and return the length of the log after it."""
         ...
 
 
@@ -69,5 +69,5 @@ class Recorder:
             self.write(host, layer, values)
 
     def facts(self, host: str) -> Mapping[str, Any]:
-        """Give the facts that are known of `host`."""
+        """Return the facts that are known of `host`."""
         return self._store.facts(host)

@@ -28,20 +28,20 @@ class Renderer:
         self._variables, self._play = variables, play
 
     def value(self, raw: Any, host: str | None = None, task: Task | None = None) -> Any:
-        """Give `raw` rendered. What holds no template costs nothing. Raises TemplateError."""
+        """Return `raw` rendered. What holds no template costs nothing. Raises TemplateError."""
         if raw is None or isinstance(raw, (bool, int, float)) or (isinstance(raw, str) and not is_template(raw)):
             return raw
         return self._variables.templar(host, self._play, task).resolve(raw)
 
     def flag(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> bool:
-        """Give a boolean keyword rendered; unset is false. Raises PlaybookError for what is no boolean."""
+        """Return a boolean keyword rendered; unset is false. Raises PlaybookError for what is no boolean."""
         if raw is None or isinstance(raw, bool):
             return bool(raw)
         value = self.keyword(raw, keyword, host, task)
         return value is not OMIT and truth(value, keyword, origin_of(raw) or self._play.origin)
 
     def may_be_set(self, task: Task, keyword: str, host: str, *, default: bool) -> bool:
-        """Give a flag of `task`; one that cannot be rendered, as it may name the loop's item, counts as set."""
+        """Return a flag of `task`; one that cannot be rendered, as it may name the loop's item, counts as set."""
         raw = getattr(task, keyword)
         if raw is None:
             return default
@@ -51,13 +51,13 @@ class Renderer:
             return True
 
     def number(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> float:
-        """Give a number rendered; unset is 0. Raises PlaybookError for what is no number."""
+        """Return a number rendered; unset is 0. Raises PlaybookError for what is no number."""
         if raw is None or isinstance(raw, (int, float)):
             return float(raw or 0)
         return number(self.keyword(raw, keyword, host, task) or 0, keyword, origin_of(raw) or self._play.origin)
 
     def whole(self, raw: Any, keyword: str, host: str, task: Task) -> int:
-        """Give a whole number rendered, omit as 0. Raises AuthorError for what is none."""
+        """Return a whole number rendered, omit as 0. Raises AuthorError for what is none."""
         lead = f"Failed to convert the {keyword} value to an integer:"
         try:
             value = self.value(raw, host, task)
@@ -68,14 +68,14 @@ class Renderer:
             raise PlaybookError.of("not-number", f"{lead} {error}", origin_of(raw) or task.origin) from error
 
     def keyword(self, raw: Any, keyword: str, host: str | None = None, task: Task | None = None) -> Any:
-        """Give a keyword's value rendered. Raises AuthorError, its message led by the keyword."""
+        """Return a keyword's value rendered. Raises AuthorError, its message led by the keyword."""
         try:
             return self.value(raw, host, task)
         except AuthorError as error:
             raise error.led(KEYWORD.format(keyword)) from error
 
     def conditions(self, when: Iterable[Any], host: str, task: Task) -> bool:
-        """Tell whether every condition holds on `host`. Raises TemplateError."""
+        """Whether every condition holds on `host`. Raises TemplateError."""
         conditions = list(when)
         if not conditions:
             return True
@@ -83,11 +83,11 @@ class Renderer:
         return all(templar.condition(condition) for condition in conditions)
 
     def tags(self, task: Task) -> list[str]:
-        """Give the task's tags: templates rendered, lists flattened, texts with commas split."""
+        """Return the task's tags: templates rendered, lists flattened, texts with commas split."""
         return [tag for raw in task.tags for tag in self.tag_names(raw, task)]
 
     def tag_names(self, raw: Any, task: Task | None = None) -> list[str]:
-        """Give the tags that one entry of `tags` names."""
+        """Return the tags that one entry of `tags` names."""
         try:
             value = self.value(raw, None, task)
         except AuthorError:
@@ -95,7 +95,7 @@ class Renderer:
         return [tag for name in flattened(value) for part in str(name).split(",") if (tag := part.strip())]
 
     def label(self, task: Task, host: str, item_vars: Mapping[str, Any]) -> Any:
-        """Give what stands for a loop's item: its rendered label, else the item; None outside of loops."""
+        """Return what stands for a loop's item: its rendered label, else the item; None outside of loops."""
         item = item_vars.get(str(item_vars.get("ansible_loop_var", "item")))
         raw = task.loop_control.label if task.loop_control is not None else None
         if raw is None:
@@ -132,20 +132,20 @@ class Renderer:
         return "".join(shown)
 
     def play_name(self) -> str:
-        """Give the play's name rendered, its hosts where it has none. Raises TemplateError."""
+        """Return the play's name rendered, its hosts where it has none. Raises TemplateError."""
         raw = self._play.name if self._play.name is not None else self._play.hosts
         return ",".join(map(str, flattened(self.keyword(raw, "name")))).strip()
 
 
 def unnamed(task: Task) -> str:
-    """Give what stands for a missing name: the action, with the role that it includes as written."""
+    """Return what stands for a missing name: the action, with the role that it includes as written."""
     if task.kind is TaskKind.INCLUDE_ROLE:
         return f"{task.action} : {task.args.get('name', task.args.get('role', ''))}"
     return task.action
 
 
 def flattened(value: Any) -> list[Any]:
-    """Give the values of nested lists in one list; nothing for None."""
+    """Return the values of nested lists in one list; nothing for None."""
     if isinstance(value, (list, tuple, set)):
         parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # values are of any type
         return [inner for part in parts for inner in flattened(part)]

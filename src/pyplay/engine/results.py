@@ -144,12 +144,12 @@ class Results:
 
 
 def notify_origin(task: Task, name: str) -> Origin:
-    """Give where `task` notifies `name`; the task's own place where that is not known."""
+    """Return where `task` notifies `name`; the task's own place where that is not known."""
     return origin_of(name) or next((o for raw in task.notify if raw == name and (o := origin_of(raw))), task.origin)
 
 
 def described(task: Task, result: TaskResult) -> dict[str, Any]:
-    """Give what rescue sections see as `ansible_failed_task`: the task's keywords as written, its name rendered."""
+    """Return what rescue sections see as `ansible_failed_task`: the task's keywords as written, its name rendered."""
     return {row.name: listed(getattr(task, row.field)) for row in TASK_FIELDS if row.described} | {
         "loop_with": task.loop_with,
         "name": result.name or task.name or "",
@@ -163,5 +163,5 @@ def described(task: Task, result: TaskResult) -> dict[str, Any]:
 
 
 def listed(value: Any) -> Any:
-    """Give a tuple as the list that a playbook would hold, anything else as it is."""
+    """Return a tuple as the list that a playbook would hold, anything else as it is."""
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any

@@ -36,9 +36,9 @@ class PlaybookRun:
 
         A playbook with hosts that failed is the last one, as in ansible-core.
 
-        Gives the exit code: 0, 2 (failed hosts), 4 (unreachable hosts) or 99 (interrupted; the recap is shown). Raises
-        AuthorError for what is found wrong on the way and is not the failure of some hosts: an unknown handler, a bad
-        include.
+        Returns the exit code: 0, 2 (failed hosts), 4 (unreachable hosts) or 99 (interrupted; the recap is shown).
+        Raises AuthorError for what is found wrong on the way and is not the failure of some hosts: an unknown handler,
+        a bad include.
         """
         context = self._context
         context.reporter.run_started([name for name, _ in playbooks if name])
@@ -71,7 +71,7 @@ class PlaybookRun:
             self._context.reporter.warn(_no_start(start_at.pattern, [task.name or task.action for task in tasks]))
 
     def _run_play(self, play: Play, start_at: StartAt, number: int, last_use: Mapping[str, int]) -> bool:
-        """Run one play and let go of hosts that no later one has; tell whether the run goes on."""
+        """Run one play and let go of hosts that no later one has; return whether the run goes on."""
         outcome = PlayRun(self._context, play, start_at).run()
         self._context.reporter.play_ended(outcome)
         if not outcome.goes_on:
@@ -82,7 +82,7 @@ class PlaybookRun:
         return True
 
     def _last_use(self, plays: Sequence[Play]) -> dict[str, int]:
-        """Give for each host the number of the last play that it is in, as far as the patterns say so beforehand."""
+        """Return for each host the number of the last play that it is in, as far as the patterns say so beforehand."""
         if len(plays) == 1:
             return {}  # whom it lets go of, the end of the run lets go of
         last_play: dict[str, int] = {}

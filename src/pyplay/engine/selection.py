@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def select(blocks: Iterable[Block], wanted: Callable[[Task], bool]) -> list[Block]:
-    """Give copies of `blocks` with the tasks that are `wanted`; the compiler's flush points always stay.
+    """Return copies of `blocks` with the tasks that are `wanted`; the compiler's flush points always stay.
 
     A block left without tasks is left out, with its rescue and always; the block that ends a role stays, since hosts
     that pass it have completed the role. The compiler's mark inside it is not walked.
@@ -41,7 +41,7 @@ def _selected(items: Iterable[Task | Block], wanted: Callable[[Task], bool]) -> 
 
 
 def walk(items: Iterable[Task | Block]) -> Iterator[Task]:
-    """Give every task in the order written: tasks, then rescue, then always of each block."""
+    """Yield every task in the order written: tasks, then rescue, then always of each block."""
     for item in items:
         if isinstance(item, Block):
             yield from walk(item.tasks)
@@ -52,7 +52,7 @@ def walk(items: Iterable[Task | Block]) -> Iterator[Task]:
 
 
 def is_flush(task: Task) -> bool:
-    """Tell whether `task` is a flush point that the compiler put in."""
+    """Whether `task` is a flush point that the compiler put in."""
     return task.implicit and task.kind is TaskKind.META and task.args.get("_raw_params") == "flush_handlers"
 
 

@@ -59,7 +59,7 @@ class Frame:
 
     @property
     def items(self) -> Sequence[Task | Block]:
-        """Give the items of the section, whether they are visited or not."""
+        """The items of the section, whether they are visited or not."""
         if self.phase is Phase.RESCUE:
             return self.block.rescue
         if self.phase is Phase.ALWAYS:
@@ -68,13 +68,13 @@ class Frame:
 
     @property
     def place(self) -> int:
-        """Give the number of the last entered item among all items, counted from 1; 0 before the first."""
+        """The number of the last entered item among all items, counted from 1; 0 before the first."""
         if self.route is None or not self.index:
             return self.index
         return self.route[self.index - 1] + 1
 
     def next_item(self) -> Task | Block | None:
-        """Give the item that comes next, None at the end of the section."""
+        """Return the item that comes next, None at the end of the section."""
         items, number = self.items, self.index
         if self.route is not None:
             if number >= len(self.route):
@@ -99,22 +99,22 @@ class HostState:
 
     @property
     def phase(self) -> Phase:
-        """Give what the host is walking: the innermost frame says so."""
+        """What the host is walking: the innermost frame says so."""
         return self.frames[-1].phase if self.frames else Phase.COMPLETE
 
     @property
     def in_handlers(self) -> bool:
-        """Tell whether a flush of handlers is under way, at whatever depth."""
+        """Whether a flush of handlers is under way, at whatever depth."""
         return Phase.HANDLERS in [frame.phase for frame in self.frames]
 
     @property
     def guarded(self) -> bool:
-        """Tell whether a failure now would end in a rescue, perhaps after the `always` of blocks further in."""
+        """Whether a failure now would end in a rescue, perhaps after the `always` of blocks further in."""
         return any(frame.phase is Phase.TASKS and frame.block.rescue for frame in self.frames)
 
     @property
     def position(self) -> Position:
-        """Give the place of the task that was entered last."""
+        """The place of the task that was entered last."""
         numbers: list[int] = []
         for frame in self.frames:
             numbers += (frame.phase, frame.place)
@@ -122,12 +122,12 @@ class HostState:
 
 
 def begin(blocks: Iterable[Block]) -> HostState:
-    """Give the state of a host before the first task of `blocks`."""
+    """Return the state of a host before the first task of `blocks`."""
     return HostState((Frame(Block(tasks=list(blocks))),))
 
 
 def step(state: HostState) -> tuple[HostState, Task | None]:
-    """Give the next task, and the state of a host that has been given it; (COMPLETE, None) where there is none."""
+    """Return the next task, and the state of a host that has been given it; (COMPLETE, None) where there is none."""
     frames, done = list(state.frames), state.done
     while frames:
         top = frames[-1]
@@ -152,7 +152,7 @@ def step(state: HostState) -> tuple[HostState, Task | None]:
 
 
 def _wanted(task: Task, frames: Sequence[Frame], owed: Collection[Task], done: Collection[Any]) -> bool:
-    """Tell whether a host with these debts and completed roles gets `task` when it comes to it by `frames`.
+    """Whether a host with these debts and completed roles gets `task` when it comes to it by `frames`.
 
     While handlers are flushed, it does not matter whether their role has been completed.
     """
@@ -165,14 +165,14 @@ def _wanted(task: Task, frames: Sequence[Frame], owed: Collection[Task], done: C
 
 
 def _leave(frame: Frame) -> Frame | None:
-    """Give the frame that follows one whose section has ended without a new failure, None to go on further out."""
+    """Return the frame that follows one whose section has ended without a new failure, None to go on further out."""
     if frame.phase in (Phase.TASKS, Phase.RESCUE) and frame.block.always:
         return Frame(frame.block, Phase.ALWAYS)
     return None
 
 
 def _completed(frame: Frame, used: Collection[Any], done: frozenset[Any]) -> frozenset[Any]:
-    """Give the completed roles once `frame` has ended: the last block of a role completes it where a task ran."""
+    """Return the completed roles once `frame` has ended: the last block of a role completes it where a task ran."""
     block = frame.block
     if not block.ends_role or block.role is None or frame.failed or frame.phase is Phase.HANDLERS:
         return done
@@ -182,7 +182,7 @@ def _completed(frame: Frame, used: Collection[Any], done: frozenset[Any]) -> fro
 
 
 def _unwind(frames: Sequence[Frame]) -> Sequence[Frame]:
-    """Give the frames after a failure in the innermost one: at a rescue or an always, none where nothing guards."""
+    """Return the frames after a failure in the innermost one: at a rescue or an always, none where nothing guards."""
     for depth in range(len(frames) - 1, -1, -1):
         frame = frames[depth]
         if frame.phase is Phase.TASKS and frame.block.rescue:
@@ -193,13 +193,13 @@ def _unwind(frames: Sequence[Frame]) -> Sequence[Frame]:
 
 
 def fail(state: HostState) -> HostState:
-    """Give the state of a host whose task has failed: at the nearest rescue or always, or COMPLETE and failed."""
+    """Return the state of a host whose task has failed: at the nearest rescue or always, or COMPLETE and failed."""
     frames = tuple(_unwind(state.frames))
     return replace(state, frames=frames, failed=not frames)
 
 
 def finish(state: HostState) -> HostState:
-    """Give the state of a host that is let go (end_host, end_batch, end_play).
+    """Return the state of a host that is let go (end_host, end_batch, end_play).
 
     Who leaves from an `always` that a failure led to has failed, unless a rescue further out would have taken it.
     Source: observed in ansible-core 2.21.
@@ -208,7 +208,7 @@ def finish(state: HostState) -> HostState:
 
 
 def _lost(frames: Iterable[Frame]) -> bool:
-    """Tell whether a failure is pending that no rescue among `frames`, outermost first, would take."""
+    """Whether a failure is pending that no rescue among `frames`, outermost first, would take."""
     guarded = lost = False
     for frame in frames:
         lost = lost or (frame.failed and not guarded)
@@ -217,7 +217,7 @@ def _lost(frames: Iterable[Frame]) -> bool:
 
 
 def abort(state: HostState) -> HostState:
-    """Give the state of a host that has failed for good, whatever guards it (max_fail_percentage)."""
+    """Return the state of a host that has failed for good, whatever guards it (max_fail_percentage)."""
     return replace(state, frames=(), failed=True)
 
 
@@ -229,12 +229,12 @@ def forgive(state: HostState) -> HostState:
 
 
 def insert(state: HostState, block: Block, route: tuple[int, ...] | None = None) -> HostState:
-    """Give the state of a host that walks `block` (or its items in `route`) before whatever came next."""
+    """Return the state of a host that walks `block` (or its items in `route`) before whatever came next."""
     return replace(state, frames=(*state.frames, Frame(block, route=route)))
 
 
 def flush(state: HostState, handlers: Block) -> HostState:
-    """Give the state of a host that makes a pass over `handlers` and then goes on where it was.
+    """Return the state of a host that makes a pass over `handlers` and then goes on where it was.
 
     A flush asked for by a handler is under way already: it changes nothing.
     """
@@ -244,23 +244,23 @@ def flush(state: HostState, handlers: Block) -> HostState:
 
 
 def notify(state: HostState, handlers: Iterable[Task]) -> HostState:
-    """Give the state of a host that owes `handlers`, too."""
+    """Return the state of a host that owes `handlers`, too."""
     owed = state.owed | frozenset(handlers)
     return state if len(owed) == len(state.owed) else replace(state, owed=owed)
 
 
 def settle(state: HostState, handler: Task) -> HostState:
-    """Give the state of a host that has been given `handler` and so owes it no more."""
+    """Return the state of a host that has been given `handler` and so owes it no more."""
     return replace(state, owed=state.owed - {handler}) if handler in state.owed else state
 
 
 def use_role(state: HostState, role: Role) -> HostState:
-    """Give the state of a host that ran a task of `role`."""
+    """Return the state of a host that ran a task of `role`."""
     return state if role.identity in state.used else replace(state, used=state.used | {role.identity})
 
 
 def end_role(state: HostState, role: Role) -> HostState:
-    """Give the state of a host that leaves out what remains of this use of `role`.
+    """Return the state of a host that leaves out what remains of this use of `role`.
 
     A failure that led to the `always` that it leaves from goes on outwards, unless a rescue of the role would have
     taken it.

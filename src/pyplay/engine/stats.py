@@ -84,12 +84,12 @@ class Stats:
             target[name] = _aggregated(target[name], value) if call.get("aggregate", True) and name in target else value
 
     def frozen(self) -> dict[str, HostStats]:
-        """Give the figures of every host that had a result, sorted by name."""
+        """Return the figures of every host that had a result, sorted by name."""
         return {host: self.hosts[host].frozen() for host in sorted(self.hosts)}
 
 
 def _aggregated(old: Any, new: Any) -> Any:
-    """Give what two values of one statistic come to: numbers and texts are added, mappings and lists joined."""
+    """Return what two values of one statistic come to: numbers and texts are added, mappings and lists joined."""
     if isinstance(old, dict) and isinstance(new, dict):
         return {**old, **new}  # pyright: ignore[reportUnknownVariableType]  # values are of any type
     if isinstance(old, list) and isinstance(new, list):

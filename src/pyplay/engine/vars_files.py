@@ -54,7 +54,7 @@ class VarsFiles:
             self._context.recorder.write(host, "vars_files", self._values(paths))
 
     def _path(self, choices: Sequence[Any], host: str) -> str | None:
-        """Give the first file of `choices` that exists, None where none can be told yet."""
+        """Return the first file of `choices` that exists, None where none can be told yet."""
         undecided = False
         searched: list[str] = []
         for raw in choices:

@@ -51,7 +51,7 @@ class Constructor:
             self.keyed_group(host, entry, seen)
 
     def compose(self, host: str, variables: Mapping[str, Any]) -> SourceMap:
-        """Give the variables that `compose` makes for `host`; later ones see earlier ones."""
+        """Return the variables that `compose` makes for `host`; later ones see earlier ones."""
         made = SourceMap()
         for name, expression in self.mapping("compose").items():
             try:
@@ -72,7 +72,7 @@ class Constructor:
                 self.result.add_host(host, self.result.group(safe_group_name(str(name))))
 
     def condition(self, expression: Any, variables: Mapping[str, Any]) -> bool:
-        """Tell whether a condition holds. Raises AuthorError, also where its value is no boolean."""
+        """Whether a condition holds. Raises AuthorError, also where its value is no boolean."""
         holds = self.evaluate(expression, variables)
         if not isinstance(holds, bool):
             raise self.fault(f"a condition must give a boolean, '{expression}' does not", origin_of(expression))
@@ -93,7 +93,7 @@ class Constructor:
             self.join(host, safe_group_name(lead + name), parent)
 
     def names(self, host: str, value: Any, entry: Mapping[str, Any], separator: str) -> list[str]:
-        """Give the names that the value of a key stands for, without prefix. Raises InventoryError for odd values."""
+        """Return the names that the value of a key stands for, without prefix. Raises InventoryError for odd values."""
         pairs, items, default = as_mapping(value), as_list(value), entry.get("default_value")
         if value in (None, "") and default is not None:
             return [str(default)]
@@ -112,7 +112,7 @@ class Constructor:
         return [value]
 
     def pair(self, key: Any, item: Any, entry: Mapping[str, Any], separator: str) -> str:
-        """Give the name for one entry of a mapping."""
+        """Return the name for one entry of a mapping."""
         if item in ("", None):
             if entry.get("default_value") is not None:
                 return f"{key}{separator}{entry['default_value']}"
@@ -128,7 +128,7 @@ class Constructor:
             self.result.group(above).children[name] = Origin(self.path)
 
     def entries(self) -> list[Mapping[str, Any]]:
-        """Give the entries of `keyed_groups`, checked."""
+        """Return the entries of `keyed_groups`, checked."""
         written: object = self.config.get("keyed_groups") or SourceList()
         entries = as_list(written)
         if entries is None:
@@ -136,7 +136,7 @@ class Constructor:
         return [entry for each in entries if (entry := self.entry(each)) is not None]
 
     def entry(self, written: Any) -> Mapping[str, Any] | None:
-        """Give one entry of `keyed_groups`, checked; None for one without a key, which only `strict` refuses."""
+        """Return one entry of `keyed_groups`, checked; None for one without a key, which only `strict` refuses."""
         entry = as_mapping(written)
         if entry is None or (self.strict and entry.get("key") is None):
             raise self.fault("a keyed group is a mapping with 'key'", origin_of(written))
@@ -147,7 +147,7 @@ class Constructor:
         return entry
 
     def mapping(self, option: str) -> Mapping[Any, Any]:
-        """Give an option that is a mapping."""
+        """Return an option that is a mapping."""
         written = self.config.get(option) or SourceMap()
         value = as_mapping(written)
         if value is None:
@@ -155,13 +155,13 @@ class Constructor:
         return value
 
     def evaluate(self, expression: Any, variables: Mapping[str, Any], form: str = "{{{{ {0} }}}}") -> Any:
-        """Give the value of a bare expression. Raises AuthorError, also for what is no text (a number in YAML)."""
+        """Return the value of a bare expression. Raises AuthorError, also for what is no text (a number in YAML)."""
         if not isinstance(expression, str):
             raise self.fault(f"an expression is text, not {expression!r}: quote it", origin_of(expression))
         return self.render(Trusted(form.format(expression), origin_of(expression)), variables)
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Give `value` rendered if it is a template."""
+        """Return `value` rendered if it is a template."""
         return self.render(value, variables) if isinstance(value, str) and "{" in value else value
 
     def failed(self, what: str, error: AuthorError) -> None:
@@ -171,16 +171,16 @@ class Constructor:
             raise self.fault(f"{what} cannot be made: {error}", origin) from error
 
     def fault(self, message: str, origin: Origin | None) -> InventoryError:
-        """Give the error for one fault."""
+        """Return the error for one fault."""
         return InventoryError([Diagnostic("constructed", message, origin or Origin(self.path))])
 
 
 def flag(config: Mapping[str, Any], option: str, *, default: bool) -> bool:
-    """Give a boolean option in any of the spellings of booleans; what is none counts as not given."""
+    """Return a boolean option in any of the spellings of booleans; what is none counts as not given."""
     meant = read_boolean(config.get(option))
     return default if meant is None else meant
 
 
 def safe_group_name(name: str) -> str:
-    """Give `name` with all that a variable name may not have made `_`: made groups always get such names."""
+    """Return `name` with all that a variable name may not have made `_`: made groups always get such names."""
     return INVALID_IN_GROUP_NAMES.sub("_", name)

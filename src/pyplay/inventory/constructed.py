@@ -35,7 +35,7 @@ _OPTIONS = (
 
 
 def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fragment:
-    """Give what `config`, read from `path`, makes of the hosts in the inventory so far. Raises AuthorError."""
+    """Return what `config`, read from `path`, makes of the hosts in the inventory so far. Raises AuthorError."""
     check_options(config, _OPTIONS, path, context)
     result = Fragment()
     constructor = Constructor(config, path, need_render(context, path, config), result)
@@ -47,7 +47,7 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
 
 
 def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str, Any]:
-    """Give what expressions see of `host`: the inventory's variables, those of vars files only if asked for."""
+    """Return what expressions see of `host`: the inventory's variables, those of vars files only if asked for."""
     inventory = context.inventory
     variables: dict[str, Any] = {"inventory_hostname": host.name, "inventory_hostname_short": host.name.split(".")[0]}
     if flag(config, "use_vars_plugins", default=False):
@@ -58,7 +58,7 @@ def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str
 
 
 def need_render(context: ParseContext, path: str, config: SourceMap) -> Render:
-    """Give the templating of this run. Raises InventoryError where there is none (a tool that only lists)."""
+    """Return the templating of this run. Raises InventoryError where there is none (a tool that only lists)."""
     if context.render is None:
         message = "this inventory plugin needs templating, which is not at hand here"
         raise InventoryError([Diagnostic("inventory-source", message, key_origin(config, "plugin", path))])
@@ -82,5 +82,5 @@ def check_options(config: SourceMap, known: tuple[str, ...], path: str, context:
 
 
 def wants_extra_vars(config: SourceMap, context: ParseContext) -> bool:
-    """Tell whether expressions see the variables of the command line, by the plugin's option or the setting."""
+    """Whether expressions see the variables of the command line, by the plugin's option or the setting."""
     return flag(config, "use_extra_vars", default=context.settings.inventory_use_extra_vars)

@@ -47,5 +47,5 @@ class SourceParser(Protocol):
         ...
 
     def parse(self, source: str, context: ParseContext, /) -> Fragment:
-        """Give what `source` says. Raises AuthorError, as InventoryError or PlaybookError, if it cannot be read."""
+        """Return what `source` says. Raises AuthorError, as InventoryError or PlaybookError, if it cannot be read."""
         ...

@@ -50,7 +50,7 @@ class InventoryView:
     # -- variables
 
     def host_vars(self, host: Host) -> dict[str, Any]:
-        """Give the variables to show for `host`."""
+        """Return the variables to show for `host`."""
         if not self.export:
             layers = [*host_layers(self.inventory, host, self.playbook_vars), self.extra_vars]
             return merged(layers, merging=self.inventory.merging)
@@ -59,7 +59,7 @@ class InventoryView:
         return merged(own_layers, merging=self.inventory.merging)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
-        """Give the variables set for `group` itself, with its priority if that is not the usual one."""
+        """Return the variables set for `group` itself, with its priority if that is not the usual one."""
         files = [*self.inventory.vars_files, *self.playbook_vars]
         layers = [group.vars, *(found for each in files if (found := each.group(group.name)))]
         values = merged(layers, merging=self.inventory.merging)
@@ -68,7 +68,7 @@ class InventoryView:
         return values
 
     def hosts_of(self, group: Group) -> list[str]:
-        """Give the hosts in `group` itself that are to be shown."""
+        """Return the hosts in `group` itself that are to be shown."""
         if self.allowed is None:
             return list(group.hosts)
         return [name for name in group.hosts if name in self.allowed]
@@ -76,7 +76,7 @@ class InventoryView:
     # -- the forms
 
     def list_data(self) -> dict[str, Any]:
-        """Give what `--list` prints as JSON: groups with hosts and children, variables of hosts in `_meta`.
+        """Return what `--list` prints as JSON: groups with hosts and children, variables of hosts in `_meta`.
 
         Names in it are trusted text, so that `json_text` does not mark them.
         """
@@ -100,7 +100,10 @@ class InventoryView:
         return {"_meta": meta, **result}
 
     def tree_data(self) -> dict[str, Any]:
-        """Give what `--list --yaml` prints: groups within groups; variables of a host at its first appearance only."""
+        """Return what `--list --yaml` prints: groups within groups.
+
+        Variables of a host at its first appearance only.
+        """
         seen_hosts: set[str] = set()
         seen_groups: set[str] = set()
 
@@ -129,7 +132,7 @@ class InventoryView:
         return {"all": top} if top else {}
 
     def toml_data(self) -> dict[str, Any]:
-        """Give what `--list --toml` prints: one table per group, children as lists of names."""
+        """Return what `--list --toml` prints: one table per group, children as lists of names."""
         seen: set[str] = set()
         result: dict[str, Any] = {}
         has_ungrouped = bool(self.inventory.groups["ungrouped"].hosts)
@@ -151,7 +154,7 @@ class InventoryView:
         return {name: entry for name, entry in result.items() if entry}
 
     def host_data(self, name: str) -> dict[str, Any]:
-        """Give what `--host` prints. Raises OptionsError if there is no such host."""
+        """Return what `--host` prints. Raises OptionsError if there is no such host."""
         host = self.inventory.get_host(name)
         if host is None:
             hint = did_you_mean(name, self.inventory.hosts)
@@ -159,7 +162,7 @@ class InventoryView:
         return self.host_vars(host)
 
     def graph_text(self, name: str = "all", *, show_vars: bool = False) -> str:
-        """Give what `--graph` prints for the group `name`. Raises OptionsError if there is no such group."""
+        """Return what `--graph` prints for the group `name`. Raises OptionsError if there is no such group."""
         if name not in self.inventory.groups:
             hint = did_you_mean(name, self.inventory.groups)
             raise OptionsError([Diagnostic("unknown-group", f"there is no group '{name}' in the inventory", help=hint)])
@@ -199,12 +202,12 @@ def _variables(values: Mapping[str, Any], depth: int) -> list[str]:
 
 
 def _shown(value: Any) -> Any:
-    """Give `value` for people: what is encrypted shows as asterisks (`ansible-inventory` would show it in clear)."""
+    """Return `value` for people: what is encrypted shows as asterisks (`ansible-inventory` would show it in clear)."""
     return MASK if isinstance(value, VaultText) else plain(value)
 
 
 def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
-    """Give `value` in plain types, encrypted values as the mapping that inventory scripts use for them.
+    """Return `value` in plain types, encrypted values as the mapping that inventory scripts use for them.
 
     With `mark` text that is no template (not trusted) becomes the mapping that keeps it so; text from files that are
     encrypted as a whole shows as asterisks unless `reveal`.
@@ -227,7 +230,7 @@ def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
 
 
 def json_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
-    """Give `data` as `ansible-inventory` prints JSON: keys sorted, four blanks deep."""
+    """Return `data` as `ansible-inventory` prints JSON: keys sorted, four blanks deep."""
     shown = plain(data, mark=True, reveal=reveal)
     return json.dumps(shown, indent=4, sort_keys=True, ensure_ascii=False, default=_json_default)
 

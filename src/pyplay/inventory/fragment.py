@@ -47,7 +47,7 @@ class Fragment:
     merging: bool = False
 
     def group(self, name: str, origin: Origin | None = None) -> GroupPart:
-        """Give the part for the group `name`, made if it is new."""
+        """Return the part for the group `name`, made if it is new."""
         part = self.groups.get(name)
         if part is None:
             part = self.groups[name] = GroupPart(origin=origin)
@@ -78,7 +78,7 @@ class Fragment:
             members[name] = None
 
     def own_vars(self, name: str) -> SourceMap:
-        """Give the variables of the host `name`, which was added, to change them."""
+        """Return the variables of the host `name`, which was added, to change them."""
         variables = self.hosts[name]
         if not isinstance(variables, SourceMap):
             self.hosts[name] = variables = SourceMap(variables)

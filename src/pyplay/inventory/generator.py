@@ -27,7 +27,7 @@ _OPTIONS = ("plugin", "hosts", "layers", "use_extra_vars")
 
 
 def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Fragment:
-    """Give the hosts and groups that `config`, read from `path`, generates. Raises AuthorError."""
+    """Return the hosts and groups that `config`, read from `path`, generates. Raises AuthorError."""
     check_options(config, _OPTIONS, path, context)
     hosts = as_mapping(config.get("hosts"))
     if hosts is None or not isinstance(hosts.get("name"), str):

@@ -52,11 +52,11 @@ class Hosts(MutableMapping[str, Host]):
         return len(self._held)
 
     def keys(self) -> KeysView[str]:
-        """Give the names."""
+        """Return the names."""
         return self._held.keys()
 
     def held(self, names: Iterable[str] | None = None) -> Iterator[Host | Kind]:
-        """Give the hosts `names` (default: all in order): of those that nobody asked for their kind."""
+        """Return the hosts `names` (default: all in order): of those that nobody asked for their kind."""
         return iter(self._held.values()) if names is None else map(self._held.__getitem__, names)
 
     def _made(self, name: str, kind: Kind) -> Host:

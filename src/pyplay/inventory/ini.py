@@ -31,7 +31,7 @@ _KINDS = ("hosts", "vars", "children")
 
 
 def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: bool = False) -> Fragment:
-    """Give what the INI inventory `text`, read from `path`, says. Raises InventoryError with line and column.
+    """Return what the INI inventory `text`, read from `path`, says. Raises InventoryError with line and column.
 
     `earlier` are groups of sources that were read before: sections may speak of them, too.
     """
@@ -39,7 +39,7 @@ def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: b
 
 
 def own_copy(variables: SourceMap) -> SourceMap:
-    """Give a copy of `variables` whose lists and mappings belong to one host alone."""
+    """Return a copy of `variables` whose lists and mappings belong to one host alone."""
     copied = SourceMap(variables, variables.origin, variables.key_origins)
     for key, value in variables.items():
         if isinstance(value, SourceList | SourceMap):
@@ -101,11 +101,11 @@ class _Reader:
         return self.result
 
     def place(self, number: int, raw: str, line: str) -> Origin:
-        """Give where `line`, stripped from `raw`, starts."""
+        """Return where `line`, stripped from `raw`, starts."""
         return Origin(self.path, number, raw.index(line) + 1)
 
     def fault(self, code: str, message: str, origin: Origin, *, length: int = 0, help: str = "") -> InventoryError:  # noqa: A002  # the field's name
-        """Give the error for one fault."""
+        """Return the error for one fault."""
         return InventoryError([Diagnostic(code, message, origin, length=length, help=help)])
 
     def open_section(self, name: str, kind: str, origin: Origin, section: re.Match[str]) -> GroupPart:
@@ -153,7 +153,7 @@ class _Reader:
                 variables = own_copy(variables)
 
     def names(self, text: str, origin: Origin) -> tuple[list[str], int | None]:
-        """Give the names of the hosts that `text` stands for, and their port."""
+        """Return the names of the hosts that `text` stands for, and their port."""
         if text.endswith(":"):
             raise self.fault(
                 "ini-host",
@@ -169,7 +169,7 @@ class _Reader:
             raise self.fault("host-range", str(error), place, length=len(error.text)) from error
 
     def host_vars(self, words: list[tuple[str, int]], number: int, indent: int) -> SourceMap:
-        """Give the variables of the words behind the first. `key_origins` tells of the values that do not know."""
+        """Return the variables of the words behind the first. `key_origins` tells of the values that do not know."""
         variables = SourceMap()
         for text, column in words[1:]:
             key, equals, value = text.partition("=")

@@ -19,7 +19,7 @@ Layer = Mapping[str, Any]
 
 
 def host_layers(inventory: Inventory, host: Host, playbook_vars: Sequence[VarsFiles] = ()) -> list[Layer]:
-    """Give the variables of `host` as mappings, lowest precedence first.
+    """Return the variables of `host` as mappings, lowest precedence first.
 
     By default: group variables of the inventory (parents before children) < group_vars/all next to the inventory < next
     to the playbook < other group_vars next to the inventory < next to the playbook < host variables of the inventory <
@@ -37,7 +37,7 @@ def host_layers(inventory: Inventory, host: Host, playbook_vars: Sequence[VarsFi
 
 
 def group_layers(inventory: Inventory, host: Host, playbook_vars: Sequence[VarsFiles] = ()) -> tuple[Layer, ...]:
-    """Give the layers that `host` has from its groups, computed once for all hosts with the same groups."""
+    """Return the layers that `host` has from its groups, computed once for all hosts with the same groups."""
     cache = inventory.cache()
     key = ("layers", host.groups, tuple(map(id, playbook_vars)))
     cached: tuple[Any, tuple[Layer, ...]] | None = cache.get(key)
@@ -64,7 +64,7 @@ def _stack(inventory: Inventory, groups: list[Group], playbook_vars: Sequence[Va
 
 
 def _by_group(groups: list[Group], files: list[VarsFiles]) -> list[Layer | None]:
-    """Give all group_vars, group by group instead of directory by directory."""
+    """Return all group_vars, group by group instead of directory by directory."""
     return [each.group(group.name) for group in groups for each in files]
 
 

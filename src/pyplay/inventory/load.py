@@ -44,7 +44,7 @@ def load_inventory(
     find_plugin: Callable[[str], SourceParser | None] | None = None,
     fresh: bool = False,
 ) -> Inventory:
-    """Give the inventory that `sources` describe, read in this order, later values winning.
+    """Return the inventory that `sources` describe, read in this order, later values winning.
 
     A source is a file, a directory or a list of hosts with a comma; relative paths count from `basedir`. `render` is
     for the plugins that make groups and variables from expressions; `find_plugin` gives parsers for others;
@@ -97,7 +97,7 @@ class _Loader:
         self.add_path(path)
 
     def absolute(self, source: str) -> str:
-        """Give the path that `source` names."""
+        """Return the path that `source` names."""
         return os.path.normpath(os.path.join(self.basedir, os.path.expanduser(source)))  # noqa: PTH111, PTH118  # plain text
 
     def add_vars_files(self, directory: str) -> None:
@@ -127,7 +127,7 @@ class _Loader:
         return any(done)
 
     def wanted(self, name: str) -> bool:
-        """Tell whether an entry of an inventory directory is a source."""
+        """Whether an entry of an inventory directory is a source."""
         if name.startswith(".") or name.endswith(self.context.settings.inventory_ignore_extensions):
             return False
         if name in _VARS_DIRS:
@@ -212,7 +212,7 @@ class _Loader:
 
 
 def unparsed(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "") -> Diagnostic:
-    """Give the warning for a source, holding `text`, that no parser takes.
+    """Return the warning for a source, holding `text`, that no parser takes.
 
     It points at the fault that the parser found which most likely was meant.
     """
@@ -234,7 +234,10 @@ def unparsed(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "")
 
 
 def _most_likely(source: str, reasons: list[tuple[str, Diagnostic]], *, looks_like_yaml: bool) -> Diagnostic | None:
-    """Give the reason to show first: the plugin's that the file names, the YAML parser's, the last one with a line."""
+    """Return the reason to show first.
+
+    The plugin's that the file names, the YAML parser's, the last one with a line.
+    """
     if not reasons:
         return None
     named = dict(reversed(reasons))

@@ -34,7 +34,7 @@ class Host:
     implicit: bool = False
 
     def own_vars(self) -> SourceMap:
-        """Give the variables to change them, in a mapping of this host alone."""
+        """Return the variables to change them, in a mapping of this host alone."""
         variables = self.vars
         if not isinstance(variables, SourceMap):
             self.vars = variables = SourceMap(variables)

@@ -74,7 +74,7 @@ class Inventory:
         self._link("all", "ungrouped")
 
     def __getstate__(self) -> dict[str, Any]:
-        """Give what a pickle holds: hosts and groups packed, nothing that can be computed again."""
+        """Return what a pickle holds: hosts and groups packed, nothing that can be computed again."""
         return {**self.__dict__, "hosts": None, "groups": pack(self.hosts, self.groups), "_cache": None}
 
     def __setstate__(self, state: dict[str, Any]) -> None:
@@ -92,14 +92,14 @@ class Inventory:
     # -- reading
 
     def cache(self) -> dict[Any, Any]:
-        """Give the mapping for values computed from this version of the inventory; it is emptied by every change."""
+        """Return the mapping for values computed from this version of the inventory; it is emptied by every change."""
         if self._cache_version != self.version:
             self._cache = {}
             self._cache_version = self.version
         return self._cache
 
     def localhost(self, name: str = "localhost") -> Host | None:
-        """Give the implicit host `name`, None if the inventory itself has a host of one of the controller's names.
+        """Return the implicit host `name`, None if the inventory itself has a host of one of the controller's names.
 
         It is in no group but those that group_by puts it into, yet sees the variables of `all`; it runs modules
         locally with pyplay's own Python.
@@ -112,7 +112,7 @@ class Inventory:
         return self._implicit[name]
 
     def get_host(self, name: str) -> Host | None:
-        """Give the host `name`, None if there is none.
+        """Return the host `name`, None if there is none.
 
         A name of the controller that the inventory does not have stands for the first one that it has, as in Ansible,
         else for the implicit localhost.
@@ -125,7 +125,7 @@ class Inventory:
         return self.hosts[named] if named else self.localhost(name)
 
     def groups_of(self, host: Host) -> list[Group]:
-        """Give all groups of `host`, ancestors included, in the order in which their variables are merged.
+        """Return all groups of `host`, ancestors included, in the order in which their variables are merged.
 
         Order: depth, then priority, then name, so that a child's value beats its parent's. The list is shared between
         hosts with the same groups: do not change it.
@@ -138,11 +138,11 @@ class Inventory:
         return groups
 
     def group_names(self, host: Host) -> list[str]:
-        """Give the sorted names of all groups of `host` but `all` (the magic variable `group_names`)."""
+        """Return the sorted names of all groups of `host` but `all` (the magic variable `group_names`)."""
         return sorted(group.name for group in self.groups_of(host) if group.name != "all")
 
     def hosts_in(self, name: str) -> list[str]:
-        """Give the names of all hosts of the group `name` and its descendants, parents' own hosts first.
+        """Return the names of all hosts of the group `name` and its descendants, parents' own hosts first.
 
         The list is shared: do not change it. Empty for a group that does not exist. The implicit localhost may be in
         any group but `all`.
@@ -159,7 +159,7 @@ class Inventory:
         return found
 
     def descendants(self, name: str) -> list[str]:
-        """Give `name` and all groups below it, level by level."""
+        """Return `name` and all groups below it, level by level."""
         if name not in self.groups:
             return []
         seen = {name: None}
@@ -173,7 +173,7 @@ class Inventory:
         return list(seen)
 
     def depth(self, name: str) -> int:
-        """Give how many groups at most lie between `all` (depth 0) and the group `name`."""
+        """Return how many groups at most lie between `all` (depth 0) and the group `name`."""
         cache = self.cache()
         depths: dict[str, int] | None = cache.get("depths")
         if depths is None:
@@ -181,7 +181,7 @@ class Inventory:
         return depths[name]
 
     def groups_map(self) -> dict[str, list[str]]:
-        """Give host names by group name (the magic variable `groups`). Shared: do not change it."""
+        """Return host names by group name (the magic variable `groups`). Shared: do not change it."""
         cache = self.cache()
         by_group: dict[str, list[str]] | None = cache.get("groups_map")
         if by_group is None:
@@ -189,7 +189,7 @@ class Inventory:
         return by_group
 
     def group_name(self, name: str) -> str:
-        """Give the name under which a group written as `name` is kept."""
+        """Return the name under which a group written as `name` is kept."""
         return INVALID_IN_GROUP_NAMES.sub("_", name) if self.replace_invalid else name
 
     # -- changing
@@ -220,7 +220,7 @@ class Inventory:
     def ensure_host(
         self, name: str, variables: Mapping[str, Any] | None, *, port: int | None = None, source: str | None = None
     ) -> Host:
-        """Give the host `name`, made in no group if it is new (see `settle_ungrouped`), with `variables` merged in.
+        """Return the host `name`, made in no group if it is new (see `settle_ungrouped`), with `variables` merged in.
 
         A SourceMap becomes the mapping of a new host itself: the caller gives it away.
         """
@@ -332,7 +332,7 @@ class Inventory:
         self.version += 1
 
     def ensure_group(self, name: str) -> Group:
-        """Give the group `name`, made without any parent if it is new; see `adopt_orphans`."""
+        """Return the group `name`, made without any parent if it is new; see `adopt_orphans`."""
         group = self.groups.get(name)
         if group is None:
             group = self.groups[name] = Group(name)
@@ -380,7 +380,7 @@ class Inventory:
         self.version += 1
 
     def _path(self, start: str, goal: str) -> list[str]:
-        """Give the groups from `start` down to `goal`, empty if `goal` is not below `start`."""
+        """Return the groups from `start` down to `goal`, empty if `goal` is not below `start`."""
         if start == goal:
             return [start]
         came_from: dict[str, str] = {start: start}
@@ -419,7 +419,7 @@ class Inventory:
 
 
 def _first_vars(variables: Mapping[str, Any] | None, port: int | None) -> Mapping[str, Any]:
-    """Give the variables of a new host; a parser's mapping, made for it alone, as it is."""
+    """Return the variables of a new host; a parser's mapping, made for it alone, as it is."""
     if port is None and isinstance(variables, SourceMap):
         return variables
     if port is None and not variables:
@@ -444,7 +444,7 @@ def merge_vars(
 
 
 def cycle_fault(path: list[str], origins: list[Origin | None]) -> Diagnostic:
-    """Give the diagnostic for groups that contain each other; `path` leads from a group down to its new parent.
+    """Return the diagnostic for groups that contain each other; `path` leads from a group down to its new parent.
 
     `origins` tell where the parent names the group, and then where each of `path` names the next.
     """

@@ -37,7 +37,7 @@ class Packed:
 
 
 def pack(hosts: Hosts, groups: Mapping[str, Group]) -> Packed:
-    """Give `hosts` and `groups`, by name, as what pickles quickly."""
+    """Return `hosts` and `groups`, by name, as what pickles quickly."""
     numbers = _Numbers(hosts)
     packed = [
         (group.name, group.vars, numbers.of(group.hosts), group.children, group.parents, group.priority)
@@ -67,7 +67,7 @@ class _Numbers:
         self._next = 0
 
     def of(self, members: Mapping[str, None]) -> Sequence[int]:
-        """Give the numbers of a group's hosts, a range if they follow one another. Who is no host gets one, too."""
+        """Return the numbers of a group's hosts, a range if they follow one another. Who is no host gets one, too."""
         names = list(members)
         start = self._next if self._follow(self._next, names) else self._number(names[0])
         if not self._follow(start, names):
@@ -76,7 +76,7 @@ class _Numbers:
         return range(start, self._next)
 
     def _follow(self, start: int, names: list[str]) -> bool:
-        """Tell whether `names` are those of the hosts from `start` on."""
+        """Whether `names` are those of the hosts from `start` on."""
         end = start + len(names)
         return end <= self.hosts and self.names[start:end] == names
 
@@ -90,7 +90,7 @@ class _Numbers:
 
 
 def unpack(packed: Packed) -> tuple[Hosts, dict[str, Group]]:
-    """Give the hosts and groups that `pack` took."""
+    """Return the hosts and groups that `pack` took."""
     names = packed.names.split("\n") if isinstance(packed.names, str) else packed.names
     hosts = Hosts()
     ends = [*(start for start, _, _ in packed.kinds[1:]), packed.hosts]
@@ -111,7 +111,7 @@ def _named(numbers: Sequence[int], names: list[str]) -> list[str]:
 
 
 def _lines(names: list[str]) -> str | list[str]:
-    """Give `names` as the lines of one text, as they are if that would change them."""
+    """Return `names` as the lines of one text, as they are if that would change them."""
     text = "\n".join(names)
     plain = text.count("\n") == len(names) - 1 and set(map(type, names)) == {str}
     return text if plain else names

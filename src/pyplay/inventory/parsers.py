@@ -45,13 +45,13 @@ class Parser:
 
 
 def find_parser(name: str, context: ParseContext) -> SourceParser | None:
-    """Give the parser that goes by `name` (with or without `ansible.builtin.`), None if there is none."""
+    """Return the parser that goes by `name` (with or without `ansible.builtin.`), None if there is none."""
     short = short_name(name)
     return _PARSERS.get(short) or context.find_plugin(name)
 
 
 def document(path: str, context: ParseContext) -> Any:
-    """Give what the YAML file at `path` holds, read once per load. Raises PlaybookError."""
+    """Return what the YAML file at `path` holds, read once per load. Raises PlaybookError."""
     if path not in context.documents:
         text, secret = _text(path, context)
         policy: Any = context.settings.duplicate_dict_key
@@ -62,7 +62,7 @@ def document(path: str, context: ParseContext) -> Any:
 
 
 def _text(path: str, context: ParseContext) -> tuple[str, bool]:
-    """Give the text at `path`, read once per load, and whether it was encrypted. Raises PlaybookError."""
+    """Return the text at `path`, read once per load, and whether it was encrypted. Raises PlaybookError."""
     if path not in context.texts:
         context.texts[path] = read_text(path, vault=context.vault)
     return context.texts[path]
@@ -106,7 +106,7 @@ def _has_interpreter(source: str) -> bool:
 
 
 def is_program(source: str) -> bool:
-    """Tell whether `source` can only be meant as a program: executable, and naming its interpreter."""
+    """Whether `source` can only be meant as a program: executable, and naming its interpreter."""
     return is_file(source) and os.access(source, os.X_OK) and _has_interpreter(source)
 
 
@@ -117,7 +117,7 @@ def _parse_script(source: str, context: ParseContext) -> Fragment:
 
 
 def _is_yaml(source: str, context: ParseContext) -> bool:
-    """Tell whether `source` may be YAML (JSON is): by its extension, or because it has none."""
+    """Whether `source` may be YAML (JSON is): by its extension, or because it has none."""
     end = suffix(source)
     return _is_file(source, context) and (not end or end in context.settings.inventory_yaml_extensions)
 
@@ -136,7 +136,7 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
 
 
 def _is_file(source: str, _context: ParseContext) -> bool:
-    """Tell whether there is something to read: a file, a pipe (`-i <(command)`), /dev/null."""
+    """Whether there is something to read: a file, a pipe (`-i <(command)`), /dev/null."""
     return exists(source) and not is_dir(source)
 
 
@@ -188,7 +188,7 @@ def _parse_auto(source: str, context: ParseContext) -> Fragment:
 
 
 def _config(source: str, name: str, context: ParseContext) -> SourceMap:
-    """Give the configuration for the plugin `name` in the file at `source`."""
+    """Return the configuration for the plugin `name` in the file at `source`."""
     data = document(source, context)
     if not isinstance(data, SourceMap):
         raise _fault("the configuration of a plugin is a mapping", Origin(source))

@@ -38,7 +38,7 @@ def select(
     limit: str | Sequence[str] | None = None,
     on_warning: OnWarning | None = None,
 ) -> list[Host]:
-    """Give the hosts that `pattern` names and `limit` allows, in the order of the pattern, each once.
+    """Return the hosts that `pattern` names and `limit` allows, in the order of the pattern, each once.
 
     A part that names nothing is reported to `on_warning` and matches nothing; where the inventory says so it is not
     reported, or raised as InventoryError. Raises InventoryError for a pattern that
@@ -56,7 +56,7 @@ def select_names(
     limit: str | Sequence[str] | None = None,
     on_warning: OnWarning | None = None,
 ) -> Sequence[str]:
-    """Give the names of the hosts that `select` gives."""
+    """Return the names of the hosts that `select` gives."""
     names = _allowed(inventory, pattern, limit, on_warning)
     if all(map(inventory.hosts.keys().__contains__, names)):
         return names
@@ -70,7 +70,7 @@ def _allowed(
     limit: str | Sequence[str] | None,
     on_warning: OnWarning | None,
 ) -> Sequence[str]:
-    """Give the names for `pattern` that `limit` allows."""
+    """Return the names for `pattern` that `limit` allows."""
     names = _names(inventory, pattern, on_warning)
     if limit is None:
         return names
@@ -107,7 +107,7 @@ def names_within(
 
 
 def split_pattern(pattern: str | Sequence[str]) -> list[str]:
-    """Give the parts of a pattern: `a:b`, `a,b`, `a b` and lists of these; addresses with colons stay whole."""
+    """Return the parts of a pattern: `a:b`, `a,b`, `a b` and lists of these; addresses with colons stay whole."""
     if not isinstance(pattern, str):
         return [part for each in pattern for part in split_pattern(each)]
     text = pattern.strip()
@@ -127,7 +127,7 @@ def split_pattern(pattern: str | Sequence[str]) -> list[str]:
 
 
 def _names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWarning | None) -> list[str]:
-    """Give the names of the hosts for `pattern`, remembered for as long as the inventory stays as it is."""
+    """Return the names of the hosts for `pattern`, remembered for as long as the inventory stays as it is."""
     cache = inventory.cache()
     key = ("pattern", pattern if isinstance(pattern, str) else tuple(pattern))
     cached: tuple[list[str], list[Diagnostic]] | None = cache.get(key)
@@ -169,7 +169,7 @@ class _Matcher:
         self.inventory, self.origin, self.on_warning = inventory, origin, on_warning
 
     def __call__(self, part: str) -> list[str]:
-        """Give the names for `part`, without its `!` or `&`."""
+        """Return the names for `part`, without its `!` or `&`."""
         if not part:
             raise self.fault("a host pattern ends in '&' or '!'")
         expression, start, end = self.subscript(part)
@@ -192,7 +192,7 @@ class _Matcher:
         return match[1], int(match[3]), int(match[5]) if match[5] else -1
 
     def expression(self, text: str) -> list[str]:
-        """Give the hosts of all groups and the hosts that `text` names."""
+        """Return the hosts of all groups and the hosts that `text` names."""
         inventory = self.inventory
         if text in ("all", "*"):
             return inventory.hosts_in("all")
@@ -209,7 +209,10 @@ class _Matcher:
         return list(names)
 
     def exact(self, name: str) -> list[str]:
-        """Give the hosts of the group `name`, or the host of that name; both, as in Ansible, if the name has a dot."""
+        """Return the hosts of the group `name`, or the host of that name.
+
+        Both, as in Ansible, if the name has a dot.
+        """
         inventory = self.inventory
         if name in inventory.groups:
             names = inventory.hosts_in(name)
@@ -221,7 +224,7 @@ class _Matcher:
         return []
 
     def compile(self, text: str) -> Callable[[str], object]:
-        """Give the test for a `~regex` or a shell pattern."""
+        """Return the test for a `~regex` or a shell pattern."""
         if text.startswith("~"):
             source = text[1:]
         else:
@@ -241,12 +244,12 @@ class _Matcher:
         self.on_warning(Diagnostic("unmatched-pattern", message, self.origin, help=hint, severity=Severity.WARNING))
 
     def fault(self, message: str) -> InventoryError:
-        """Give the error for a pattern that cannot be read."""
+        """Return the error for a pattern that cannot be read."""
         return InventoryError([Diagnostic("host-pattern", message, self.origin)])
 
 
 def _limit_parts(limit: str | Sequence[str]) -> list[str]:
-    """Give the parts of a limit with the contents of its `@file`s."""
+    """Return the parts of a limit with the contents of its `@file`s."""
     parts: list[str] = []
     for text in split_pattern(limit):
         parts += _limit_file(text[1:]) if text.startswith("@") else [text]
@@ -254,7 +257,7 @@ def _limit_parts(limit: str | Sequence[str]) -> list[str]:
 
 
 def _limit_file(path: str) -> list[str]:
-    """Give the patterns in the file at `path`; `#` starts a comment."""
+    """Return the patterns in the file at `path`; `#` starts a comment."""
     try:
         with open(os.path.expanduser(path), encoding="utf-8") as file:  # noqa: PTH111, PTH123  # plain text
             lines = file.read().splitlines()

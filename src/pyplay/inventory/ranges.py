@@ -32,7 +32,7 @@ class RangeFault(ValueError):  # noqa: N818  # the field's word for what authors
 
 
 def is_ipv6(text: str) -> bool:
-    """Tell whether `text` is a bare IPv6 address (a zone such as `%eth0` included)."""
+    """Whether `text` is a bare IPv6 address (a zone such as `%eth0` included)."""
     if text.count(":") < 2:
         return False
     from ipaddress import AddressValueError, IPv6Address  # noqa: PLC0415  # few hosts have two colons
@@ -45,7 +45,7 @@ def is_ipv6(text: str) -> bool:
 
 
 def split_port(text: str) -> tuple[str, int | None]:
-    """Give host name (ranges still in it) and port of `text`; what does not end in a port has none.
+    """Return host name (ranges still in it) and port of `text`; what does not end in a port has none.
 
     `host:22`, `host[1:3]:22` and `[2001:db8::1]:22` have ports; a bare `2001:db8::1` has none.
     """
@@ -61,7 +61,7 @@ def split_port(text: str) -> tuple[str, int | None]:
 
 
 def expand_range(text: str) -> list[str]:
-    """Give the names that `text` stands for: `web[01:03]` is web01, web02, web03.
+    """Return the names that `text` stands for: `web[01:03]` is web01, web02, web03.
 
     Several ranges in one name vary like nested loops, the last one fastest. Raises RangeFault, for more than
     `MOST_NAMES` names, too, before any is made.
@@ -90,7 +90,7 @@ def expand_range(text: str) -> list[str]:
 
 
 def _steps(inner: str) -> Sequence[str]:
-    """Give what `begin:end` or `begin:end:step` counts through."""
+    """Return what `begin:end` or `begin:end:step` counts through."""
     bounds = inner.split(":")
     if len(bounds) not in (2, 3):
         raise RangeFault("a host range is written [begin:end] or [begin:end:step]", f"[{inner}]")
@@ -109,7 +109,7 @@ def _steps(inner: str) -> Sequence[str]:
 
 
 def _step(text: str, inner: str) -> int:
-    """Give the step of a range, 1 or more."""
+    """Return the step of a range, 1 or more."""
     if not text.isdecimal() or int(text) == 0:
         raise RangeFault("the step of a host range is a whole number from 1 on", f"[{inner}]")
     return int(text)
@@ -151,7 +151,7 @@ class _Numbers(Sequence[str]):
 
 
 def expand_host(text: str) -> tuple[list[str], int | None]:
-    """Give the host names that `text` stands for and the port written behind them. Raises RangeFault."""
+    """Return the host names that `text` stands for and the port written behind them. Raises RangeFault."""
     name, port = split_port(text)
     if "[" in name:
         return expand_range(name), port

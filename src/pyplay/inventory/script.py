@@ -76,7 +76,7 @@ class _Script:
             raise self.fault(f"Unknown profile name '{profile}' in '_meta'; inventories are written in '{_PROFILE}'")
 
     def call(self, *arguments: str) -> dict[str, Any]:
-        """Run the script and give the JSON object that it prints."""
+        """Run the script and return the JSON object that it prints."""
         program = str(Path(self.path).absolute())
         try:
             done = subprocess.run([program, *arguments], capture_output=True, stdin=subprocess.DEVNULL, check=False)
@@ -154,5 +154,5 @@ class _Script:
         self.result.add_host(host, None, None, trusted(values, self.origin, self.vault))
 
     def fault(self, message: str, notes: tuple[str, ...] = ()) -> InventoryError:
-        """Give the error for one fault."""
+        """Return the error for one fault."""
         return InventoryError([Diagnostic("inventory-script", message, self.origin, notes=notes)])

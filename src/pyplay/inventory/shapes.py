@@ -7,10 +7,10 @@ from typing import Any, cast
 
 
 def as_mapping(value: object) -> Mapping[Any, Any] | None:
-    """Give `value` if it is a mapping, else None."""
+    """Return `value` if it is a mapping, else None."""
     return cast("Mapping[Any, Any]", value) if isinstance(value, Mapping) else None
 
 
 def as_list(value: object) -> list[Any] | None:
-    """Give `value` if it is a list, else None."""
+    """Return `value` if it is a list, else None."""
     return cast("list[Any]", value) if isinstance(value, list) else None

@@ -17,18 +17,18 @@ Form = Literal["json", "yaml", "toml"]
 
 
 def list_text(view: InventoryView, form: Form = "json", *, reveal: bool = False) -> str:
-    """Give what `--list` prints in `form`, without a newline at the end; `reveal` shows text of encrypted files."""
+    """Return what `--list` prints in `form`, without a newline at the end; `reveal` shows text of encrypted files."""
     data = {"json": view.list_data, "yaml": view.tree_data, "toml": view.toml_data}[form]()
     return _text(data, form, reveal=reveal)
 
 
 def host_text(view: InventoryView, name: str, form: Form = "json", *, reveal: bool = False) -> str:
-    """Give what `--host` prints in `form`, without a newline at the end. Raises OptionsError for no such host."""
+    """Return what `--host` prints in `form`, without a newline at the end. Raises OptionsError for no such host."""
     return _text(view.host_data(name), form, reveal=reveal)
 
 
 def graph_text(view: InventoryView, group: str | None = None, *, show_vars: bool = False) -> str:
-    """Give what `--graph` prints for `group`, by default all. Raises OptionsError for no such group."""
+    """Return what `--graph` prints for `group`, by default all. Raises OptionsError for no such group."""
     return view.graph_text(group or "all", show_vars=show_vars)
 
 

@@ -21,7 +21,7 @@ _BARE_KEY = re.compile(r"[A-Za-z0-9_-]+\Z")
 
 
 def toml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
-    """Give `data` as a TOML document, with `reveal` as in `json_text`.
+    """Return `data` as a TOML document, with `reveal` as in `json_text`.
 
     TOML has no None: it is left out of tables and becomes an empty string in arrays.
     """
@@ -29,7 +29,7 @@ def toml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
 
 
 def _table(data: Mapping[str, Any], path: tuple[str, ...]) -> Iterator[str]:
-    """Give the lines of one table: plain values first, then the tables within."""
+    """Yield the lines of one table: plain values first, then the tables within."""
     tables = {str(key): mapping for key, value in data.items() if (mapping := as_mapping(value)) is not None}
     plain = {key: value for key, value in data.items() if value is not None and str(key) not in tables}
     if path and (plain or not tables):
@@ -46,7 +46,7 @@ def _key(name: str) -> str:
 
 
 def _text(text: str) -> str:
-    """Give a basic string: JSON's escapes are TOML's too, but for DEL, which TOML wants escaped."""
+    """Return a basic string: JSON's escapes are TOML's too, but for DEL, which TOML wants escaped."""
     return json.dumps(str.__str__(text), ensure_ascii=False).replace("\x7f", "\\u007f")
 
 

@@ -25,7 +25,7 @@ _KEYS = ("hosts", "vars", "children")
 def parse_tree(
     data: object, path: str, on_warning: Callable[[Diagnostic], None], *, lists: bool = False, merging: bool = False
 ) -> Fragment:
-    """Give what the groups in `data`, read from `path`, say.
+    """Return what the groups in `data`, read from `path`, say.
 
     With `lists` (TOML) children and hosts may be lists of names as well. Raises InventoryError.
     """
@@ -85,7 +85,7 @@ class _Reader:
                 )
 
     def section(self, parts: Mapping[str, Any], key: str, group: str) -> Mapping[str, Any]:
-        """Give a section of a group as a mapping; a lone name stands for one entry without a value."""
+        """Return a section of a group as a mapping; a lone name stands for one entry without a value."""
         value = parts.get(key)
         if value is None:
             return {}
@@ -103,14 +103,14 @@ class _Reader:
         raise InventoryError([Diagnostic("inventory-tree", message, where, help=hint)])
 
     def names(self, text: str, origin: Origin) -> tuple[list[str], int | None]:
-        """Give the hosts that `text` stands for, and their port."""
+        """Return the hosts that `text` stands for, and their port."""
         try:
             return expand_host(text)
         except RangeFault as error:
             raise InventoryError([Diagnostic("host-range", str(error), origin, length=len(text))]) from error
 
     def host_vars(self, host: str, values: object, origin: Origin) -> Mapping[str, Any]:
-        """Give the variables of a host."""
+        """Return the variables of a host."""
         mapping = as_mapping(values)
         if values is None or mapping is not None:
             return mapping or {}
@@ -123,6 +123,6 @@ class _Reader:
 
 
 def key_origin(holder: object, key: object, path: str) -> Origin:
-    """Give where `key` stands in the mapping `holder`, or the file."""
+    """Return where `key` stands in the mapping `holder`, or the file."""
     origins: Mapping[Any, Origin] = getattr(holder, "key_origins", {})
     return origins.get(key) or origin_of(holder) or Origin(path)

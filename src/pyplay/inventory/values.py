@@ -41,7 +41,7 @@ class WordFault(ValueError):  # noqa: N818  # the field's word for what authors 
 def split_words(line: str) -> list[tuple[str, int]]:
     """Split `line` into words as a POSIX shell would; `#` starts a comment wherever it stands unquoted.
 
-    Gives each word without quotes, and the column (from 1) where it starts. Raises WordFault for quotes that are not
+    Returns each word without quotes, and the column (from 1) where it starts. Raises WordFault for quotes that are not
     closed and a backslash at the end.
     """
     words: list[tuple[str, int]] = []
@@ -73,7 +73,7 @@ def _unquote(match: re.Match[str]) -> str:
 
 
 def parse_value(text: str, origin: Origin) -> Any:
-    """Give the Python value that `text` spells, else `text` as a trusted string; strings inside are trusted too.
+    """Return the Python value that `text` spells, else `text` as a trusted string; strings inside are trusted too.
 
     `1` is an int, `True` a bool, `[1, 2]` a list, `'05'` the text 05; `yes`, `0644` and `a b` stay text. What playbooks
     have no type for becomes the nearest: tuples and sets become lists, `1j` and `...` text, within them, too. A mapping

@@ -38,7 +38,7 @@ def load_vars_dir(
     duplicates: Any = "warn",
     merging: bool = False,
 ) -> SourceMap:
-    """Give the variables that `basedir`/`kind` holds for the group or host `name`, empty if none.
+    """Return the variables that `basedir`/`kind` holds for the group or host `name`, empty if none.
 
     `cache` keeps what each file says, by path; where `merging`, mappings of several files become one.
     Raises PlaybookError for files that cannot be read or hold no mapping.
@@ -62,7 +62,7 @@ def load_vars_file(
     on_warning: Callable[[Diagnostic], None] | None = None,
     duplicates: Any = "warn",
 ) -> SourceMap:
-    """Give the variables in the file at `path`. Raises PlaybookError if it cannot be read or holds no mapping.
+    """Return the variables in the file at `path`. Raises PlaybookError if it cannot be read or holds no mapping.
 
     `duplicates`: what a key that is given twice is, as the setting `duplicate_dict_key` says it.
     """
@@ -85,7 +85,7 @@ def load_vars_file(
 
 
 def _files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[str]:
-    """Give the files for `name`: the first that exists of the bare name and the name with each extension."""
+    """Return the files for `name`: the first that exists of the bare name and the name with each extension."""
     if "/" in name or name in ("", ".", ".."):
         return []
     for extension in ("", *extensions):
@@ -98,7 +98,10 @@ def _files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[s
 
 
 def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
-    """Give the files of variables below `directory`, sorted; hidden ones, backups and other extensions are left out."""
+    """Return the files of variables below `directory`, sorted.
+
+    Hidden ones, backups and other extensions are left out.
+    """
     paths: list[str] = []
     for name in sorted(os.listdir(directory)):  # noqa: PTH208  # plain text
         if name.startswith(".") or name.endswith("~"):
@@ -142,11 +145,11 @@ class VarsFiles:
         self.on_warning = on_warning
 
     def group(self, name: str) -> SourceMap | None:
-        """Give the variables of the group `name`, None if there are none. Raises PlaybookError."""
+        """Return the variables of the group `name`, None if there are none. Raises PlaybookError."""
         return self._get("group_vars", name)
 
     def host(self, name: str) -> SourceMap | None:
-        """Give the variables of the host `name`, None if there are none. Raises PlaybookError."""
+        """Return the variables of the host `name`, None if there are none. Raises PlaybookError."""
         return self._get("host_vars", name)
 
     def _get(self, kind: Kind, name: str) -> SourceMap | None:
@@ -170,7 +173,7 @@ class VarsFiles:
         return values or None
 
     def _listed(self, kind: Kind) -> frozenset[str]:
-        """Give the names for which there may be files."""
+        """Return the names for which there may be files."""
         names = self._names.get(kind)
         if names is None:
             names = self._names[kind] = frozenset(_stems(os.path.join(self.basedir, kind), self.extensions))  # noqa: PTH118  # once per directory
@@ -178,7 +181,7 @@ class VarsFiles:
 
 
 def _stems(directory: str, extensions: tuple[str, ...]) -> list[str]:
-    """Give the names of the entries of `directory`, with and without the extensions of YAML files."""
+    """Return the names of the entries of `directory`, with and without the extensions of YAML files."""
     try:
         entries = os.listdir(directory)  # noqa: PTH208  # names alone
     except (FileNotFoundError, NotADirectoryError):

@@ -28,7 +28,7 @@ class _RevealingDumper(_Dumper):
 
 
 def yaml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
-    """Give `data` as YAML, keys sorted; encrypted values keep their `!vault` tag.
+    """Return `data` as YAML, keys sorted; encrypted values keep their `!vault` tag.
 
     Text from files that are encrypted as a whole shows as asterisks unless `reveal`.
     """

@@ -42,7 +42,7 @@ class ActionUse:
 
 
 def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
-    """Give the module that key `key` of the task `raw` names; None where it is at fault, which is noted.
+    """Return the module that key `key` of the task `raw` names; None where it is at fault, which is noted.
 
     Takes `module: …`, `action: module key=value`, `action: {module: …}` and the same with `local_action`, and `args`.
     """
@@ -85,7 +85,7 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
 
 
 def _first_word(text: str) -> tuple[str, str]:
-    """Give the name at the beginning of `text`, a template as a whole, and what follows it."""
+    """Return the name at the beginning of `text`, a template as a whole, and what follows it."""
     end = next((end for start, end in _words(text) if start == 0), 0) if text.startswith("{{") else 0
     if not end:
         end = len((text.split(maxsplit=1) or [""])[0])

@@ -31,7 +31,7 @@ ROLE_OPTIONS = option_names("include_role")
 
 
 def resolve_action(name: str) -> str:
-    """Give the full name of action `name`: built-ins get `ansible.builtin.`, old short names where they were routed.
+    """Return the full name of action `name`: built-ins get `ansible.builtin.`, old short names where they were routed.
 
     A bare name may be overridden by a user's module, so who searches modules must look at the name as written.
     """
@@ -41,7 +41,7 @@ def resolve_action(name: str) -> str:
 
 
 def is_builtin(name: str) -> bool:
-    """Tell whether `name`, bare or full, is a built-in."""
+    """Whether `name`, bare or full, is a built-in."""
     short = short_name(name)
     return short in BUILTIN or short in ALIASES
 
@@ -56,12 +56,12 @@ def nearest_full_name(name: str) -> str | None:
 
 
 def takes_free_form(name: str) -> bool:
-    """Tell whether the module `name` takes text that is no key=value."""
+    """Whether the module `name` takes text that is no key=value."""
     return traits_of(name).text != "options" or short_name(name) == "include" or _is_windows_command(name)
 
 
 def takes_command_line(name: str) -> bool:
-    """Tell whether the text of module `name` is a command line, in which most words with `=` are no options."""
+    """Whether the text of module `name` is a command line, in which most words with `=` are no options."""
     return traits_of(name).text == "command" or _is_windows_command(name)
 
 

@@ -18,7 +18,7 @@ __all__ = ["compile_handlers", "compile_play", "compile_role", "role_handlers"]
 
 
 def compile_play(play: Play) -> list[Block]:
-    """Give the blocks of a play in the order in which they run, with the points at which handlers are flushed."""
+    """Return the blocks of a play in the order in which they run, with the points at which handlers are flushed."""
     first, second, third = (_flush_block(task) for task in play.flush_points)
     roles = [block for role in play.roles if not role.imported for block in compile_role(role)]
     return [*play.pre_tasks, first, *roles, *play.tasks, second, *play.post_tasks, third]

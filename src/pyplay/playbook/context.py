@@ -42,14 +42,14 @@ class Context:
     )
 
     def inherit(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
-        """Give the context of what stands inside an object with the keywords `values` and `vars` `variables`."""
+        """Return the context of what stands inside an object with the keywords `values` and `vars` `variables`."""
         fields = self.inherited(values)
         if variables:
             fields["block_vars"] = (*fields.get("block_vars", ()), variables)
         return replace(self, fields=fields)
 
     def inherit_entry(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
-        """Give the context of the role that an entry of `roles` or `dependencies` with these keywords and `vars` names.
+        """Return the context of the role in an entry of `roles` or `dependencies` with these keywords and `vars`.
 
         Conditions of entries are looked at before those around the import or include that brought the outermost role.
         """
@@ -66,7 +66,7 @@ class Context:
         return replace(inner, fields=fields, role_conditions=len(entries))
 
     def inherited(self, values: Mapping[str, Any]) -> dict[str, Any]:
-        """Give the attributes of a task in here that has the keywords `values`, as far as it inherits such."""
+        """Return the attributes of a task in here that has the keywords `values`, as far as it inherits such."""
         fields = dict(self.fields)
         for name, value in values.items():
             row = INHERITED.get(name)
@@ -85,7 +85,7 @@ class Context:
         return fields
 
     def with_params(self, *params: Mapping[str, Any], merging: bool = False) -> Context:
-        """Give the context of tasks that a dynamic include with the variables `params` brings in.
+        """Return the context of tasks that a dynamic include with the variables `params` brings in.
 
         Where mappings of several layers are merged (`merging`), those of an include still replace those of blocks
         around it, so they stand among these, too (observed with ansible-core 2.21).
@@ -99,13 +99,13 @@ class Context:
         return replace(self, fields=fields)
 
     def searching(self, collections: tuple[str, ...]) -> Context:
-        """Give the context in which bare names are searched in `collections`."""
+        """Return the context in which bare names are searched in `collections`."""
         return replace(self, fields={**self.fields, "collections": collections})
 
     def enter_file(
         self, path: str, written: str, origin: Origin | None, *, dynamic: bool = False, arguments: Any = None
     ) -> Context:
-        """Give the context of the file at `path`, which was imported or included as `written` at `origin`.
+        """Return the context of the file at `path`, which was imported or included as `written` at `origin`.
 
         What is `dynamic` was included while the play runs: importing what is around is no cycle then. `arguments`
         are the `vars` of an import.
@@ -117,7 +117,7 @@ class Context:
         return replace(self, file=path, trail=trail, include_dirs=dirs, addresses=addresses).placed()
 
     def enter_role(self, role: Role, file: str) -> Context:
-        """Give the context of the tasks in `file` of `role`: of `collections`, only the role's own are searched."""
+        """Return the context of the tasks in `file` of `role`: of `collections`, only the role's own are searched."""
         fields = {**self.fields, "role": role, "collections": role.collections}
         trail = self.trail.to(file, role.origin)
         return replace(self, role=role, fields=fields, file=file, trail=trail, include_dirs=()).placed()
@@ -127,18 +127,18 @@ class Context:
         return replace(self, addresses=addresses)
 
     def as_handler(self) -> Context:
-        """Give the context for handlers."""
+        """Return the context for handlers."""
         return replace(self, handler=True, addresses=self.addresses.enter("handlers:"))
 
     def within_dynamic(self, origin: Origin) -> Context:
-        """Give the context of what a dynamic include at `origin` brings in: using a role again inside is no cycle."""
+        """Return the context of what a dynamic include at `origin` brings in: using a role again inside is no cycle."""
         ids = [role.id for role in (self.role, *self.role.parents)] if self.role else []
         return replace(
             self, dynamic_roles=self.dynamic_roles.union(ids), file="", trail=self.trail.to("", origin, dynamic=True)
         )
 
     def placed(self) -> Context:
-        """Give the context with the directories in which its tasks search files, nearest first.
+        """Return the context with the directories in which its tasks search files, nearest first.
 
         Source: observed with ansible-core as `ansible_search_path`: role, parent roles, file's directory, playbook.
         """
@@ -148,7 +148,7 @@ class Context:
         return replace(self, fields={**self.fields, "search_dirs": tuple(dict.fromkeys(dirs))})
 
     def static_variables(self, extra: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Give the variables that are known while parsing, strongest first: for names of imports."""
+        """Return the variables that are known while parsing, strongest first: for names of imports."""
         layers: list[Any] = [extra, *reversed(self.fields.get("include_params", ()))]
         layers += reversed(self.fields.get("block_vars", ()))
         roles = (self.role, *self.role.parents) if self.role else ()
@@ -164,7 +164,7 @@ class Context:
 
 
 def added(outer: tuple[Any, ...], inner: tuple[Any, ...]) -> tuple[Any, ...]:
-    """Give the values of a keyword that adds up, outermost first; text that is there already is not repeated."""
+    """Return the values of a keyword that adds up, outermost first; text that is there already is not repeated."""
     if not outer:
         return inner
     return (*outer, *(item for item in inner if not isinstance(item, str) or item not in outer))

@@ -30,7 +30,7 @@ class BadValueError(ValueError):
         super().__init__(message)
 
     def told(self, keyword: str) -> str:
-        """Give the whole message for the value of `keyword`."""
+        """Return the whole message for the value of `keyword`."""
         return f"'{keyword}' {self}"
 
 
@@ -49,12 +49,12 @@ class BadNameError(BadValueError):
         super().__init__(invalid_name(name), NAMES, origin)
 
     def told(self, keyword: str) -> str:
-        """Give the whole message for the value of `keyword`."""
+        """Return the whole message for the value of `keyword`."""
         return f"{self} in '{keyword}'"
 
 
 def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None, *, late: bool = False) -> Any:
-    """Give `value` of the keyword `row` as the model holds it; None for a fault, which is noted at `origin`.
+    """Return `value` of the keyword `row` as the model holds it; None for a fault, which is noted at `origin`.
 
     With `late`, a value that is read only when a task is reached stays as it is and is warned about: the task will
     fail if it is reached, which its conditions may prevent (observed with ansible-core 2.21).
@@ -116,7 +116,7 @@ def _place(error: BadValueError, value: Any, origin: Origin | None) -> tuple[Ori
 
 
 def describe(value: Any) -> str:
-    """Give what `value` is, in words for messages."""
+    """Return what `value` is, in words for messages."""
     if is_map(value):
         return "a mapping"
     if is_list(value):
@@ -141,7 +141,7 @@ NAMES = (
 
 
 def invalid_name(name: Any) -> str:
-    """Give the message for what cannot name a variable; scripts look for its beginning."""
+    """Return the message for what cannot name a variable; scripts look for its beginning."""
     return f"Invalid variable name {describe(name)}"
 
 
@@ -149,7 +149,7 @@ _CONSTANTS = frozenset(("True", "False", "None", "true", "false", "none", "not")
 
 
 def is_variable_name(name: Any) -> bool:
-    """Tell whether `name` may name a variable that templates can read.
+    """Whether `name` may name a variable that templates can read.
 
     Source: the Ansible documentation, "Creating valid variable names"; seen with ansible-core 2.21.
     """
@@ -229,7 +229,7 @@ def _texts(value: Any) -> tuple[Any, ...]:
 
 
 def _tags(value: Any) -> tuple[Any, ...]:
-    """Give single tags. Commas separate in text, not in the items of a list (observed with ansible-core 2.21)."""
+    """Return single tags. Commas separate in text, not in the items of a list (observed with ansible-core 2.21)."""
     if isinstance(value, str) and not is_template(value):
         return tuple(dict.fromkeys(part for part in (word.strip() for word in value.split(",")) if part))
     if not (value is None or isinstance(value, str) or is_list(value) or is_map(value)):
@@ -293,7 +293,7 @@ def _loop_control(value: Any) -> Any:
 
 
 def _loop_control_faults(control: LoopControl) -> Iterator[tuple[str, BadValueError]]:
-    """Give the faults of single options of `loop_control`; they are read when the task is reached."""
+    """Yield the faults of single options of `loop_control`; they are read when the task is reached."""
     for name, reader in _LOOP_READERS.items():
         value = getattr(control, name)
         try:

@@ -30,7 +30,7 @@ class ImportRole(Protocol):
     def __call__(
         self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
     ) -> list[Block]:
-        """Give the blocks of role `name`; `options` are those of import_role, `own` its keywords."""
+        """Return the blocks of role `name`; `options` are those of import_role, `own` its keywords."""
         ...
 
 
@@ -43,7 +43,7 @@ class StaticImports:
     def expand(
         self, short: str, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
     ) -> list[Task | Block]:
-        """Give what the import `use` with the keywords `values` stands for. Faults are noted."""
+        """Return what the import `use` with the keywords `values` stands for. Faults are noted."""
         self._check(raw, use)
         inner = context.inherit(values, values.get("vars"))
         if short == "import_role":
@@ -97,7 +97,7 @@ class StaticImports:
         return list(self.import_role(name, options, values, context, use.origin or raw.origin))
 
     def _render(self, written: Any, use: ActionUse, context: Context) -> str | None:
-        """Give the rendered name of what is imported; None where there is none, which is noted."""
+        """Return the rendered name of what is imported; None where there is none, which is noted."""
         if not isinstance(written, str) or not written.strip():
             self.space.fault("no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name))
             return None

@@ -259,7 +259,7 @@ DESTINATION = tuple(row for row in TASK_FIELDS if "same_destination" not in row.
 
 
 def keywords_of(kind: str) -> Mapping[str, Keyword]:
-    """Give the keywords that objects of `kind` (play, role, block, task, handler) take."""
+    """Return the keywords that objects of `kind` (play, role, block, task, handler) take."""
     return _BY_KIND[kind]
 
 

@@ -50,17 +50,17 @@ class PlaybookLoader:
         self.plays: dict[int, Play] = self._space.plays
 
     def load_playbook(self, path: str) -> list[Play]:
-        """Give the plays of the playbook at `path`, imports expanded. Raises PlaybookError with every fault found."""
+        """Return the plays of the playbook at `path`, imports expanded. Raises PlaybookError with every fault found."""
         with self._space.collecting():
             return self._plays.parse_file(os.path.abspath(path))  # noqa: PTH100  # links stay as written
         return []
 
     def read_file(self, path: str) -> Any:
-        """Give the value of the YAML file at `path`, parsed once in a run. Raises PlaybookError."""
+        """Return the value of the YAML file at `path`, parsed once in a run. Raises PlaybookError."""
         return self._space.read(path)
 
     def load_text(self, text: str, name: str, *, basedir: str | None = None) -> list[Play]:
-        """Give the plays in `text`, which goes by `name` in messages; files are found from `basedir` (default: here).
+        """Return the plays in `text`, which goes by `name` in messages; files are found from `basedir` (default: here).
 
         Raises PlaybookError with every fault found.
         """
@@ -70,7 +70,7 @@ class PlaybookLoader:
         return []
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
-        """Give a task of `play` that no user wrote (gathering facts, ad-hoc commands), numbered and known like others.
+        """Return a task of `play` that no user wrote (gathering facts, ad-hoc commands), numbered like others.
 
         `fields` are attributes of `Task`; the play's own keywords are in `play.keywords`.
         """
@@ -86,7 +86,7 @@ class PlaybookLoader:
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> list[Block]:
-        """Give the tasks of the file that the include `parent` names `path`.
+        """Return the tasks of the file that the include `parent` names `path`.
 
         The tasks inherit what stands around the include and its `apply`, not its own keywords; its `vars` and `params`
         (rendered variables and those of the loop) are their `include_params`. `apply`, rendered, stands in for
@@ -106,11 +106,11 @@ class PlaybookLoader:
         return []
 
     def find_tasks(self, path: str, parent: Task, *, handler: bool = False) -> str | None:
-        """Give the file that the include `parent` names `path`, None if there is none."""
+        """Return the file that the include `parent` names `path`, None if there is none."""
         return find_tasks_file(self._space, path, self._include_context(parent, handler=handler), static=False)
 
     def searched_tasks(self, path: str, parent: Task, *, handler: bool = False) -> list[str]:
-        """Give the places where the file that the include `parent` names `path` was searched, in order."""
+        """Return the places where the file that the include `parent` names `path` was searched, in order."""
         return searched_for_tasks(self._space, path, self._include_context(parent, handler=handler), static=False)
 
     def load_role(
@@ -124,7 +124,7 @@ class PlaybookLoader:
         key: str = "",
         **options: Any,
     ) -> tuple[Role, list[Block]]:
-        """Give the role that the include `parent` names `name`, and its blocks (dependencies first).
+        """Return the role that the include `parent` names `name`, and its blocks (dependencies first).
 
         `options` are those of include_role: tasks_from, vars_from, defaults_from, handlers_from, public,
         allow_duplicates, rolespec_validate. Its handlers are `compile.role_handlers(role)`. Raises PlaybookError.
@@ -143,7 +143,7 @@ class PlaybookLoader:
         return made[0]
 
     def _is_endless(self, context: Context, parent: Task) -> bool:
-        """Tell whether the include `parent` stands in a file that includes itself without end, which is noted."""
+        """Whether the include `parent` stands in a file that includes itself without end, which is noted."""
         around = context.trail.endless()
         if around is None:
             return False

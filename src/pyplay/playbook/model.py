@@ -158,11 +158,11 @@ class Task:
 
     @property
     def label(self) -> str:
-        """Give the untemplated name that messages use: `role : name`, or the action where there is no name."""
+        """The untemplated name that messages use: `role : name`, or the action where there is no name."""
         return self.titled(self.name or self.action)
 
     def titled(self, text: str) -> str:
-        """Give `text` with the role's name in front, as names are shown.
+        """Return `text` with the role's name in front, as names are shown.
 
         An `include_role` goes without. Source: observed with ansible-core 2.21.
         """
@@ -186,7 +186,7 @@ class Block:
 
     @property
     def guarded(self) -> bool:
-        """Tell whether a failure inside does something else than leave the play."""
+        """Whether a failure inside does something else than leave the play."""
         return bool(self.rescue or self.always)
 
 

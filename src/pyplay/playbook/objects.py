@@ -32,7 +32,7 @@ KINDS = ("play", "block", "task", "handler", "role")
 def read_keywords(
     space: Workspace, raw: SourceMap, kind: str, context: Context | None = None, *, tags_later: bool = False
 ) -> dict[str, Any]:
-    """Give the keywords of the object `raw` by name, as the model holds them.
+    """Return the keywords of the object `raw` by name, as the model holds them.
 
     Keys without a value count as not there. Lists of tasks and roles are left raw; keys that `kind` does not know
     are left out. Faults are noted. Tags with templates are rendered with the static variables of `context`, or left as
@@ -123,7 +123,7 @@ def _list_mend(value: Any) -> str:
 
 
 def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> list[tuple[SourceMap, Origin | None]]:
-    """Give the mappings in the list `value`, each with its place; what is no list or mapping is noted."""
+    """Return the mappings in the list `value`, each with its place; what is no list or mapping is noted."""
     if value is None:
         return []
     if not is_list(value):

@@ -23,7 +23,7 @@ _NAMES = ("file", "apply", RAW, VARIABLE)
 
 
 def rewritten(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
-    """Give the task `raw`, an old include, with import_tasks or include_tasks in its place, which is warned about.
+    """Return the task `raw`, an old include, with import_tasks or include_tasks in its place, which is warned about.
 
     None where it names no file.
     """

@@ -16,7 +16,7 @@ def subdirectory(task: Task | None) -> str:
 
 
 def search_path(play: Play, task: Task | None) -> tuple[str, ...]:
-    """Give the directories where relative file names of `task` are searched, nearest first."""
+    """Return the directories where relative file names of `task` are searched, nearest first."""
     if task is None:
         return (play.basedir,)
     role = task.role

@@ -54,7 +54,10 @@ class PlayParser:
         self, path: str, values: Mapping[str, Any] = NOTHING, variables: Mapping[str, Any] = NOTHING,
         chain: Step | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
-        """Give the plays of the playbook at `path`; `values` (when, tags) and `variables` are those of its imports."""
+        """Return the plays of the playbook at `path`.
+
+        `values` (when, tags) and `variables` are those of its imports.
+        """
         with self.space.noting():
             raw = self.space.read(path)
             return self.parse_plays(raw, path, values=values, variables=variables, chain=chain, addresses=addresses)
@@ -64,7 +67,10 @@ class PlayParser:
         self, raw: Any, path: str, *, basedir: str | None = None, values: Mapping[str, Any] = NOTHING,
         variables: Mapping[str, Any] = NOTHING, chain: Step | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
-        """Give the plays of the playbook that holds `raw`; its files are found from `basedir`, by default beside it."""
+        """Return the plays of the playbook that holds `raw`.
+
+        Its files are found from `basedir`, by default beside it.
+        """
         start = origin_of(raw) or Origin(path, 1, 1)
         if not is_list(raw):
             what = "an empty file" if raw is None else describe(raw)
@@ -282,7 +288,7 @@ class PlayParser:
         )
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
-        """Give a task that no user wrote, for `play`, numbered and known like all others."""
+        """Return a task that no user wrote, for `play`, numbered and known like all others."""
         task = Task(
             id=self.space.new_id(), play_id=play.id, action=action, resolved_action=action, origin=play.origin,
             args=args, search_dirs=(play.basedir,),
@@ -293,7 +299,7 @@ class PlayParser:
 
 
 def _merged(own: Mapping[str, Any] | None, stronger: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Give the variables of a play with those of its imports over them."""
+    """Return the variables of a play with those of its imports over them."""
     if not stronger:
         return own or {}
     origins = dict(getattr(own, "key_origins", {})) | dict(getattr(stronger, "key_origins", {}))

@@ -70,14 +70,14 @@ class RoleParser:
     # the ways to ask for a role
 
     def parse_roles(self, raw: Any, context: Context, origin: Origin | None) -> list[Role]:
-        """Give the roles of a play's `roles`. Faults are noted."""
+        """Return the roles of a play's `roles`. Faults are noted."""
         uses = self._uses(raw, context, "roles", origin)
         return [role for use in uses if (role := self.make(use, context, ())) is not None]
 
     def import_role(
         self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
     ) -> list[Block]:
-        """Give the blocks of a role where import_role stands; `context` holds its keywords and variables already."""
+        """Return the blocks of a role where import_role stands; `context` holds its keywords and variables already."""
         values = {key: own[key] for key in ("when", "tags") if key in own}
         use = self.use_of(name, options, values, own.get("vars") or {}, origin, public=True)
         role = self.make(use, context, self._around(context), resolved=True)
@@ -90,7 +90,7 @@ class RoleParser:
         self, name: str, options: Mapping[str, Any], values: Mapping[str, Any], variables: Mapping[str, Any],
         origin: Origin | None, *, public: bool,
     ) -> RoleUse:  # fmt: skip
-        """Give the use that the options of import_role and include_role describe."""
+        """Return the use that the options of import_role and include_role describe."""
         files = {key: str(options[key]) for key in _FROM if options.get(key)}
         return RoleUse(
             name=name, origin=origin, values=values, variables=variables, params={}, **files,
@@ -142,7 +142,7 @@ class RoleParser:
         )  # fmt: skip
 
     def _shared(self, *, default: bool) -> bool:
-        """Tell whether the play sees the variables of a role that does not say it: as the settings have it, if set."""
+        """Whether the play sees the variables of a role that does not say it: as the settings have it, if set."""
         settings = self.space.settings
         return not settings.private_role_vars if "private_role_vars" in settings.origins else default
 
@@ -155,7 +155,7 @@ class RoleParser:
     # making a role
 
     def make(self, use: RoleUse, context: Context, parents: tuple[Role, ...], *, resolved: bool = False) -> Role | None:
-        """Give the role that `use` asks for, None where it is at fault, which is noted.
+        """Return the role that `use` asks for, None where it is at fault, which is noted.
 
         `parents` are the roles that depend on it, include or import it, nearest first. With `resolved` the context
         holds the keywords and variables of the use already.
@@ -251,7 +251,10 @@ class RoleParser:
                 self.space.fault("bad-meta", shown, origin_of(spec), mend="write 'options: …' below it")
 
     def _variables(self, role: _Home, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
-        """Give the variables in `kind` (defaults, vars) of a role: a file, or all files of a directory of that name."""
+        """Return the variables in `kind` (defaults, vars) of a role.
+
+        A file, or all files of a directory of that name.
+        """
         merged = SourceMap()
         directory = os.path.join(role.path, kind, name)  # noqa: PTH118  # plain text
         files = sorted(_variable_files(directory)) if is_dir(directory) else []
@@ -314,7 +317,7 @@ class RoleParser:
         return [Block(tasks=items, role=role), Block(tasks=[end], role=role, ends_role=True)]
 
     def _spec_check(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Task]:
-        """Give the task that checks the role's variables, if the role describes them for this entry point."""
+        """Return the task that checks the role's variables, if the role describes them for this entry point."""
         specs = meta.get("argument_specs")
         if not is_map(specs):
             return []
@@ -366,7 +369,7 @@ def _addresses(use: RoleUse, fqcn: str, context: Context) -> AddressScope:
 
 
 def compile_role(role: Role) -> list[Block]:
-    """Give the blocks of a role in the order in which they run: dependencies, own tasks, the end of the role."""
+    """Return the blocks of a role in the order in which they run: dependencies, own tasks, the end of the role."""
     return [block for dependency in role.dependencies for block in compile_role(dependency)] + role.tasks
 
 
@@ -376,7 +379,7 @@ def role_handlers(role: Role) -> list[Block]:
 
 
 def _variable_files(directory: str) -> list[str]:
-    """Give the vars files below `directory`; hidden files and editors' backups are passed over."""
+    """Return the vars files below `directory`; hidden files and editors' backups are passed over."""
     from pathlib import Path  # noqa: PLC0415  # few roles have more than one file of variables
 
     return [
@@ -391,7 +394,7 @@ def _truth(value: Any, *, default: bool) -> bool:
 
 
 def _collections(meta: Mapping[str, Any], fqcn: str) -> tuple[str, ...]:
-    """Give the collections that a role searches: its own one first, then those that its meta names."""
+    """Return the collections that a role searches: its own one first, then those that its meta names."""
     parts = fqcn.split(".")
     own = (".".join(parts[:2]),) if len(parts) > 2 else ()
     named: Any = meta.get("collections")
@@ -399,13 +402,13 @@ def _collections(meta: Mapping[str, Any], fqcn: str) -> tuple[str, ...]:
 
 
 def _short_name(fqcn: str) -> str:
-    """Give a role's name without its collection; other names stay as they were written."""
+    """Return a role's name without its collection; other names stay as they were written."""
     parts = fqcn.split(".")
     return ".".join(parts[2:]) if len(parts) > 2 and all(part.isidentifier() for part in parts) else fqcn
 
 
 def _identity(path: str, use: RoleUse) -> Any:
-    """Give what two uses must share to count as the same. Source: observed with ansible-core 2.21.
+    """Return what two uses must share to count as the same. Source: observed with ansible-core 2.21.
 
     Parameters, `vars`, `when`, `tags` and the files used count; other keywords (become, …) do not.
     """
@@ -415,7 +418,7 @@ def _identity(path: str, use: RoleUse) -> Any:
 
 
 def freeze(value: Any) -> Any:
-    """Give a hashable value that is equal for equal `value`s."""
+    """Return a hashable value that is equal for equal `value`s."""
     if is_map(value):
         return ("map", frozenset((key, freeze(item)) for key, item in value.items()))
     if is_list(value):

@@ -52,7 +52,7 @@ _OPTION_TYPES = {"bool": "boolean", "int": "integer", "float": "number", "list":
 
 
 def playbook_schema(modules: Mapping[str, Mapping[str, Mapping[str, Any]]] | None = None) -> Schema:
-    """Give the schema. `modules` are options by name of the module: type, choices, doc, as in its OPTIONS."""
+    """Return the schema. `modules` are options by name of the module: type, choices, doc, as in its OPTIONS."""
     known = {name: _module(options) for name, options in (modules or {}).items()}
     return {
         "$schema": DIALECT,
@@ -92,7 +92,7 @@ def _role() -> Schema:
 
 
 def _task(modules: Mapping[str, Schema]) -> Schema:
-    """Give the schema of tasks and handlers: whatever is no keyword names a module."""
+    """Return the schema of tasks and handlers: whatever is no keyword names a module."""
     task = _object(keywords.TASK)
     handler = _object(keywords.HANDLER)
     return {

@@ -25,7 +25,7 @@ _OF_THEMSELVES = ("main", "argument_specs")  # the names of a role's files that 
 
 
 def find_tasks_file(space: Workspace, name: str, context: Context, *, static: bool) -> str | None:
-    """Give the path of the file of tasks that an import (`static`) or include in `context` calls `name`."""
+    """Return the path of the file of tasks that an import (`static`) or include in `context` calls `name`."""
     return space.first_existing(map(os.path.normpath, _tasks_candidates(space, name, context, static=static)))
 
 
@@ -62,7 +62,7 @@ def _nested(dirs: Sequence[str]) -> Iterator[tuple[str, ...]]:
 
 
 def searched_for_tasks(space: Workspace, name: str, context: Context, *, static: bool) -> list[str]:
-    """Give the paths at which a file of tasks `name` was searched, in order."""
+    """Return the paths at which a file of tasks `name` was searched, in order."""
     return list(dict.fromkeys(map(os.path.normpath, _tasks_candidates(space, name, context, static=static))))
 
 
@@ -80,7 +80,7 @@ def missing_tasks_file(space: Workspace, name: str, context: Context, origin: Or
 
 
 def find_role(space: Workspace, name: str, context: Context, *, beside: str | None = None) -> tuple[str, str] | None:
-    """Give path and full name of role `name`; `beside` is the directory in which the calling role stands."""
+    """Return path and full name of role `name`; `beside` is the directory in which the calling role stands."""
     for candidate in _role_candidates(space, name, context, beside):
         path, full = candidate
         if is_dir(path):
@@ -91,7 +91,7 @@ def find_role(space: Workspace, name: str, context: Context, *, beside: str | No
 
 
 def searched_for_role(space: Workspace, name: str, context: Context, beside: str | None) -> list[str]:
-    """Give the directories in which role `name` was searched."""
+    """Return the directories in which role `name` was searched."""
     return list(dict.fromkeys(dirname(path) for path, _ in _role_candidates(space, name, context, beside)))
 
 
@@ -115,7 +115,7 @@ def _role_candidates(space: Workspace, name: str, context: Context, beside: str 
 
 
 def _collection_file(space: Workspace, name: str, kind: str) -> str | None:
-    """Give the path of the file `namespace.collection.file` of `kind` (playbooks, tasks), None if it is none."""
+    """Return the path of the file `namespace.collection.file` of `kind` (playbooks, tasks), None if it is none."""
     parts = split_name(name)
     collection = space.collections.find(parts[0]) if parts else None
     if parts is None or collection is None:
@@ -125,7 +125,7 @@ def _collection_file(space: Workspace, name: str, kind: str) -> str | None:
 
 
 def find_playbook(space: Workspace, name: str, basedir: str) -> str:
-    """Give the path of the playbook that import_playbook in a file in `basedir` calls `name`; it may not be there."""
+    """Return the path of the playbook that import_playbook in a file in `basedir` calls `name`; it may not be there."""
     name = os.path.expanduser(name)  # noqa: PTH111
     local = os.path.normpath(join(basedir, name))
     if space.existing(local):
@@ -134,7 +134,7 @@ def find_playbook(space: Workspace, name: str, basedir: str) -> str:
 
 
 def role_file(space: Workspace, role_path: str, kind: str, name: str) -> str | None:
-    """Give the file `name` (with or without its extension) in directory `kind` of a role, None if it is not there.
+    """Return the file `name` (with or without its extension) in directory `kind` of a role, None if it is not there.
 
     A name that somebody gave is first of all that of a file as it stands. Source: observed with ansible-core 2.21.
     """

@@ -68,7 +68,7 @@ What is missing, and options that are none, are told where the statement is pars
 
 
 def option_names(name: str) -> tuple[str, ...]:
-    """Give the named options of a statement, aliases included."""
+    """Return the named options of a statement, aliases included."""
     options = STATEMENTS[name]["options"]
     return tuple(
         alias

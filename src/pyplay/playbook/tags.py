@@ -15,12 +15,12 @@ ALL, ALWAYS, NEVER, TAGGED, UNTAGGED = "all", "always", "never", "tagged", "unta
 
 
 def split_tags(values: Iterable[object]) -> list[str]:
-    """Give the single tags in `values`, in which commas separate, too."""
+    """Return the single tags in `values`, in which commas separate, too."""
     return [part for value in values for part in (word.strip() for word in str(value).split(",")) if part]
 
 
 def matches(tags: Iterable[object], only: Collection[str], skip: Collection[str]) -> bool:
-    """Tell whether a task with `tags` runs under `--tags only --skip-tags skip`; an empty `only` means all."""
+    """Whether a task with `tags` runs under `--tags only --skip-tags skip`; an empty `only` means all."""
     own = set(map(str, tags)) or {UNTAGGED}
     return _chosen(own, only) and not _skipped(own, skip)
 

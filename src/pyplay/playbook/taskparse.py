@@ -43,7 +43,7 @@ class TaskParser:
     def parse_list(
         self, raw: Any, context: Context, what: str = "tasks", origin: Origin | None = None
     ) -> list[Task | Block]:
-        """Give the tasks and blocks of the list `raw`, which is the value of the key `what`. Faults are noted."""
+        """Return the tasks and blocks of the list `raw`, which is the value of the key `what`. Faults are noted."""
         items: list[Task | Block] = []
         for item, _ in as_items(self.space, raw, what, origin or Origin(context.file)):
             if "block" in item or "rescue" in item or "always" in item:
@@ -108,7 +108,7 @@ class TaskParser:
         return [task]
 
     def _resolve(self, use: ActionUse, values: dict[str, Any], context: Context) -> str | None:
-        """Give the full name of what a task runs; None where it was removed or may mean several, which is noted."""
+        """Return the full name of what a task runs; None where it was removed or may mean several, which is noted."""
         known = builtin.resolve_action(use.name)
         if "{{" in use.name:
             return known
@@ -132,7 +132,7 @@ class TaskParser:
         return name
 
     def _action_key(self, raw: SourceMap, kind: str) -> str | None:
-        """Give the key of a task that names its module. Other keys that are no keywords are noted."""
+        """Return the key of a task that names its module. Other keys that are no keywords are noted."""
         table = keywords.keywords_of(kind)
         long_forms = [key for key in ("action", "local_action") if key in raw]
         keys: list[Any] = list(raw)

@@ -25,11 +25,11 @@ class Step:
     depth: int = 0
 
     def to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Step:
-        """Give the step to `path`, which this file names at `origin`."""
+        """Return the step to `path`, which this file names at `origin`."""
         return Step(path, origin, self, dynamic, self.depth + dynamic)
 
     def round_to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Cycle | None:
-        """Give the circle that naming `path` at `origin` closes, None where there is none.
+        """Return the circle that naming `path` at `origin` closes, None where there is none.
 
         Without `dynamic` a file that was included while the play runs begins anew.
         """
@@ -47,7 +47,7 @@ class Step:
         return None
 
     def endless(self) -> Cycle | None:
-        """Give the circle that this file is in, if so many includes are inside of one another that there is no end."""
+        """Return the circle that this file is in, if includes are nested so deep that they cannot end."""
         step = self if self.path or self.before is None else self.before
         if self.depth < DEEPEST or step.before is None:
             return None
@@ -63,6 +63,6 @@ class Cycle:
 
     @property
     def names(self) -> list[str]:
-        """Give the files as seen from the directory that holds them all."""
+        """The files as seen from the directory that holds them all."""
         start = os.path.commonpath([os.path.dirname(path) for path in self.paths])  # noqa: PTH120  # text as written
         return [os.path.relpath(path, start) for path in self.paths]

@@ -64,11 +64,11 @@ class FileVars(Mapping[str, Any]):
 
 
 def choices(entry: Any) -> list[Any]:
-    """Give the files of which the first that exists counts."""
+    """Return the files of which the first that exists counts."""
     return list[Any](entry) if is_list(entry) or isinstance(entry, tuple) else [entry]  # pyright: ignore[reportUnknownArgumentType]  # raw
 
 
 def places(name: str, basedir: str) -> list[str]:
-    """Give the paths where the file `name` may be, best first."""
+    """Return the paths where the file `name` may be, best first."""
     path = os.path.expanduser(name)  # noqa: PTH111  # names as users wrote them
     return [os.path.join(basedir, "vars", path), os.path.join(basedir, path)]  # noqa: PTH118  # an absolute one stays

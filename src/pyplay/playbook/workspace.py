@@ -60,11 +60,11 @@ class Workspace:
 
     @property
     def takes_old(self) -> bool:
-        """Tell whether what ansible-core 2.18 took, or still explained, is taken with a warning."""
+        """Whether what ansible-core 2.18 took, or still explained, is taken with a warning."""
         return self.settings.compat == "2.18"
 
     def new_id(self) -> int:
-        """Give the next number; tasks, roles and plays are counted together."""
+        """Return the next number; tasks, roles and plays are counted together."""
         return next(self._ids)
 
     def add_playbook(self, directory: str) -> None:
@@ -120,7 +120,7 @@ class Workspace:
     # files
 
     def read(self, path: str) -> Any:
-        """Give the value of the YAML file at `path`, parsed once in a run. Raises PlaybookError."""
+        """Return the value of the YAML file at `path`, parsed once in a run. Raises PlaybookError."""
         if path not in self._files:
             policy: Any = self.settings.duplicate_dict_key
             from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers want other things of this module
@@ -131,18 +131,21 @@ class Workspace:
         return self._files[path]
 
     def existing(self, path: str) -> str | None:
-        """Give `path` if a file is there, normalised. What is not there yet may be made by a task and is asked anew."""
+        """Return `path` if a file is there, normalised.
+
+        What is not there yet may be made by a task and is asked anew.
+        """
         normalized = self._exists.get(path)
         if normalized is None and os.path.isfile(path):  # noqa: PTH113  # hot
             normalized = self._exists[path] = os.path.normpath(path)
         return normalized
 
     def first_existing(self, candidates: Iterable[str]) -> str | None:
-        """Give the first of the files that exists."""
+        """Return the first of the files that exists."""
         return next((normalized for path in candidates if (normalized := self.existing(path))), None)
 
     def render_name(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Give `value` with its templates rendered. Raises what the templating engine raises."""
+        """Return `value` with its templates rendered. Raises what the templating engine raises."""
         return self.services.render(value, variables) if is_template(value) else value
 
 
@@ -153,12 +156,12 @@ def _objections(node: Any) -> float:
 
 
 def is_template(value: Any) -> bool:
-    """Tell whether `value` is text with template syntax in it."""
+    """Whether `value` is text with template syntax in it."""
     return isinstance(value, str) and ("{{" in value or "{%" in value)
 
 
 def similar_file(path: str) -> str:
-    """Give a help text that names a file beside `path` with a similar name, empty where there is none."""
+    """Return a help text that names a file beside `path` with a similar name, empty where there is none."""
     directory, name = os.path.split(path)
     try:
         names = os.listdir(directory or ".")  # noqa: PTH208  # names alone

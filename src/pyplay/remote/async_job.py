@@ -24,7 +24,7 @@ def detach(job, folder, run, inputs):
     """Answer the call and go on as the watcher of a module; `run(*given)` is it. Never returns in the watcher.
 
     `job`: `jid`, `limit` (seconds, 0 for none), `dir` (None: ANSIBLE_ASYNC_DIR, else ~/.ansible_async). `folder` is
-    the call's own, which goes when the job ends. Gives the exit status for the call's child.
+    the call's own, which goes when the job ends. Returns the exit status for the call's child.
     """
     directory = job["dir"] or os.environ.get("ANSIBLE_ASYNC_DIR") or DIRECTORY
     path = os.path.join(os.path.expanduser(os.path.expandvars(directory)), os.path.basename(job["jid"]))
@@ -55,7 +55,7 @@ def detach(job, folder, run, inputs):
 
 
 def answer(result):
-    """Write the call's result; gives the exit status of its child."""
+    """Write the call's result; returns the exit status of its child."""
     sys.stdout.write(json_text.write(result))
     return 0
 
@@ -87,7 +87,7 @@ def watch(limit, file, status, folder, run, inputs):
 
 
 def wait(pid, limit):
-    """Give the status of the module, None if it takes longer than `limit` seconds."""
+    """Return the status of the module, None if it takes longer than `limit` seconds."""
     if not limit:
         return os.waitpid(pid, 0)[1]
     until, pause = time.monotonic() + limit, 0.01
@@ -108,13 +108,13 @@ def stop(pid):
 
 
 def contents(file):
-    """Give what was written into a file."""
+    """Return what was written into a file."""
     file.seek(0)
     return file.read().decode("utf-8", "backslashreplace")
 
 
 def outcome(ended, out, err):
-    """Give the result that the module wrote, or that it gave none. `ended` is its wait status."""
+    """Return the result that the module wrote, or that it gave none. `ended` is its wait status."""
     import json  # noqa: PLC0415  # of all that the module wrote, its result is looked for
 
     start = 0 if out.startswith("{") else out.find("\n{") + 1

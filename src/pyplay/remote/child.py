@@ -70,7 +70,7 @@ def enter(runner, pipes):
 
 
 def make_streams():
-    """Give the standard output and error of children. They stand for descriptors: the Runner makes them once."""
+    """Return the standard output and error of children. They stand for descriptors: the Runner makes them once."""
     return (
         io.TextIOWrapper(io.open(1, "wb", closefd=False), "utf-8", "surrogateescape"),  # stays open
         io.TextIOWrapper(
@@ -107,7 +107,7 @@ def leave(status):
 
 
 def exit_status(error):
-    """Give the exit status that SystemExit asks for; a text goes to standard error."""
+    """Return the exit status that SystemExit asks for; a text goes to standard error."""
     if error.code is None:
         return 0
     if isinstance(error.code, int):
@@ -131,7 +131,7 @@ def report(caller=__file__):
 
 
 def run_python(runner, call, module, pipes):
-    """Run compiled code as `__main__`; gives its exit status."""
+    """Run compiled code as `__main__`; returns its exit status."""
     sources = runner.sources
     sources.table = module.table
     if module.private:
@@ -164,7 +164,7 @@ def run_python(runner, call, module, pipes):
 
 
 def new_main(name, module, sources):
-    """Give an empty module for the main part of `module`."""
+    """Return an empty module for the main part of `module`."""
     main = type(sys)(name)
     main.__file__ = module.path
     main.__loader__ = sources
@@ -174,7 +174,7 @@ def new_main(name, module, sources):
 def prepare(module, sources):
     """Run, before the fork, the body of a module of ours: definitions and its guarded last lines, nothing else.
 
-    Gives the module object, None if its body did not come to its end. A child only calls `main` then.
+    Returns the module object, None if its body did not come to its end. A child only calls `main` then.
     """
     main = new_main("__prepared__", module, sources)
     try:
@@ -186,7 +186,7 @@ def prepare(module, sources):
 
 
 def blobs_of(call):
-    """Give the contents that came with the call, by name."""
+    """Return the contents that came with the call, by name."""
     at = call.header["args"]
     blobs = {}
     for name, size in call.header.get("blobs", ()):
@@ -196,7 +196,7 @@ def blobs_of(call):
 
 
 def as_file(data):
-    """Give a descriptor from which `data` can be read; nothing is left on a disk."""
+    """Return a descriptor from which `data` can be read; nothing is left on a disk."""
     if len(data) < 60000:  # what a pipe holds
         near, far = os.pipe()
         os.write(far, data)
@@ -261,7 +261,7 @@ def run_program(call, module, sources, pipes):
 
 
 def launcher(name, source, interpreters):
-    """Give the words that start a program's file, none for a binary.
+    """Return the words that start a program's file, none for a binary.
 
     The interpreter of the first line is started by name instead of the file, so that a directory mounted noexec does no
     harm. For Python it is the one that we run under, for others the one that `interpreters` names.
@@ -287,7 +287,7 @@ def write_file(path, data, mode):
 
 
 def as_member(path, digest, sources):
-    """Give name and content of a part in a zip; that of code has the head that Python expects of a compiled file."""
+    """Return name and content of a part in a zip; that of code has the head that Python expects of a compiled file."""
     data = sources.parts[digest]
     if digest not in sources.compiled:
         return path, data

@@ -16,7 +16,7 @@ GRACE = 5
 
 
 def kill_group(pid, number):
-    """Signal the process group that `pid` leads; gives whether there was one."""
+    """Signal the process group that `pid` leads; returns whether there was one."""
     try:
         os.killpg(pid, number)
     except OSError:
@@ -76,7 +76,7 @@ class Guard:
             os._exit(0)
 
     def note(self, pid, folder):
-        """Write a running call down; gives its slot, None if the table is full."""
+        """Write a running call down; returns its slot, None if the table is full."""
         if not self.free:
             return None
         slot = self.free.pop()
@@ -92,7 +92,7 @@ class Guard:
             self.free.append(slot)
 
     def noted(self):
-        """Give (process group, directory) of every call in the table."""
+        """Yield (process group, directory) of every call in the table."""
         for at in range(0, SLOT * SLOTS, SLOT):
             text = bytes(self.table[at : at + SLOT]).split(b"\0", 1)[0]
             if text:

@@ -40,7 +40,7 @@ class Hand:
         self.feed_fd = call.feed_fd
 
     def take(self, call, sources):
-        """Give the hand a call; gives whether that was possible. If not, it must be let go."""
+        """Give the hand a call; returns whether that was possible. If not, it must be let go."""
         header = {key: value for key, value in call.header.items() if key not in ("describe", "new")}
         news = None
         if header["module"] not in self.modules:
@@ -82,7 +82,7 @@ def become_hand(runner, call, pipes):
 
 
 def serve(runner, call, pipes):
-    """Run calls as long as each leaves this process as it was; gives the status of the last."""
+    """Run calls as long as each leaves this process as it was; returns the status of the last."""
     source, target = pipes[4][0], pipes[3][1]
     api = sys.modules[API]
     api.unwind()
@@ -147,7 +147,7 @@ def read(source, size):
 
 
 def state():
-    """Give what a call must leave as it found it."""
+    """Return what a call must leave as it found it."""
     mask = os.umask(0o77)
     os.umask(mask)
     free = os.dup(0)  # the lowest number that is not in use: a descriptor left open, or closed, changes it
@@ -169,7 +169,7 @@ def state():
 
 
 def memory():
-    """Give the bytes of memory that this process holds, 0 where the system does not tell."""
+    """Return the bytes of memory that this process holds, 0 where the system does not tell."""
     try:
         number = os.open("/proc/self/statm", os.O_RDONLY)
     except OSError:

@@ -49,14 +49,14 @@ WATCHED = (
 
 
 def frame(kind, call, header=None, body=b""):
-    """Give the bytes of one frame."""
+    """Return the bytes of one frame."""
     head = b"" if header is None else json_text.write(header).encode()
     sizes = b"".join([size.to_bytes(4, "big") for size in (call, len(head), len(body))])
     return b"".join((bytes((kind,)), sizes, head, body))
 
 
 def stamps(paths):
-    """Give what tells whether these files were changed or replaced."""
+    """Return what tells whether these files were changed or replaced."""
     current = []
     for path in paths:
         try:
@@ -145,7 +145,7 @@ class Pipe:
         return bool(data)
 
     def taken(self):
-        """Give what was held and hold it no longer."""
+        """Return what was held and hold it no longer."""
         data = b"".join(self.held)
         self.held, self.size = [], 0
         return data
@@ -257,7 +257,7 @@ class Runner:
         os.close(number)
 
     def descriptors(self):
-        """Give every descriptor of ours that a child must not keep."""
+        """Return every descriptor of ours that a child must not keep."""
         numbers = [self.guard.descriptor, self.wake[0], self.wake[1]]
         idle = [self.hand] if self.hand is not None and self.hand.call is None else []
         for call in list(self.calls.values()) + idle:
@@ -267,7 +267,7 @@ class Runner:
         return numbers
 
     def pause(self):
-        """Give how long the loop may sleep, in milliseconds."""
+        """Return how long the loop may sleep, in milliseconds."""
         times = [call.deadline for call in self.calls.values() if call.deadline is not None]
         if not self.ending:
             times.append(self.heard + self.options["heartbeat"])
@@ -400,7 +400,7 @@ class Runner:
     # -- modules ------------------------------------------------------------------------------------------------
 
     def learn(self, header, body):
-        """Keep the parts and the description that came with a call; gives what is left of the body."""
+        """Keep the parts and the description that came with a call; returns what is left of the body."""
         at = 0
         for digest, size, compiled in header.get("new", ()):
             self.sources.take(digest, zlib.decompress(body[at : at + size]), compiled)
@@ -474,7 +474,7 @@ class Runner:
         self.stopped.setdefault(lane, set()).add(group)
 
     def bars(self, call):
-        """Tell whether a call of another group than this one's has ended its lane."""
+        """Whether a call of another group than this one's has ended its lane."""
         return bool(self.stopped.get(call.lane, set()) - {call.group})
 
     def start(self, call):
@@ -621,7 +621,7 @@ class Runner:
 
 
 def reaped(pid):
-    """Give the status of a child that has exited, None while it runs."""
+    """Return the status of a child that has exited, None while it runs."""
     try:
         reaped_pid, status = os.waitpid(pid, os.WNOHANG)
     except OSError:
@@ -630,7 +630,7 @@ def reaped(pid):
 
 
 def unchanged(files):
-    """Tell whether no file of the controller that is a file of this host, too, has changed since it was read."""
+    """Whether no file of the controller that is a file of this host, too, has changed since it was read."""
     for path, *seen in files:
         try:
             status = os.stat(path)

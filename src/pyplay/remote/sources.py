@@ -31,7 +31,7 @@ class Sources:
             self.compiled.discard(digest)  # a part may come as code first, and as source with a module
 
     def find_spec(self, name, path=None, target=None):  # noqa: ARG002  # the protocol's argument
-        """Give the spec of a part of the module at hand, None for all else."""
+        """Return the spec of a part of the module at hand, None for all else."""
         entry = self.entry(name)
         if entry is None:
             return None
@@ -40,7 +40,7 @@ class Sources:
         return spec
 
     def entry(self, name):
-        """Give what is known of a part, None for all else."""
+        """Return what is known of a part, None for all else."""
         return self.table.get(name) or self.own.get(name)
 
     def create_module(self, spec):
@@ -53,7 +53,7 @@ class Sources:
             exec(self.code(entry[0], entry[1]), module.__dict__)  # this is an importer
 
     def code(self, digest, path):
-        """Give the compiled code of a part; it is compiled once, unless it came so."""
+        """Return the compiled code of a part; it is compiled once, unless it came so."""
         code = self.codes.get(digest)
         if code is None:
             data = self.parts[digest]
@@ -62,7 +62,7 @@ class Sources:
         return code
 
     def get_source(self, name):
-        """Give the text of a part, for the lines of a traceback; None where only its code came."""
+        """Return the text of a part, for the lines of a traceback; None where only its code came."""
         entry = self.entry(name)
         if entry is None or entry[0] in self.compiled:
             return None

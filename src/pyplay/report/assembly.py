@@ -22,7 +22,7 @@ _NO_BREAK = 1_000_000  # columns
 
 
 def look_of(settings: Settings, output: Output, *, check: bool) -> Look:
-    """Give the choices that the settings make; `check`: the run is in check mode."""
+    """Return the choices that the settings make; `check`: the run is in check mode."""
     form = ResultFormat(
         yaml=settings.callback_result_format == "yaml",
         pretty=settings.callback_format_pretty,
@@ -54,7 +54,7 @@ class Assembly:
     warn: Callable[[Diagnostic], None]
 
     def beside(self, shows: str) -> Assembly:
-        """Give what makes those that go with `shows`: on standard error where programs read the output of that."""
+        """Return what makes those that go with `shows`: on standard error where programs read the output of that."""
         output = self.output
         if shows not in FOR_PROGRAMS:
             return self
@@ -62,7 +62,7 @@ class Assembly:
         return replace(self, output=aside)
 
     def make(self, name: str) -> Reporter:
-        """Give the reporter `name`, one of `names.SHOWING` and `names.BESIDE`."""
+        """Return the reporter `name`, one of `names.SHOWING` and `names.BESIDE`."""
         return getattr(self, f"_{name}")()
 
     def _default(self, **changes: Any) -> Reporter:

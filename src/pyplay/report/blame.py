@@ -69,14 +69,14 @@ class Blame:
         return excerpt(origin_at(str(result.get("_ansible_origin") or self._path)), private=private)
 
     def _short(self, message: str) -> str:
-        """Give the lines of `message`, the first ones of a long one: the whole stands in the result."""
+        """Return the lines of `message`, the first ones of a long one: the whole stands in the result."""
         lines = message.split("\n")
         more = [f"({len(lines) - _LINES} more lines)"] if len(lines) > _LINES else []
         return "\n".join(self._safe(line.rstrip()) for line in [*lines[:_LINES], *more])
 
 
 def why(result: Mapping[str, Any]) -> str:
-    """Give why a result failed: the module's message does not say so where a condition decided, or could not."""
+    """Return why a result failed: the module's message does not say so where a condition decided, or could not."""
     if result.get("failed_when_result") is True:
         return "failed_when is true"
     for keyword in ("failed_when", "changed_when", "break_when"):

@@ -25,7 +25,7 @@ _NUMBERED = late_pattern(r"color(\d{1,3})|gr[ae]y(\d{1,2})|rgb([0-5])([0-5])([0-
 
 
 def palette(named: Mapping[str, str]) -> Mapping[str, str]:
-    """Give the palette in which `named` kinds of text have the colours of these names.
+    """Return the palette in which `named` kinds of text have the colours of these names.
 
     Names are those of Ansible's settings: `bright red`, `color9`, `gray3`, `rgb512`. What is no colour changes nothing.
     """
@@ -47,5 +47,5 @@ def _code(name: str) -> str:
 
 
 def paint(text: str, code: str) -> str:
-    """Give `text` in the colour that `code` is, line by line so that pagers keep it."""
+    """Return `text` in the colour that `code` is, line by line so that pagers keep it."""
     return "\n".join(f"\033[{code}m{line}\033[0m" if line else line for line in text.split("\n"))

@@ -22,7 +22,7 @@ def diff_text(
     context: int = 3,
     palette: Mapping[str, str] | None = None,
 ) -> str:
-    """Give the unified diff that a result's `diff` (one, or a list of them) describes, "" for nothing to show.
+    """Return the unified diff that a result's `diff` (one, or a list of them) describes, "" for nothing to show.
 
     `safe` makes what a host sent fit for where the text goes; `context` lines are shown around a difference; with a
     `palette` the lines are coloured.
@@ -80,12 +80,12 @@ def _unified(before: str, after: str, before_header: str, after_header: str, con
 
 
 def _lines(text: str) -> list[str]:
-    """Give the lines of `text` with their newlines: nothing else ends a line of a file."""
+    """Return the lines of `text` with their newlines: nothing else ends a line of a file."""
     return list(io.StringIO(text, newline="\n"))
 
 
 def _safe_line(line: str, safe: Callable[[str], str]) -> str:
-    """Give a line made fit; what stands before its newline is part of it, a carriage return, too."""
+    """Return a line made fit; what stands before its newline is part of it, a carriage return, too."""
     return safe(line.removesuffix("\n")) + "\n" if line.endswith("\n") else safe(line)
 
 

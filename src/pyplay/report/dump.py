@@ -16,7 +16,7 @@ _LONG = 4096  # bits; longer numbers are shown in hexadecimal, for Python refuse
 
 
 def dump(value: Any, *, indent: int | None = None, separators: tuple[str, str] | None = None) -> str:
-    """Give `value` as JSON with sorted keys; what JSON cannot hold is shown as text, times in ISO form."""
+    """Return `value` as JSON with sorted keys; what JSON cannot hold is shown as text, times in ISO form."""
     if indent and separators is None and type(value) is dict and value:
         flat = _flat(cast("dict[Any, Any]", value), " " * indent)
         if flat is not None:
@@ -35,7 +35,7 @@ def document(value: Any, *, indent: int | None = None, separators: tuple[str, st
 
 
 def _flat(value: dict[Any, Any], indent: str) -> str | None:
-    """Give a mapping of texts and flags over several lines, as most messages are; None for others.
+    """Return a mapping of texts and flags over several lines, as most messages are; None for others.
 
     The library writes such lines in Python, five times as slowly.
     """
@@ -47,7 +47,7 @@ def _flat(value: dict[Any, Any], indent: str) -> str | None:
 
 
 def writable(value: Any) -> Any:
-    """Give `value` as plain data that YAML can hold: keys that are text, values of types that it knows.
+    """Return `value` as plain data that YAML can hold: keys that are text, values of types that it knows.
 
     JSON knows them all but dates.
     """
@@ -63,5 +63,5 @@ def writable(value: Any) -> Any:
 
 
 def _text(value: object) -> str:
-    """Give a value that JSON does not know: of dates and times their ISO text, as ansible-core shows them."""
+    """Return a value that JSON does not know: of dates and times their ISO text, as ansible-core shows them."""
     return value.isoformat() if isinstance(value, date | time) else str(value)

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str]) -> str:
-    """Give `host`, or `host -> delegate(address)`, made fit by `safe` for where it goes."""
+    """Return `host`, or `host -> delegate(address)`, made fit by `safe` for where it goes."""
     delegate, address = result.delegate, result.delegate_address
     if not delegate or delegate == result.host or result.result.get("skipped"):
         return safe(result.host)
@@ -22,7 +22,7 @@ def host_and_delegate(result: ItemResult | TaskResult, safe: Callable[[str], str
 
 
 def item_label(item: ItemResult, safe: Callable[[str], str]) -> str:
-    """Give how a loop item is called, by its label, else by its value, made fit by `safe` for where it goes."""
+    """Return how a loop item is called, by its label, else by its value, made fit by `safe` for where it goes."""
     if item.private:
         return CENSORED_ITEM
     if item.label is not None:
@@ -44,5 +44,5 @@ def without_item(result: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def has_failed_items(result: Mapping[str, Any]) -> bool:
-    """Tell whether an item of a loop's result failed."""
+    """Whether an item of a loop's result failed."""
     return any(item.get("failed") for item in result.get("results") or ())

@@ -48,7 +48,7 @@ class Choice:
 
 
 def choose(stdout: str, enabled: Sequence[str]) -> Choice:
-    """Give the reporters that the names of callbacks, short or full, mean.
+    """Return the reporters that the names of callbacks, short or full, mean.
 
     One of those that go with another may be named for standard output, too: then nothing else is written there. What
     we do not have is a warning, and the run goes on with the rest.
@@ -89,6 +89,6 @@ def _ours(name: str, known: Collection[str]) -> str:
 
 
 def _short(name: str) -> str:
-    """Give the name without the collections that our reporters stand for; that of another one stays whole."""
+    """Return the name without the collections that our reporters stand for; that of another one stays whole."""
     home, _, short = name.strip().rpartition(".")
     return short if not home or home in _HOMES else name

@@ -41,11 +41,11 @@ class Output:
     core_form: bool = False
 
     def safe(self, text: str) -> str:
-        """Give `text`, which a host may have sent, as standard output may have it."""
+        """Return `text`, which a host may have sent, as standard output may have it."""
         return exact(text) if self.exact else printable(text)
 
     def safe_error(self, text: str) -> str:
-        """Give `text`, which a host may have sent, as standard error may have it."""
+        """Return `text`, which a host may have sent, as standard error may have it."""
         return exact(text) if self.exact_err else printable(text)
 
     def line(self, text: str, colour: str = "") -> None:
@@ -63,11 +63,11 @@ class Output:
         self.line(f"\n{banner(text, self.width)}")
 
     def painted(self, text: str, colour: str) -> str:
-        """Give `text` in the named colour, where standard output has colours."""
+        """Return `text` in the named colour, where standard output has colours."""
         return paint(text, self.palette[colour]) if colour and self.colour else text
 
     def diff(self, diff: Any) -> str:
-        """Give the text that shows a result's `diff`, "" for nothing to show."""
+        """Return the text that shows a result's `diff`, "" for nothing to show."""
         return diff_text(diff, self.safe, context=self.diff_context, palette=self.palette if self.colour else None)
 
 
@@ -88,5 +88,5 @@ class Flusher(Reporter):
 
 
 def banner(text: str, width: int = 79) -> str:
-    """Give a banner line: the text, filled up to one more than `width` columns with at least three stars."""
+    """Return a banner line: the text, filled up to one more than `width` columns with at least three stars."""
     return f"{text} {'*' * max(3, width - len(text))}"

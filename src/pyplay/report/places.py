@@ -10,7 +10,7 @@ with late_modules("pyplay.diagnostics.render"):
 
 
 def origin_at(path: str) -> Origin | None:
-    """Give the origin that `file:line:column` spells, None for no path."""
+    """Return the origin that `file:line:column` spells, None for no path."""
     file, _, rest = path.partition(":")
     parts = path.rsplit(":", 2)
     if len(parts) == 3 and parts[1].isdigit() and parts[2].isdigit():
@@ -19,12 +19,12 @@ def origin_at(path: str) -> Origin | None:
 
 
 def line_of(path: str) -> str:
-    """Give `file:line` of `file:line:column`."""
+    """Return `file:line` of `file:line:column`."""
     return path.rpartition(":")[0]
 
 
 def excerpt(origin: Origin | None, *, private: bool = False) -> str:
-    """Give the place and the line itself with a caret under it, "" where nothing is known.
+    """Return the place and the line itself with a caret under it, "" where nothing is known.
 
     The line of a `private` task may hold what no_log hides: it is left out.
     """

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 def recap_line(host: str, s: HostStats, output: Output) -> str:
-    """Give the recap's line of `host`."""
+    """Return the recap's line of `host`."""
     colour = "error" if s.failed or s.unreachable else "changed" if s.changed else "ok"
     counts = (("ok", s.ok, "ok"), ("changed", s.changed, "changed"), ("unreachable", s.unreachable, "unreachable"),
               ("failed", s.failed, "error"), ("skipped", s.skipped, "skip"), ("rescued", s.rescued, "ok"),
@@ -25,6 +25,6 @@ def recap_line(host: str, s: HostStats, output: Output) -> str:
 
 
 def custom_lines(custom: Mapping[str, Any], safe: Callable[[str], str]) -> Iterator[str]:
-    """Give a line per host with the values of set_stats, those of the run under `RUN`."""
+    """Yield a line per host with the values of set_stats, those of the run under `RUN`."""
     for name in sorted(custom):
         yield safe(f"\t{'RUN' if name == '_run' else name}: {dump(custom[name])}")

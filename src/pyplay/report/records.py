@@ -23,12 +23,12 @@ _OF_CALLBACKS = ("_ansible_verbose_always", "_ansible_verbose_override")
 
 
 def identifier(number: int) -> str:
-    """Give the id of the task or play `number`, unique within a run, in the form of a UUID."""
+    """Return the id of the task or play `number`, unique within a run, in the form of a UUID."""
     return f"00000000-0000-4000-8000-{number:012x}"
 
 
 def play_record(play: PlayStart, number: int, duration: Mapping[str, str]) -> dict[str, Any]:
-    """Give the record of a play, the run's `number`th."""
+    """Return the record of a play, the run's `number`th."""
     return {
         "duration": duration,
         "id": identifier(number),
@@ -38,7 +38,7 @@ def play_record(play: PlayStart, number: int, duration: Mapping[str, str]) -> di
 
 
 def task_record(task: TaskStart, duration: Mapping[str, str]) -> dict[str, Any]:
-    """Give the record of a task."""
+    """Return the record of a task."""
     return {"duration": duration, "id": identifier(task.id), "name": task.name, "path": line_of(task.path)}
 
 
@@ -100,7 +100,7 @@ def _kept(result: Mapping[str, Any], verbosity: int, *, private: bool) -> dict[s
 
 
 def stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:
-    """Give the figures of each host."""
+    """Return the figures of each host."""
     return {
         host: {
             "changed": s.changed,
@@ -116,7 +116,7 @@ def stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:
 
 
 def custom_records(custom: Mapping[str, Any], *, shown: bool) -> dict[str, Any]:
-    """Give what set_stats collected, per host and for the run, where the settings let it be `shown`."""
+    """Return what set_stats collected, per host and for the run, where the settings let it be `shown`."""
     if not shown:
         return {"custom_stats": {}, "global_custom_stats": {}}
     per_host = {host: values for host, values in custom.items() if host != "_run"}

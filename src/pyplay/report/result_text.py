@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 def result_text(
     result: Mapping[str, Any], action: str, form: ResultFormat, *, verbosity: int, pretty: bool | None = None
 ) -> str:
-    """Give what is shown of `result`, in the form that the settings say; what a host sent is in it as it came.
+    """Return what is shown of `result`, in the form that the settings say; what a host sent is in it as it came.
 
     `pretty` is whether JSON goes over several lines where the settings leave that open; None asks the result.
     """

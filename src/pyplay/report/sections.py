@@ -13,7 +13,7 @@ _TEXTS = ("stdout", "stderr", "msg", "module_stdout", "module_stderr", "exceptio
 
 
 def with_sections(shown: Mapping[str, Any], indent: int) -> str:
-    """Give `shown` as JSON without its outputs and message, and those below it, each under its name."""
+    """Return `shown` as JSON without its outputs and message, and those below it, each under its name."""
     hidden = {*_TEXTS, "stdout_lines", "stderr_lines"}
     rest = {key: value for key, value in shown.items() if key not in hidden}
     found = ((name, str(shown[name])) for name in _TEXTS if shown.get(name))

@@ -18,7 +18,7 @@ _HARMLESS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d") | {chr(c
 
 
 def clean(result: Mapping[str, Any], *, verbosity: int = 0, action: str = "") -> dict[str, Any]:
-    """Give what of `result` is shown: without internals, and without what only -vvv shows."""
+    """Return what of `result` is shown: without internals, and without what only -vvv shows."""
     shown = {key: value for key, value in result.items() if not str(key).startswith("_ansible_")}
     if verbosity < 3:
         shown.pop("invocation", None)
@@ -63,23 +63,23 @@ def censored(result: Mapping[str, Any], *, private: bool, looped: bool = False) 
 
 
 def is_gathered(result: Mapping[str, Any], action: str) -> bool:
-    """Tell whether `result` is what setup or gather_facts found: too many facts to be shown, at any verbosity."""
+    """Whether `result` is what setup or gather_facts found: too many facts to be shown, at any verbosity."""
     went_well = not any(result.get(state) for state in ("failed", "skipped", "unreachable"))
     return "censored" not in result and traits_of(action).shown == "facts" and went_well
 
 
 def is_debug(action: str) -> bool:
-    """Tell whether `action`, short or full, is the debug module, whose message is all that is shown."""
+    """Whether `action`, short or full, is the debug module, whose message is all that is shown."""
     return traits_of(action).shown == "message"
 
 
 def is_verbose(result: Mapping[str, Any]) -> bool:
-    """Tell whether a result is shown without -v, as the one of debug is."""
+    """Whether a result is shown without -v, as the one of debug is."""
     return bool(result.get("_ansible_verbose_always"))
 
 
 def printable(text: str) -> str:
-    """Give `text` with control characters escaped, so that a host cannot steer the terminal."""
+    """Return `text` with control characters escaped, so that a host cannot steer the terminal."""
     if text.isprintable():
         return text
     text = text.replace("\r\n", "\n")
@@ -87,7 +87,7 @@ def printable(text: str) -> str:
 
 
 def exact(text: str) -> str:
-    """Give `text` for a file or program: only line ends of other systems and what no encoding has are changed."""
+    """Return `text` for a file or program: only line ends of other systems and what no encoding has are changed."""
     if text.isprintable():
         return text
     text = text.replace("\r\n", "\n")
@@ -97,7 +97,7 @@ def exact(text: str) -> str:
 
 
 def _escape(code: int) -> str:
-    """Give the escape of a character; a byte that was no UTF-8 is carried as a surrogate and shown as the byte.
+    """Return the escape of a character; a byte that was no UTF-8 is carried as a surrogate and shown as the byte.
 
     Those that JSON leaves as they are (DEL and above) get escapes that JSON knows.
     """

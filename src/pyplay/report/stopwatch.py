@@ -21,7 +21,7 @@ class Stopwatch:
         self.seconds: dict[str, float] = {}
 
     def lap(self, key: str | None) -> tuple[float, float]:
-        """Let the time count for `key` from now on; gives the seconds since the last lap, and of all laps."""
+        """Let the time count for `key` from now on; returns the seconds since the last lap, and of all laps."""
         now = self._clock()
         passed = now - self._last
         if self._key is not None:
@@ -37,7 +37,7 @@ class Stopwatch:
 
 
 def time_line(passed: float, total: float, day_time: str = _DAY_TIME, width: int = 79) -> str:
-    """Give the line with the time of day, and the durations of the last task and of the run."""
+    """Return the line with the time of day, and the durations of the last task and of the run."""
     now = time.strftime(day_time)
     text = f"{now} ({_duration(passed)})       {_duration(total)}"
     return f"{text} {'*' * max(3, width - len(text) - 1)} "
@@ -50,6 +50,6 @@ def _duration(seconds: float) -> str:
 
 
 def ranked_line(name: str, seconds: float, width: int = 79) -> str:
-    """Give the line of one name in the list of durations."""
+    """Return the line of one name in the list of durations."""
     figure = f" {seconds:.02f}s"
     return f"{name} {'-' * max(3, width - len(name) - len(figure) - 1)}{figure}"

@@ -62,7 +62,7 @@ class Warner:
 
 
 def _deprecation(entry: Any, path: str) -> Diagnostic:
-    """Give a deprecation of the result of the task at `path`; what was met while rendering knows its own place."""
+    """Return a deprecation of the result of the task at `path`; what was met while rendering knows its own place."""
     fields: Mapping[str, Any] = cast("Mapping[str, Any]", entry) if isinstance(entry, dict) else {"msg": entry}
     return Diagnostic(
         str(fields.get("code") or "task-deprecation"),

@@ -19,7 +19,7 @@ _yaml: Any = yaml  # its stubs leave the types of dumping open
 
 
 def dump_yaml(value: Any, form: ResultFormat) -> str:
-    """Give `value` as indented YAML, after a newline.
+    """Return `value` as indented YAML, after a newline.
 
     Unless `pretty` is False, text of several lines stands as such, without blanks at the ends of its lines, which YAML
     could only show escaped, and lines that repeat an output are left out.
@@ -60,7 +60,7 @@ def _block_text(dumper: Any, text: str) -> yaml.Node:
 
 
 def _exact_text(dumper: Any, text: str) -> yaml.Node:
-    """Give text of several lines as such where YAML can show it so; else the emitter quotes it."""
+    """Return text of several lines as such where YAML can show it so; else the emitter quotes it."""
     return dumper.represent_scalar("tag:yaml.org,2002:str", _encodable(text), style="|" if "\n" in text else None)
 
 

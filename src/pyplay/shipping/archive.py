@@ -13,7 +13,7 @@ EPOCH = (1980, 1, 1, 0, 0, 0)  # the first moment a zip can name
 
 
 def make_zip(files: Iterable[tuple[str, bytes]]) -> bytes:
-    """Give a zip of these (path, content) pairs, ordered by path, without times or owners."""
+    """Return a zip of these (path, content) pairs, ordered by path, without times or owners."""
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w") as archive:
         for path, content in sorted(files):

@@ -221,7 +221,7 @@ class _Closure:
                 self._outside.add(owner)
 
     def early(self) -> list[str]:
-        """Give what the Runner may import before it forks: what the main source imports at once.
+        """Return what the Runner may import before it forks: what the main source imports at once.
 
         Parts that look for other libraries are left to the child, which alone has site-packages on its path: they
         would note for all times that there is no such library.
@@ -233,7 +233,7 @@ class _Closure:
         return [name for name in self._eager if name not in outside]
 
     def _names(self, name: str, member: str) -> list[str]:
-        """Give the modules that `from name import member` may mean: the member if it is one, and its package."""
+        """Return the modules that `from name import member` may mean: the member if it is one, and its package."""
         inner = f"{name}.{member}" if member and name else member or name
         if member and self._library.find(inner) is not None:
             return [inner]
@@ -261,13 +261,13 @@ def _file_name(file: ModuleFile) -> str:
 
 
 def _read_foreign(file: ModuleFile, source: bytes) -> tuple[Part, list[Import], dict[str, Any] | None]:
-    """Give the main part, the imports and the OPTIONS of a module of others. Raises SyntaxError, ValueError."""
+    """Return the main part, the imports and the OPTIONS of a module of others. Raises SyntaxError, ValueError."""
     tree = ast.parse(source)
     return Part.of("__main__", _file_name(file), source), find_imports(tree, file.package), find_options(tree)
 
 
 def _read_builtin(file: ModuleFile) -> tuple[Part, list[Import], dict[str, Any] | None]:
-    """Give the main part, the imports and the OPTIONS of a module of ours."""
+    """Return the main part, the imports and the OPTIONS of a module of ours."""
     main = Part.ours("__main__", _file_name(file), file.place)
     ready = main.ready
     assert ready is not None  # noqa: S101  # of ours
@@ -276,7 +276,7 @@ def _read_builtin(file: ModuleFile) -> tuple[Part, list[Import], dict[str, Any] 
 
 
 def _finished(module: BuiltModule) -> BuiltModule:
-    """Give the module with the digest of all that it is made of."""
+    """Return the module with the digest of all that it is made of."""
     words = [
         module.style,
         module.name,

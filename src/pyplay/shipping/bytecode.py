@@ -19,12 +19,12 @@ _NO_COLUMNS, _NO_PLACE, _LONGEST = 13, 15, 8
 
 
 def code_of(source: bytes, path: str) -> CodeType:
-    """Give the code of a source; its tracebacks name `path` and the lines of the source."""
+    """Return the code of a source; its tracebacks name `path` and the lines of the source."""
     return without_columns(compile(source, path, "exec", dont_inherit=True, optimize=0))
 
 
 def without_columns(code: CodeType) -> CodeType:
-    """Give code that knows its lines but not its columns, which are a third of what would travel.
+    """Return code that knows its lines but not its columns, which are a third of what would travel.
 
     Source: CPython, InternalDocs/code_objects.md (before 3.14 Objects/locations.md), "Source code locations".
     """
@@ -46,7 +46,7 @@ def without_columns(code: CodeType) -> CodeType:
 
 
 def _signed(number: int) -> bytes:
-    """Give a signed number in pieces of six bits, the lowest first, its sign in the first bit."""
+    """Return a signed number in pieces of six bits, the lowest first, its sign in the first bit."""
     rest = -number << 1 | 1 if number < 0 else number << 1
     signed = bytearray()
     while rest > 0x3F:

@@ -26,9 +26,9 @@ _SUM = 4
 
 
 def kept(source: str | PathLike[str], key: str, make: Callable[[], Any]) -> Any:
-    """Give what `make` gives: plain data that `marshal` knows. It is made once for each `key` of the file `source`.
+    """Return what `make` gives: plain data that `marshal` knows. It is made once for each `key` of the file `source`.
 
-    The key must tell all that the outcome depends on: the content of the file, and how it is worked on. Gives None,
+    The key must tell all that the outcome depends on: the content of the file, and how it is worked on. Returns None,
     and makes nothing, where nothing is kept and nothing can be: it would be made again by each process.
     """
     try:
@@ -62,7 +62,7 @@ def _is_trusted(status: os.stat_result, source: str | PathLike[str]) -> bool:
 
 
 def _may_write(directory: str) -> bool:
-    """Tell whether files can be put into a directory, which is made where it is not there yet."""
+    """Whether files can be put into a directory, which is made where it is not there yet."""
     with suppress(OSError):
         os.makedirs(directory, exist_ok=True)  # noqa: PTH103  # as above
     return os.access(directory, os.W_OK)

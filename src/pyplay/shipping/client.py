@@ -277,12 +277,12 @@ async def _retire(session: RunnerSession) -> None:
 
 
 def _may_share(module: BuiltModule, args: Mapping[str, Any], size: int) -> bool:
-    """Tell whether a call may run in a process that others have used: see `remote.hand`."""
+    """Whether a call may run in a process that others have used: see `remote.hand`."""
     return module.alone is not None and size <= SHARED and not any(args.get(name) for name in module.alone)
 
 
 def _plain_arguments(module: BuiltModule, args: Mapping[str, Any]) -> bytes:
-    """Give the content of the file of arguments where it is not the JSON of standard input, else b""."""
+    """Return the content of the file of arguments where it is not the JSON of standard input, else b""."""
     match module.style:
         case "key_value":
             return " ".join(f"{name}={shlex.quote(str(value))}" for name, value in args.items()).encode()

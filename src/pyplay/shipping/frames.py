@@ -49,7 +49,7 @@ class Frame:
 
 
 def encode_frame(kind: Kind, call: int, header: Mapping[str, Any] | None = None, body: bytes = b"") -> bytes:
-    """Give the bytes of a frame. Raises RunnerError if the other end would refuse its size."""
+    """Return the bytes of a frame. Raises RunnerError if the other end would refuse its size."""
     head = b"" if header is None else json.dumps(header).encode()
     if len(head) > MAX_HEADER or len(body) > MAX_BODY:
         raise RunnerError(f"arguments of {len(head) + len(body)} bytes are too large to be sent")

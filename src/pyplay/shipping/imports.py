@@ -35,12 +35,12 @@ class Import:
 
 
 def find_imports(tree: ast.Module, package: str = "") -> list[Import]:
-    """Give the imports of a parsed source in their order; `package` is what relative ones start from."""
+    """Return the imports of a parsed source in their order; `package` is what relative ones start from."""
     return list(_walk(tree, package, eager=True))
 
 
 def scan_imports(source: str, package: str = "") -> list[Import]:
-    """Give what `find_imports` gives, from the text alone: some forty times faster.
+    """Return what `find_imports` gives, from the text alone: some forty times faster.
 
     Only for sources of our own, which a test compares: no backslashes inside import statements, strings of several
     lines in three double quotes, no import in the body of a class.
@@ -61,12 +61,12 @@ def scan_imports(source: str, package: str = "") -> list[Import]:
 
 
 def _listed(text: str) -> list[str]:
-    """Give the names of `a, b as c`."""
+    """Return the names of `a, b as c`."""
     return [words.split()[0] for words in text.split(",") if words.strip()]
 
 
 def _inside_definition(source: str, at: int) -> bool:
-    """Tell whether the last line before `at` that is not indented opens a function."""
+    """Whether the last line before `at` that is not indented opens a function."""
     line = at
     while line > 0:
         line = source.rfind("\n", 0, line - 1) + 1
@@ -95,7 +95,7 @@ def _absolute(node: ast.ImportFrom, package: str) -> str:
 
 
 def _from(package: str, level: int, module: str) -> str:
-    """Give the absolute name of `module`, seen from `package` with `level` leading dots."""
+    """Return the absolute name of `module`, seen from `package` with `level` leading dots."""
     if not level:
         return module
     words = package.split(".")

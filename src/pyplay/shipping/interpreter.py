@@ -58,17 +58,17 @@ class Interpreter:
 
 
 def new_marker() -> str:
-    """Give a word that nothing on a host prints by itself."""
+    """Return a word that nothing on a host prints by itself."""
     return f"PYPLAY-{secrets.token_hex(8)}"
 
 
 def is_automatic(interpreter: str | None) -> bool:
-    """Tell whether the interpreter is to be searched for."""
+    """Whether the interpreter is to be searched for."""
     return interpreter is None or interpreter.strip() in AUTOMATIC
 
 
 def interpreter_command(interpreter: str | None, marker: str, candidates: Sequence[str] = CANDIDATES) -> list[str]:
-    """Give the words that start a Runner: a search, or the interpreter that was named (it may have arguments).
+    """Return the words that start a Runner: a search, or the interpreter that was named (it may have arguments).
 
     `candidates` are searched in their order; each must be a `is_candidate`.
     """
@@ -87,7 +87,7 @@ def _with_resort(candidates: Sequence[str]) -> list[str]:
 
 
 def is_candidate(name: str) -> bool:
-    """Tell whether `name` can stand in a search: a path or a program's name that every shell takes as it is."""
+    """Whether `name` can stand in a search: a path or a program's name that every shell takes as it is."""
     return _PLAIN.fullmatch(name) is not None
 
 
@@ -113,7 +113,7 @@ def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = 
 
 
 def no_python(candidates: Sequence[str] = CANDIDATES) -> str:
-    """Give what to say when a host has no Python that we can use."""
+    """Return what to say when a host has no Python that we can use."""
     return (
         "no usable Python on the host (3.6 or newer is needed; tried "
         f"{', '.join(_with_resort(candidates))}). "
@@ -142,7 +142,7 @@ def explain_no_process(said: str) -> str:
 
 
 def explain_refused(status: int, said: str) -> str:
-    """Give what to say when a login runs something else than it is told."""
+    """Return what to say when a login runs something else than it is told."""
     tail = f": {said}" if said else ""
     return (
         "this login does not run what it is told: its shell (nologin?) or a forced command "
@@ -151,7 +151,7 @@ def explain_refused(status: int, said: str) -> str:
 
 
 def explain_end(interpreter: str | None, status: int | None, said: str) -> str:
-    """Give what to say when a Python ended before it became a Runner."""
+    """Return what to say when a Python ended before it became a Runner."""
     name = interpreter or "Python"
     if status == TOO_OLD or (status == 2 and "nknown option" in said):
         return f"{name} is older than 3.6; name a newer one with ansible_python_interpreter"

@@ -42,7 +42,7 @@ def find_style(path: str | Path, source: bytes) -> Style:
 
 
 def named_interpreter(source: bytes) -> str:
-    """Give the program that the first line of `source` names, without its directory and `env`; empty for none."""
+    """Return the program that the first line of `source` names, without its directory and `env`; empty for none."""
     if not source.startswith(b"#!"):
         return ""
     words = source.split(b"\n", 1)[0][2:].decode("utf-8", "replace").split()
@@ -51,7 +51,7 @@ def named_interpreter(source: bytes) -> str:
 
 
 def find_options(tree: ast.Module) -> dict[str, Any] | None:
-    """Give the literal `OPTIONS` of a module, None if it has none that can be read without running it."""
+    """Return the literal `OPTIONS` of a module, None if it has none that can be read without running it."""
     import ast  # noqa: PLC0415  # who has a tree has loaded it; who looks at text alone needs none
 
     for node in tree.body:

@@ -43,12 +43,12 @@ class Part:
 
     @classmethod
     def of(cls, name: str, path: str, source: bytes, *, package: bool = False) -> Part:
-        """Give the part of this source."""
+        """Return the part of this source."""
         return cls(name, path, package, source, sha256(source).hexdigest()[:32], zlib.compress(source, 9))
 
     @classmethod
     def ours(cls, name: str, path: str, file: str, *, package: bool = False) -> Part:
-        """Give the part of a file of ours: what travels has no docstrings, which would be a quarter of it."""
+        """Return the part of a file of ours: what travels has no docstrings, which would be a quarter of it."""
         source = _content(file)
         digest = sha256(source).hexdigest()[:32]
         ready = prepared(file, source, digest, path, name if package else name.rpartition(".")[0])
@@ -77,13 +77,13 @@ class PartLibrary:
         self._imports: dict[str, list[Import]] = {}
 
     def find(self, name: str) -> Part | None:
-        """Give the part that module `name` names, None if it is not one of ours."""
+        """Return the part that module `name` names, None if it is not one of ours."""
         if name not in self._found:
             self._found[name] = self._read(name)
         return self._found[name]
 
     def imports(self, part: Part) -> list[Import]:
-        """Give what a part imports, read once. Raises SyntaxError, ValueError."""
+        """Return what a part imports, read once. Raises SyntaxError, ValueError."""
         imports = self._imports.get(part.name)
         if imports is None:
             if part.ready is not None:
@@ -95,7 +95,7 @@ class PartLibrary:
         return imports
 
     def extended(self, packages: Mapping[str, Sequence[str | PathLike[str]]]) -> PartLibrary:
-        """Give a library that looks into these directories first."""
+        """Return a library that looks into these directories first."""
         merged = {
             prefix: [*packages.get(prefix, ()), *self._packages.get(prefix, ())]
             for prefix in {**self._packages, **packages}
@@ -119,12 +119,12 @@ class PartLibrary:
 
 
 def empty_package(name: str) -> Part:
-    """Give an empty package of this name."""
+    """Return an empty package of this name."""
     return Part.of(name, name.replace(".", "/") + "/__init__.py", b"", package=True)
 
 
 def _read_collection(collections: Collections, name: str) -> Part | None:
-    """Give the part for the module `ansible_collections.…`; directories without `__init__.py` are packages, too."""
+    """Return the part for the module `ansible_collections.…`; directories without `__init__.py` are packages, too."""
     words = name.split(".")
     if len(words) < 3:
         return empty_package(name)
@@ -139,7 +139,7 @@ def _read_collection(collections: Collections, name: str) -> Part | None:
 
 
 def _redirected(collection: Collection, name: str, inner: Sequence[str]) -> Part | None:
-    """Give a part that stands for the one to which the collection's routes send an import of `module_utils`."""
+    """Return a part that stands for the one to which the collection's routes send an import of `module_utils`."""
     if tuple(inner[:2]) != ("plugins", "module_utils"):
         return None
     target = collection.route("module_utils", ".".join(inner[2:])).redirect

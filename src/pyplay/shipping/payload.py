@@ -31,7 +31,7 @@ OLD_MARSHAL = 4  # what Python 3.6 reads
 
 @cache
 def runner_payload(*, compiled: bool = False) -> bytes:
-    """Give the bytes for standard input of `bootstrap`: eight hexadecimal digits of length, the packed Runner.
+    """Return the bytes for standard input of `bootstrap`: eight hexadecimal digits of length, the packed Runner.
 
     `compiled`: not as source, but as code, if there is any, for a Python that has our bytecode.
     """
@@ -55,7 +55,7 @@ def _code_of(first: bytes, sources: dict[str, bytes]) -> bytes:
 
 
 def _table(sources: dict[str, bytes], parts: dict[str, tuple[bytes, bool]]) -> dict[str, Any]:
-    """Give what `remote.sources` is given, from what travels of each path."""
+    """Return what `remote.sources` is given, from what travels of each path."""
     table: dict[str, Any] = {}
     for path, data in {**dict.fromkeys(EMPTY, (b"", False)), **parts}.items():
         package = path.endswith(INIT)

@@ -39,14 +39,14 @@ class Prepared:
 
 
 def lean(source: bytes) -> bytes:
-    """Give source without docstrings and comment lines, every other line where it was."""
+    """Return source without docstrings and comment lines, every other line where it was."""
     return _WORDS.sub(
         lambda match: (match[1] or b"") + b'""' * (match[1] is not None) + b"\n" * match[0].count(b"\n"), source
     )
 
 
 def prepared(file: str, source: bytes, digest: str, path: str, package: str) -> Prepared:
-    """Give what is known of `file`, whose content is `source`; it travels as `path` and is imported in `package`.
+    """Return what is known of `file`, whose content is `source`; it travels as `path` and is imported in `package`.
 
     It has no code where that would have to be made again by each process: it would cost what it gains.
     """

@@ -31,7 +31,7 @@ class CallResult:
 
 
 def parse_result(call: CallResult) -> dict[str, Any]:
-    """Give the JSON object that a module wrote, or a failed result that shows what it wrote instead.
+    """Return the JSON object that a module wrote, or a failed result that shows what it wrote instead.
 
     Text around the object (a profile's greeting, a deprecation notice) is skipped and told as a warning. What counts is
     the object: a status other than 0, of which it says nothing, is told as a warning as well.
@@ -139,7 +139,7 @@ def _too_deep(result: dict[str, Any], text: str) -> bool:
 
 
 def _next_start(text: str, at: int) -> int:
-    """Give where the next line that starts with a brace begins, -1 if none does."""
+    """Return where the next line that starts with a brace begins, -1 if none does."""
     position = text.find("\n{", at)
     return position + 1 if position >= 0 else -1
 
@@ -170,7 +170,7 @@ def _reason(rc: int, error: str) -> str:
 
 
 def _crash(line: str) -> str:
-    """Give the last line of a traceback with what was said first, its class behind it."""
+    """Return the last line of a traceback with what was said first, its class behind it."""
     kind, colon, said = line.partition(": ")
     return f"{said} ({kind})" if colon else line
 

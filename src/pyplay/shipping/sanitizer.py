@@ -17,7 +17,7 @@ _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 
 
 def checked(result: dict[str, Any]) -> dict[str, Any]:
-    """Give `result`, changed in place: without private keys, `diff`, `warnings`, `deprecations` of their own shape.
+    """Return `result`, changed in place: without private keys, `diff`, `warnings`, `deprecations` of their own shape.
 
     Empty ones are left out, as in core; what is no list of notices is warned of.
     """
@@ -47,7 +47,7 @@ def checked(result: dict[str, Any]) -> dict[str, Any]:
 
 
 def _diff(value: Any) -> Any:
-    """Give one diff or a list of them, None for what is none."""
+    """Return one diff or a list of them, None for what is none."""
     if isinstance(value, dict):
         return value  # pyright: ignore[reportUnknownVariableType]  # JSON
     if not isinstance(value, list):
@@ -73,7 +73,7 @@ def _few(entries: list[Any], kind: str) -> list[Any]:
 
 
 def _notice(entry: Any) -> Any:
-    """Give a deprecation without what only the controller may say: where it stands, which line is then shown."""
+    """Return a deprecation without what only the controller may say: where it stands, which line is then shown."""
     if not isinstance(entry, dict):
         return str(entry)
     return {key: value for key, value in entry.items() if key not in ("code", "origin", "help")}  # pyright: ignore[reportUnknownVariableType]  # JSON

@@ -93,7 +93,7 @@ class Canonical:
 
 
 def builtin_directory() -> Path:
-    """Give the directory of the built-in modules: inside the installed package, else beside the source tree."""
+    """Return the directory of the built-in modules: inside the installed package, else beside the source tree."""
     from pathlib import Path  # noqa: PLC0415  # see ModuleFile.path
 
     return Path(_builtin_place())
@@ -147,7 +147,7 @@ class ModuleSearch:
         self._roles[os.path.normpath(directory)] = None
 
     def find(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> ModuleFile:
-        """Give the file of module `name`; `roles` are directories of roles whose `library` comes first.
+        """Return the file of module `name`; `roles` are directories of roles whose `library` comes first.
 
         `collections` are searched for bare names. Raises PlaybookError: `unknown-module` with what would mend it,
         `ambiguous-module`, `removed-plugin`.
@@ -171,7 +171,7 @@ class ModuleSearch:
         return file
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> Canonical:
-        """Give the full name of the module or action that a task calls `name`. Raises PlaybookError, as `find`."""
+        """Return the full name of the module or action that a task calls `name`. Raises PlaybookError, as `find`."""
         key = (name, tuple(roles), tuple(collections))
         canonical = self._canonical.get(key)
         if canonical is None:
@@ -179,7 +179,7 @@ class ModuleSearch:
         return canonical
 
     def in_group(self, name: str, group: str) -> bool:
-        """Tell whether the module of the full name `name` is in the action group `group` of module_defaults.
+        """Whether the module of the full name `name` is in the action group `group` of module_defaults.
 
         Raises PlaybookError (`unknown-group`) if there is no such group.
         """
@@ -214,7 +214,7 @@ class ModuleSearch:
         return _canonical(self.find(name, roles=roles, collections=collections), ours)
 
     def _own(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
-        """Give the user's or the built-in module of this name."""
+        """Return the user's or the built-in module of this name."""
         if not name.startswith(BUILTIN_PREFIX):
             homes = [*roles, *self._beside]
             for folder in [*(os.path.join(home, "library") for home in homes), *self._after]:  # noqa: PTH118  # plain text
@@ -236,7 +236,7 @@ class ModuleSearch:
         return self._built_in(bare)
 
     def _half(self, homes: Sequence[str], bare: str) -> str:
-        """Give the user's own action plugin of this name, beside the playbooks or in roles."""
+        """Return the user's own action plugin of this name, beside the playbooks or in roles."""
         candidates = (self._list(os.path.join(home, "action_plugins")).get(bare) for home in homes)  # noqa: PTH118  # plain text
         return next(filter(None, candidates), "")
 
@@ -245,7 +245,7 @@ class ModuleSearch:
         return None if path is None else ModuleFile(bare, path, builtin=True)
 
     def _in_collection(self, name: str) -> ModuleFile | None:
-        """Give the file of the module of this full name, behind all redirects, None if its collection has none."""
+        """Return the file of the module of this full name, behind all redirects, None if its collection has none."""
         if name.startswith(POSIX_PREFIX) and (ours := self._built_in(name.removeprefix(POSIX_PREFIX))):
             return ours
         resolved = self.collections.resolve("modules", name)
@@ -268,7 +268,7 @@ class ModuleSearch:
         )
 
     def _elsewhere(self, bare: str) -> ModuleFile | None:
-        """Give the module that is neither the user's nor built in: where it is known to be, or in one collection."""
+        """Return the module that is neither the user's nor built in: where it is known to be, or in one collection."""
         known = full_name("modules", bare)
         if known and (file := self._in_collection(known)):
             return file
@@ -281,7 +281,7 @@ class ModuleSearch:
         return self._in_collection(holders[0]) if holders else None
 
     def names(self, roles: Sequence[str] = ()) -> Iterable[str]:
-        """Give every bare name that `find` knows."""
+        """Return every bare name that `find` knows."""
         folders = [os.path.join(home, "library") for home in (*roles, *self._beside)]  # noqa: PTH118  # plain text
         return sorted({name for folder in [*folders, *self._after, self._builtin] for name in self._list(folder)})
 
@@ -293,7 +293,7 @@ class ModuleSearch:
         return PlaybookError.of("unknown-module", f"there is no module `{name}`", help=mend)
 
     def _not_in_collection(self, name: str) -> PlaybookError:
-        """Give the error for a full name: its collection is not installed, or has no such module."""
+        """Return the error for a full name: its collection is not installed, or has no such module."""
         parts = split_name(name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts is None or collection is None:
@@ -310,19 +310,19 @@ class ModuleSearch:
 
 
 def _places(collections: Sequence[str]) -> Sequence[str]:
-    """Give where a bare name is searched: in `collections`, then among the user's and built-in ones."""
+    """Return where a bare name is searched: in `collections`, then among the user's and built-in ones."""
     return collections if any(place in CORE_COLLECTIONS for place in collections) else (*collections, LEGACY_COLLECTION)
 
 
 def _canonical(file: ModuleFile, ours: str) -> Canonical:
-    """Give the full name of a module's file; `ours` is the name of what is built in, or the user's own."""
+    """Return the full name of a module's file; `ours` is the name of what is built in, or the user's own."""
     if file.builtin:
         return Canonical(resolve_action(file.name), file.notices)
     return Canonical(file.name if split_name(file.name) else ours, file.notices)
 
 
 def needs_action(name: str, half: str) -> PlaybookError:
-    """Give the error of reaching a module whose other half, an action plugin, we cannot run."""
+    """Return the error of reaching a module whose other half, an action plugin, we cannot run."""
     return PlaybookError.of(
         "needs-action-plugin", f"'{name}' needs the action plugin {half}: pyplay runs none of others",
         help=network_hint(name) or "use another module for it, or 'when' to leave the task out",
@@ -330,7 +330,7 @@ def needs_action(name: str, half: str) -> PlaybookError:
 
 
 def _listed(folder: str) -> dict[str, str]:
-    """Give the modules of a directory by name; `X.py` wins over other files of that name."""
+    """Return the modules of a directory by name; `X.py` wins over other files of that name."""
     paths: dict[str, str] = {}
     if not is_dir(folder):
         return paths

@@ -200,7 +200,7 @@ class RunnerSession:
         self._process.write(data)
 
     def _call_frame(self, number: int, request: ModuleCall, call: _Call, options: Mapping[str, Any]) -> bytes:
-        """Give the frame of a call; with it go the module's parts that this Runner has not got yet."""
+        """Return the frame of a call; with it go the module's parts that this Runner has not got yet."""
         module, args, plain = request.module, request.args, request.plain
         header: dict[str, Any] = {"module": module.digest, "args": len(args), **options}
         body: list[bytes] = []
@@ -226,7 +226,7 @@ class RunnerSession:
         return encode_frame(Kind.CALL, number, header, b"".join(body))
 
     def _along(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
-        """Give the contents that ride with the call: small ones, while modules do ask for what they are offered.
+        """Return the contents that ride with the call: small ones, while modules do ask for what they are offered.
 
         A run that changes things saves a round trip per file; one that changes nothing sends no content. A job gets
         everything, since it outlives the channel.
@@ -414,7 +414,7 @@ def _unasked(frame: Frame) -> RunnerError:
 
 
 async def _pieces(blob: Blob) -> AsyncIterator[bytes]:
-    """Give a content in pieces; files are never held whole."""
+    """Yield a content in pieces; files are never held whole."""
     if isinstance(blob, bytes):
         for at in range(0, len(blob), PIECE):
             yield blob[at : at + PIECE]

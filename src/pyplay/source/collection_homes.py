@@ -32,13 +32,13 @@ def _homes(kind: str) -> dict[str, str]:
 
 
 def full_name(kind: str, name: str) -> str | None:
-    """Give the full name of the well known plugin of `kind` (modules, filter, …) `name`, None if there is none."""
+    """Return the full name of the well known plugin of `kind` (modules, filter, …) `name`, None if there is none."""
     home = _homes(kind).get(name)
     return None if home is None else f"{home}.{name}"
 
 
 def install_hint(name: str) -> str:
-    """Give the help text for something of the full name `name` whose collection is not installed."""
+    """Return the help text for something of the full name `name` whose collection is not installed."""
     collection = ".".join(name.split(".")[:2])
     return network_hint(name) or f"install the collection {collection}: pyplay install {collection}"
 
@@ -58,7 +58,7 @@ def network_hint(name: str) -> str:
 
 
 def home_hint(kind: str, name: str) -> str:
-    """Give the help text for a plugin of `kind` that was not found: its collection, empty where that is not known."""
+    """Return the help text for a plugin of `kind` that was not found: its collection, empty where that is not known."""
     known = name if name.count(".") >= 2 else full_name(kind, name)
     if not known or known.startswith(BUILTIN_PREFIX):
         return ""

@@ -86,11 +86,11 @@ class Collection:
         self._listed: dict[str, dict[str, str]] = {}
 
     def directory(self, kind: str) -> str:
-        """Give the directory of `roles`, `playbooks`, `tasks`, `modules`, or of plugins of any other kind."""
+        """Return the directory of `roles`, `playbooks`, `tasks`, `modules`, or of plugins of any other kind."""
         return os.path.join(self.path, _DIRECTORIES.get(kind) or f"plugins/{kind}")
 
     def plugins(self, kind: str) -> Mapping[str, str]:
-        """Give the files of plugins or modules of `kind` by name; those in subdirectories as `sub.name`.
+        """Return the files of plugins or modules of `kind` by name; those in subdirectories as `sub.name`.
 
         `X.py` goes before other files of that name; documents beside plugins (`X.yml`) are none.
         """
@@ -137,7 +137,7 @@ class Collection:
         )
 
     def route(self, kind: str, name: str) -> Route:
-        """Give what the collection says of its plugin `name` of `kind`."""
+        """Return what the collection says of its plugin `name` of `kind`."""
         table = _under(_under(self.runtime, "plugin_routing"), kind)
         entry = _under(table, name)
         if not entry:
@@ -155,7 +155,7 @@ class Collection:
         return {group: frozenset(names) for group, (names, _) in self._groups.items()}
 
     def extended_groups(self, group: str) -> tuple[str, ...]:
-        """Give the full names of the groups whose members belong to `group`, too."""
+        """Return the full names of the groups whose members belong to `group`, too."""
         return self._groups.get(group, ((), ()))[1]
 
     @cached_property
@@ -205,7 +205,7 @@ class Collections:
         directories: Iterable[str] = (),
         on_warning: Callable[[Diagnostic], None] | None = None,
     ) -> Collections:
-        """Give the collections beside `directories` (those of playbooks), then those where the settings say."""
+        """Return the collections beside `directories` (those of playbooks), then those where the settings say."""
         on_sys_path = [path for path in sys.path if path and settings.collections_scan_sys_path]
         collections = cls(
             map(_root, (*settings.collections_path, *on_sys_path)),
@@ -229,7 +229,7 @@ class Collections:
         self._installed = None
 
     def find(self, name: str) -> Collection | None:
-        """Give the collection `namespace.name`, None if it is not installed.
+        """Return the collection `namespace.name`, None if it is not installed.
 
         Raises PlaybookError for one that is for another ansible-core, if the settings make that an error.
         """
@@ -258,7 +258,7 @@ class Collections:
         return self._known[name]
 
     def installed(self) -> Mapping[str, Collection]:
-        """Give all collections by name; the first one of a name."""
+        """Return all collections by name; the first one of a name."""
         if self._installed is None:
             names = {name for root in self.roots for name in _names(root)}
             by_name = {name: self._look_up(name) for name in sorted(names)}
@@ -266,7 +266,7 @@ class Collections:
         return self._installed
 
     def holders(self, kind: str, name: str) -> list[str]:
-        """Give the full names of the plugins of `kind` called `name`, in whichever collections they are."""
+        """Return the full names of the plugins of `kind` called `name`, in whichever collections they are."""
         return [f"{each.name}.{name}" for each in self.installed().values() if name in each.plugins(kind)]
 
     def resolve(self, kind: str, name: str) -> Found | None:
@@ -300,7 +300,7 @@ class Collections:
         raise PlaybookError.of("plugin-circle", f"the collections' routes lead '{name}' in a circle")
 
     def group_members(self, group: str) -> frozenset[str] | None:
-        """Give the full names of all modules in the action group `namespace.name.group`, None if there is none."""
+        """Return the full names of all modules in the action group `namespace.name.group`, None if there is none."""
         members: set[str] = set()
         wanted, seen = [group], {group}
         while wanted:
@@ -318,7 +318,7 @@ class Collections:
 
 
 def split_name(name: str) -> tuple[str, str] | None:
-    """Give collection and rest of a full name such as `community.general.ufw`, None for other names."""
+    """Return collection and rest of a full name such as `community.general.ufw`, None for other names."""
     parts = name.split(".")
     if len(parts) < 3 or not all(part.isidentifier() for part in parts):
         return None
@@ -326,7 +326,7 @@ def split_name(name: str) -> tuple[str, str] | None:
 
 
 def owner_of(path: str) -> str | None:
-    """Give the name of the collection that the file at `path` belongs to, None if it is in none."""
+    """Return the name of the collection that the file at `path` belongs to, None if it is in none."""
     parts = path.replace(os.sep, "/").split("/")
     at = next((index for index, part in enumerate(parts) if part == HOME), None)
     if at is None or len(parts) < at + 4:
@@ -375,7 +375,7 @@ def _under(mapping: Any, key: str) -> Mapping[str, Any]:
 
 
 def _notice(entry: Any, what: str) -> str:
-    """Give the rest of the sentence about a plugin that was, or will be, removed."""
+    """Return the rest of the sentence about a plugin that was, or will be, removed."""
     if not is_map(entry):
         return what
     version, date = entry.get("removal_version"), entry.get("removal_date")

@@ -95,7 +95,7 @@ def _is_ours(status: os.stat_result) -> bool:
 
 
 def _plain(value: Any) -> Any:
-    """Give a value of a file without the marks that ansible-core puts around it."""
+    """Return a value of a file without the marks that ansible-core puts around it."""
     if is_map(value):
         if _VALUE in value and str(value.get(_TYPE, "")).startswith("_AnsibleTagged"):
             return _plain(value[_VALUE])
@@ -104,5 +104,5 @@ def _plain(value: Any) -> Any:
 
 
 def _simple(value: Any) -> Any:
-    """Give what JSON can hold for a value that it cannot."""
+    """Return what JSON can hold for a value that it cannot."""
     return list(value) if isinstance(value, (tuple, set, frozenset)) else str(value)  # pyright: ignore[reportUnknownArgumentType, reportUnknownVariableType]  # any

@@ -11,17 +11,17 @@ if TYPE_CHECKING:
 
 
 def exists(path: str | Path) -> bool:
-    """Tell whether there is anything at `path`. Unlike Path.exists, never raises OSError."""
+    """Whether there is anything at `path`. Unlike Path.exists, never raises OSError."""
     return os.path.exists(path)  # noqa: PTH110  # see above
 
 
 def is_file(path: str | Path) -> bool:
-    """Tell whether `path` is a file, or a link to one. Unlike Path.is_file, never raises OSError."""
+    """Whether `path` is a file, or a link to one. Unlike Path.is_file, never raises OSError."""
     return os.path.isfile(path)  # noqa: PTH113  # see above
 
 
 def can_be_read(path: str | Path) -> bool:
-    """Tell whether `path` is a file, or a pipe, as the shell's `<(…)` and /dev/stdin may be. Never raises OSError."""
+    """Whether `path` is a file, or a pipe, as the shell's `<(…)` and /dev/stdin may be. Never raises OSError."""
     try:
         mode = os.stat(path).st_mode  # noqa: PTH116  # see above
     except (OSError, ValueError):
@@ -30,18 +30,18 @@ def can_be_read(path: str | Path) -> bool:
 
 
 def is_dir(path: str | Path) -> bool:
-    """Tell whether `path` is a directory, or a link to one. Unlike Path.is_dir, never raises OSError."""
+    """Whether `path` is a directory, or a link to one. Unlike Path.is_dir, never raises OSError."""
     return os.path.isdir(path)  # noqa: PTH112  # see above
 
 
 def suffix(path: str | Path) -> str:
-    """Give the extension of `path` with its dot, "" where there is none; without `pathlib`, which takes 3 ms."""
+    """Return the extension of `path` with its dot, "" where there is none; without `pathlib`, which takes 3 ms."""
     extension = os.path.splitext(path)[1]  # noqa: PTH122  # as above
     return "" if extension == "." else extension
 
 
 def is_socket(path: str | Path) -> bool:
-    """Tell whether `path` is a socket. Unlike Path.is_socket, never raises OSError."""
+    """Whether `path` is a socket. Unlike Path.is_socket, never raises OSError."""
     try:
         return stat.S_ISSOCK(os.stat(path).st_mode)  # noqa: PTH116  # as above
     except (OSError, ValueError):

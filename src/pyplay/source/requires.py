@@ -27,7 +27,7 @@ _COMPARE: dict[str, Callable[[_Key, _Key], bool]] = {
 
 
 def requirement(runtime: str) -> str:
-    """Give the value of `requires_ansible` in the text of a `meta/runtime.yml`, "" where it has none.
+    """Return the value of `requires_ansible` in the text of a `meta/runtime.yml`, "" where it has none.
 
     The line alone is read: the rest of the file may be thousands of lines that a run does not need.
     """
@@ -36,7 +36,7 @@ def requirement(runtime: str) -> str:
 
 
 def fits(requirement: str, version: str = COMPATIBLE) -> bool:
-    """Tell whether `version` meets every clause of `requirement`. Raises ValueError for what is no such text."""
+    """Whether `version` meets every clause of `requirement`. Raises ValueError for what is no such text."""
     return all(_holds(clause.strip(), version) for clause in requirement.split(",") if clause.strip())
 
 

@@ -21,7 +21,7 @@ COMMON: dict[str, str] = dict.fromkeys(("true", "false", "yes", "no"), _PREFIX +
 
 
 def tag_of(text: str) -> str | None:
-    """Give the tag that the plain scalar `text` resolves to, None for text."""
+    """Return the tag that the plain scalar `text` resolves to, None for text."""
     if text in COMMON:
         return COMMON[text]
     for tag, pattern in _TABLE.get(text[:1], ()):
@@ -38,7 +38,10 @@ class ScalarReader:
         self._seen: dict[tuple[str, str], Any] = {}
 
     def value(self, tag: str, text: str) -> Any:
-        """Give the value of the scalar `text` with the full tag `tag`. Raises ValueError for text that does not fit."""
+        """Return the value of the scalar `text` with the full tag `tag`.
+
+        Raises ValueError for text that does not fit.
+        """
         key = (tag, text)
         if key not in self._seen:
             self._seen[key] = self._construct(tag, text)

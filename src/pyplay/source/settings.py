@@ -1162,12 +1162,12 @@ class Settings:
         raise AttributeError(f"settings are read-only: {name}")
 
     def changed(self, **values: Any) -> Settings:
-        """Give these settings with other values for some."""
+        """Return these settings with other values for some."""
         return Settings(**{**self.__dict__, **values})
 
     @property
     def reads_vars_files(self) -> bool:
-        """Tell whether `group_vars` and `host_vars` are read."""
+        """Whether `group_vars` and `host_vars` are read."""
         return any(name.rpartition(".")[2] == "host_group_vars" for name in self.vars_plugins_enabled)
 
 
@@ -1176,7 +1176,7 @@ SETTINGS = table_of(Settings)
 
 
 def load_settings(environ: Mapping[str, str], cwd: str) -> Settings:
-    """Give the settings of a run that starts in directory `cwd` with the environment `environ`.
+    """Return the settings of a run that starts in directory `cwd` with the environment `environ`.
 
     Raises OptionsError for an ansible.cfg that cannot be read and for values that do not fit.
     """

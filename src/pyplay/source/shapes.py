@@ -6,10 +6,10 @@ from typing import Any, TypeGuard
 
 
 def is_map(value: object) -> TypeGuard[dict[Any, Any]]:
-    """Tell whether `value` is a mapping."""
+    """Whether `value` is a mapping."""
     return isinstance(value, dict)
 
 
 def is_list(value: object) -> TypeGuard[list[Any]]:
-    """Tell whether `value` is a list."""
+    """Whether `value` is a list."""
     return isinstance(value, list)

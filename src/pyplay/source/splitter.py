@@ -33,7 +33,7 @@ class UnbalancedError(ValueError):
 
 
 def split_spans(text: str) -> list[tuple[int, int]]:
-    """Give start and end of every word in `text`. Raises UnbalancedError for an open quote, or open braces."""
+    """Return start and end of every word in `text`. Raises UnbalancedError for an open quote, or open braces."""
     try:
         return list(_spans(text, ("\\'", '\\"')))
     except UnbalancedError:  # ansible-core refuses "a\\", since a backslash stands before the quote
@@ -74,8 +74,9 @@ def _spans(text: str, escapes: tuple[str, ...]) -> Iterator[tuple[int, int]]:
 
 
 def _after_template(text: str, start: int) -> int:
-    """Give where the text goes on behind the template that opens at `start`. Raises UnbalancedError if it never closes.
+    """Return where the text goes on behind the template that opens at `start`.
 
+    Raises UnbalancedError if it never closes.
     Quotes inside hide braces, as they do for Jinja; where one stands alone (`{{ it's }}`), the first end counts.
     """
     opener = text[start : start + 2]
@@ -88,19 +89,19 @@ def _after_template(text: str, start: int) -> int:
 
 
 def split_args(text: str) -> list[str]:
-    """Give the words of `text`, quotes and escapes kept. Raises UnbalancedError (a ValueError)."""
+    """Return the words of `text`, quotes and escapes kept. Raises UnbalancedError (a ValueError)."""
     return [text[start:end] for start, end in split_spans(text)]
 
 
 def is_one_template(text: str) -> bool:
-    """Tell whether `text` is one `{{ … }}` from end to end, not `{{ name }}={{ value }}` or `{{ a }} {{ b }}`."""
+    """Whether `text` is one `{{ … }}` from end to end, not `{{ name }}={{ value }}` or `{{ a }} {{ b }}`."""
     if not (text.startswith("{{") and text.endswith("}}")):
         return False
     return len(text) - 2 == _first_close(text)
 
 
 def _first_close(text: str, start: int = 0, closer: str = "}}") -> int:
-    """Give where the `closer` of the template that opens at `start` stands, -1 if nowhere; quotes inside hide it."""
+    """Return where the `closer` of the template that opens at `start` stands, -1 if nowhere; quotes inside hide it."""
     at, depth, quote = start + 2, 1, ""
     while at < len(text):
         c = text[at]
@@ -120,7 +121,7 @@ def _first_close(text: str, start: int = 0, closer: str = "}}") -> int:
 
 
 def unquote(text: str) -> str:
-    """Give `text` without the pair of quotes around it, if there is one."""
+    """Return `text` without the pair of quotes around it, if there is one."""
     if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" and not text.endswith("\\" + text[0]):
         return text[1:-1]
     return text
@@ -141,7 +142,7 @@ def _decoded(escape: re.Match[str]) -> str:
 
 
 def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> SourceMap:
-    """Give the options in `text` as a mapping of strings; words that are none stand under `_raw_params`.
+    """Return the options in `text` as a mapping of strings; words that are none stand under `_raw_params`.
 
     With `raw_options` only these count as options and the rest stays as it was written: so `command` takes
     `echo a=1 chdir=/tmp`. Values are `Trusted` if `text` is, with its origin. Raises PlaybookError for an open quote.
@@ -230,7 +231,7 @@ def _raw_word(word: str) -> str:
 
 
 def _raw(text: str, words: list[tuple[int, int]], kept: list[tuple[int, int]]) -> str:
-    """Give the text of the words `kept`, with the white space that was around them where no other word was."""
+    """Return the text of the words `kept`, with the white space that was around them where no other word was."""
     before, after = text[: kept[0][0]], text[kept[-1][1] :]
     pieces = [before if kept[0] == words[0] and "\\" not in before else ""]
     last = kept[0][0]
@@ -242,7 +243,7 @@ def _raw(text: str, words: list[tuple[int, int]], kept: list[tuple[int, int]]) -
 
 
 def _gap(text: str) -> str:
-    r"""Give what stands between two words where `text` stood: white space, options that were taken out, a lone `\`."""
+    r"""Return what stands between two words where `text` stood: white space, removed options, a lone `\`."""
     if not text or text.isspace():
         return text
     if text.replace("\\", "").strip():

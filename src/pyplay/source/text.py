@@ -33,7 +33,7 @@ class Trusted(str):
         return (Trusted, (_text(self),)) if origin is None else (_placed, (_text(self), *origin))
 
     def __str__(self) -> str:
-        """Give the text alone, as an exact `str`."""
+        """Return the text alone, as an exact `str`."""
         return _text(self)
 
 
@@ -111,7 +111,7 @@ class SourceList(list[Any]):
 
 
 def origin_of(value: object) -> Origin | None:
-    """Give where `value` was written, None for values that do not know."""
+    """Return where `value` was written, None for values that do not know."""
     return getattr(value, "origin", None)
 
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def name_place(key: str, args: Mapping[Any, Any], origins: Mapping[Any, Origin]) -> tuple[Origin | None, int]:
-    """Give where the name of the option `key` of `args` stands, and its length in the line, 0 if that is not known.
+    """Return where the name of the option `key` of `args` stands, and its length in the line, 0 if that is not known.
 
     `origins` tell where each option stands, those of one text where that begins. None for an option that they lack.
     """
@@ -29,7 +29,7 @@ def name_place(key: str, args: Mapping[Any, Any], origins: Mapping[Any, Origin])
 
 
 def place_in_text(origin: Origin, key: str, value: str | None) -> tuple[Origin, int]:
-    """Give where `key`, or its `value`, stands in the text at `origin`, and its length in the line.
+    """Return where `key`, or its `value`, stands in the text at `origin`, and its length in the line.
 
     What its first line does not hold stands at `origin`, with the length 0.
     """

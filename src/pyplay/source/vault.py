@@ -91,12 +91,12 @@ class VaultSecrets:
     match: bool = False
 
     def candidates(self, label: str) -> list[VaultSecret]:
-        """Give the secrets to try on a text labelled `label`, the ones with that label first."""
+        """Return the secrets to try on a text labelled `label`, the ones with that label first."""
         same = [s for s in self.secrets if s.label == label]
         return same if self.match and label else same + [s for s in self.secrets if s.label != label]
 
     def pick(self, label: str | None = None) -> VaultSecret:
-        """Give the secret to encrypt with: the one labelled `label`, the first one without a label.
+        """Return the secret to encrypt with: the one labelled `label`, the first one without a label.
 
         Raises OptionsError if there is none.
         """
@@ -130,14 +130,14 @@ class VaultText(str):
         return "<vault>"
 
     def reveal(self) -> Secret:
-        """Give the decrypted text; decrypted once. Raises PlaybookError that names the place."""
+        """Return the decrypted text; decrypted once. Raises PlaybookError that names the place."""
         if self._revealed is None:
             text = self.reveal_bytes().decode("utf-8", "surrogateescape")
             self._revealed = Secret(text, self.origin, literal=True)
         return self._revealed
 
     def reveal_bytes(self) -> bytes:
-        """Give the decrypted bytes. Raises PlaybookError that names the place."""
+        """Return the decrypted bytes. Raises PlaybookError that names the place."""
         return unlock(str.__str__(self), self.secrets or VaultSecrets(), self.origin).plain
 
 
@@ -168,7 +168,7 @@ _GIVE = "give the password with --vault-password-file, --vault-id LABEL@SOURCE o
 
 
 def _closed(origin: Origin | None, label: str, tried: Sequence[VaultSecret]) -> tuple[str, str]:
-    """Give code and message for a text that none of `tried` opens."""
+    """Return code and message for a text that none of `tried` opens."""
     what = f"{origin.path}" if origin else "a vault text"
     named = f" with the id '{label}'" if label else ""
     if not tried:
@@ -181,12 +181,12 @@ def _closed(origin: Origin | None, label: str, tried: Sequence[VaultSecret]) -> 
 
 
 def is_vault_text(data: bytes | str) -> bool:
-    """Tell whether `data` is encrypted as a whole."""
+    """Whether `data` is encrypted as a whole."""
     return data.startswith(HEADER.encode()) if isinstance(data, bytes) else data.startswith(HEADER)
 
 
 def parse_header(text: str) -> str:
-    """Give the label in the header of `text`, "" where it has none. Raises ValueError for what is not vault text."""
+    """Return the label in the header of `text`, "" where it has none. Raises ValueError for what is not vault text."""
     first = text.lstrip().split("\n", 1)[0].strip().split(";")
     if first[0] != HEADER or len(first) < 3:
         raise ValueError(f"it does not start with {HEADER};1.1;AES256")
@@ -198,7 +198,10 @@ def parse_header(text: str) -> str:
 
 
 def decrypt(text: str, password: bytes) -> bytes | None:
-    """Give what the vault text `text` holds, None if `password` does not open it. Raises ValueError for other text."""
+    """Return what the vault text `text` holds, None if `password` does not open it.
+
+    Raises ValueError for other text.
+    """
     from pyplay.source.vault_cipher import open_payload  # noqa: PLC0415  # few runs open a vault
 
     parse_header(text)
@@ -206,7 +209,7 @@ def decrypt(text: str, password: bytes) -> bytes | None:
 
 
 def encrypt(data: bytes, secret: VaultSecret, *, salt: bytes | None = None) -> str:
-    """Give `data` as vault text, with a newline at its end; a label other than `default` goes into the header."""
+    """Return `data` as vault text, with a newline at its end; a label other than `default` goes into the header."""
     from pyplay.source.vault_cipher import seal  # noqa: PLC0415  # few runs make a vault
 
     body = seal(data, secret.password, salt or os.urandom(32))

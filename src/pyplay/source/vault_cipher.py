@@ -17,7 +17,7 @@ ROUNDS = 10_000
 
 
 def open_payload(body: str, password: bytes) -> bytes | None:
-    """Give what the digits `body` hold, None if `password` does not open them. Raises ValueError for no payload."""
+    """Return what the digits `body` hold, None if `password` does not open them. Raises ValueError for no payload."""
     try:
         parts = [unhexlify(part) for part in unhexlify(body).split(b"\n")]
     except HexError as error:
@@ -34,7 +34,7 @@ def open_payload(body: str, password: bytes) -> bytes | None:
 
 
 def seal(data: bytes, password: bytes, salt: bytes) -> str:
-    """Give `data` as the digits of a payload."""
+    """Return `data` as the digits of a payload."""
     key, mac_key, counter = _keys(password, salt)
     filler = 16 - len(data) % 16
     sealer = _cipher(key, counter).encryptor()

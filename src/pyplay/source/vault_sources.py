@@ -33,10 +33,10 @@ def load_vault_secrets(
     to_encrypt: bool = False,
     optional: Sequence[str] = (),
 ) -> VaultSecrets:
-    """Give the passwords that the options and settings name, in the order in which they are to be tried.
+    """Return the passwords that the options and settings name, in the order in which they are to be tried.
 
     `ids` are `LABEL@SOURCE` or a source alone, a source being a file, a program, or `prompt`; `password_files` are
-    sources without a label; `ask` asks for one more. `prompt` takes the text to show and gives what was typed.
+    sources without a label; `ask` asks for one more. `prompt` takes the text to show and returns what was typed.
     A password file may be a vault itself, which a password before it opens. A source that gives no password is warned
     about if another one gives one; but not where they are wanted `to_encrypt`: what was meant for one password must not
     be encrypted with another. Even then the files among the ids `optional` may be missing: a team lists more
@@ -65,13 +65,13 @@ def load_vault_secrets(
 
 
 def split_id(text: str, default_label: str = DEFAULT_LABEL) -> tuple[str, str]:
-    """Give label and source of a vault id `LABEL@SOURCE`; text without `@` is a source."""
+    """Return label and source of a vault id `LABEL@SOURCE`; text without `@` is a source."""
     label, at, source = text.partition("@")
     return (label or default_label, source) if at else (default_label, text)
 
 
 def read_password(source: str, label: str) -> bytes:
-    """Give the password in the file `source`, or what it prints if it is a program. Raises OptionsError.
+    """Return the password in the file `source`, or what it prints if it is a program. Raises OptionsError.
 
     A program whose name ends in `-client` (before its extension) is told the label with `--vault-id`.
     """

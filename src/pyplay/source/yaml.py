@@ -54,7 +54,7 @@ def load_file(
     duplicates: Duplicates = "warn",
     judge: Judge | None = None,
 ) -> Any:
-    """Give the one document of the YAML or JSON file at `path`, None if it is empty.
+    """Return the one document of the YAML or JSON file at `path`, None if it is empty.
 
     A file that is encrypted as a whole is decrypted with `vault`; all its strings are `Secret` then. Raises
     PlaybookError for a file that cannot be read, decrypted or parsed. `judge` knows what the file should hold: it
@@ -66,7 +66,7 @@ def load_file(
 
 
 def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, bool]:
-    """Give the text of the file at `path` and whether it was encrypted. Raises PlaybookError."""
+    """Return the text of the file at `path` and whether it was encrypted. Raises PlaybookError."""
     try:
         with open(path, "rb") as file:  # noqa: PTH123  # plain text
             data = file.read()
@@ -102,7 +102,7 @@ def load_text(
     trusted: bool = True,
     judge: Judge | None = None,
 ) -> Any:
-    """Give the one document in `text`, None if it holds none; origins are in file `name`, counted from `line`.
+    """Return the one document in `text`, None if it holds none; origins are in file `name`, counted from `line`.
 
     With `trusted` false strings stay plain `str` (text that no user wrote). Raises PlaybookError for text that is not
     YAML, or that holds several documents.
@@ -149,7 +149,7 @@ class _Builder:
         self.starts: list[Origin] = []
 
     def documents(self) -> list[Any]:
-        """Give the values of all documents; where each starts is left in `starts`."""
+        """Return the values of all documents; where each starts is left in `starts`."""
         try:
             return self._documents()
         except yaml.YAMLError as error:
@@ -169,7 +169,7 @@ class _Builder:
             raise PlaybookError.of("nested-too-deep", message, self._where_it_stopped(), help=mend) from error
 
     def _where_it_stopped(self) -> Origin:
-        """Give the place that comes next in the text, the file where the parser cannot go on."""
+        """Return the place that comes next in the text, the file where the parser cannot go on."""
         try:
             return self._origin(self.next())
         except (yaml.YAMLError, RecursionError):
@@ -192,7 +192,7 @@ class _Builder:
                 self.next()  # the end of the document
 
     def _from_json(self, value: Any) -> Any:
-        """Give what JSON that is not YAML holds, with the file as the origin of everything."""
+        """Return what JSON that is not YAML holds, with the file as the origin of everything."""
         origin = Origin(self.name)
         if isinstance(value, str):
             return value if self.plain else self.make_text(value, origin)
@@ -425,7 +425,10 @@ class _Builder:
             self.on_warning(fault)
 
     def _merged(self, event: Any, *, plain: bool) -> list[SourceMap]:
-        """Give the mappings that the merge key at `event` names, strongest first. Source: yaml.org/type/merge.html."""
+        """Return the mappings that the merge key at `event` names, strongest first.
+
+        Source: yaml.org/type/merge.html.
+        """
         value = self._value(self.next(), plain=plain)
         maps: list[Any] = (
             [value] if isinstance(value, SourceMap) else value if isinstance(value, SourceList) else [None]

@@ -68,12 +68,12 @@ def _explained(
 
 
 def _failed(problem: str) -> str:
-    """Give the message for what the parser itself says best."""
+    """Return the message for what the parser itself says best."""
     return f"YAML parsing failed: {problem[:1].upper()}{problem[1:]}"
 
 
 def unquoted_template(origin: Origin, text: str, first_line: int) -> Diagnostic:
-    """Give the diagnostic for a value that starts with `{{` and is not quoted."""
+    """Return the diagnostic for a value that starts with `{{` and is not quoted."""
     lines = text.split("\n")
     row = origin.line - first_line
     return _template_fault(origin, lines[row] if 0 <= row < len(lines) else "")
@@ -155,7 +155,7 @@ class _Place:
         return self.lines[self.row]
 
     def origin(self, row: int | None = None, column: int | None = None) -> Origin:
-        """Give the origin at a row and column that count from 0; where the parser stopped if not given."""
+        """Return the origin at a row and column that count from 0; where the parser stopped if not given."""
         return Origin(
             self.name,
             (self.row if row is None else row) + self.first_line,
@@ -168,7 +168,7 @@ class _Place:
         return Diagnostic(code, message, origin or self.origin(), label=label, help=mend)
 
     def rows_back(self, limit: int = 2) -> list[int]:
-        """Give the row where the parser stopped and those with text before it, nearest first."""
+        """Return the row where the parser stopped and those with text before it, nearest first."""
         rows: list[int] = []
         row = self.row
         while row >= 0 and len(rows) <= limit:
@@ -418,7 +418,7 @@ def _flow(place: _Place) -> Diagnostic | None:
 
 
 def _brackets(text: str) -> Iterator[tuple[str, int, int]]:
-    """Give the brackets of `text` that YAML takes for such, with row and column from 0. Raises yaml.YAMLError."""
+    """Yield the brackets of `text` that YAML takes for such, with row and column from 0. Raises yaml.YAMLError."""
     kinds: dict[type[yaml.Token], str] = {
         yaml.FlowSequenceStartToken: "[",
         yaml.FlowSequenceEndToken: "]",
@@ -431,7 +431,7 @@ def _brackets(text: str) -> Iterator[tuple[str, int, int]]:
 
 
 def _innermost(place: _Place) -> tuple[str, int, int] | None:
-    """Give the bracket that is open where the parser stopped, with its row and column from 0; None if none is."""
+    """Return the bracket that is open where the parser stopped, with its row and column from 0; None if none is."""
     opened: list[tuple[str, int, int]] = []
     with suppress(yaml.YAMLError):
         for event in _brackets("\n".join(place.lines)):

@@ -36,7 +36,7 @@ if TYPE_CHECKING or "dataclass" in OFF:
 else:
 
     def replace(instance: Any, /, **changes: Any) -> Any:
-        """Give a copy of an instance with other values for some fields. Does what `dataclasses.replace` does."""
+        """Return a copy of an instance with other values for some fields. Does what `dataclasses.replace` does."""
         cls = type(instance)
         values = {name: getattr(instance, name) for name in _taken(cls)}
         values.update(changes)
@@ -86,12 +86,12 @@ _LOOKING = RLock()
 
 
 def _looked_at(plain: Any, *, kw_only: bool) -> Any:
-    """Give the class with what the standard library finds."""
+    """Return the class with what the standard library finds."""
     return dataclasses.dataclass(init=False, repr=False, eq=False, kw_only=kw_only)(plain)
 
 
 def _slotted(plain: Any, *, kw_only: bool) -> Any:
-    """Give a class like `plain` with slots for its fields, which are looked at when somebody asks."""
+    """Return a class like `plain` with slots for its fields, which are looked at when somebody asks."""
     bases = plain.__mro__[1:-1]
     taken = {slot for base in bases for slot in base.__dict__.get("__slots__", ())}
     holders = [plain, *(base for base in bases if "__dataclass_fields__" in base.__dict__)]
@@ -127,7 +127,7 @@ class _LateFields:
         return attributes[self._name]
 
     def fields(self) -> tuple[Field[Any], ...]:
-        """Give what `dataclasses.fields` gives, mostly without the standard library's looking."""
+        """Return what `dataclasses.fields` gives, mostly without the standard library's looking."""
         inherited = {field.name: field for base in reversed(self._made.__mro__[1:]) for field in _fields(base)}
         hints = self._plain.__annotations__
         with _LOOKING:
@@ -147,12 +147,12 @@ class _LateFields:
 
 
 def _is_simple(hint: Any) -> bool:
-    """Tell whether a name with this annotation is a field for sure."""
+    """Whether a name with this annotation is a field for sure."""
     return isinstance(hint, str) and not any(word in hint for word in _NO_FIELDS)
 
 
 def _fields(cls: type) -> tuple[Field[Any], ...]:
-    """Give the fields of a class and those that it inherits, if it is itself a dataclass."""
+    """Return the fields of a class and those that it inherits, if it is itself a dataclass."""
     declared = cls.__dict__.get("__dataclass_fields__", ())
     if isinstance(declared, _LateFields):
         return declared.fields()
@@ -161,7 +161,7 @@ def _fields(cls: type) -> tuple[Field[Any], ...]:
 
 @cache
 def _taken(cls: type) -> tuple[str, ...]:
-    """Give the names of the fields that `__init__` takes. Raises TypeError for what is no dataclass."""
+    """Return the names of the fields that `__init__` takes. Raises TypeError for what is no dataclass."""
     for base in cls.__mro__:
         if "__dataclass_fields__" in base.__dict__:
             return tuple(field.name for field in _fields(base) if field.init)
@@ -176,7 +176,7 @@ def _add(cls: type, **methods: Any) -> None:
 
 
 def _has_own_hash(cls: type) -> bool:
-    """Tell whether `cls` says itself what its hash is; Python adds a None beside an `__eq__`."""
+    """Whether `cls` says itself what its hash is; Python adds a None beside an `__eq__`."""
     return "__hash__" in cls.__dict__ and not (cls.__dict__["__hash__"] is None and "__eq__" in cls.__dict__)
 
 
@@ -184,7 +184,7 @@ def _has_own_hash(cls: type) -> bool:
 
 
 def _first_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
-    """Give an `__init__` that makes the first instances, then puts the written one in its place.
+    """Return an `__init__` that makes the first instances, then puts the written one in its place.
 
     Writing and compiling takes as long as making some twenty instances by hand.
     """
@@ -209,7 +209,7 @@ def _first_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
 
 
 def _values(fields: tuple[Field[Any], ...], args: tuple[Any, ...], kwargs: dict[str, Any]) -> dict[str, Any] | None:
-    """Give the value of each field that is set, None for arguments that do not fit."""
+    """Return the value of each field that is set, None for arguments that do not fit."""
     arguments = dict(zip([field.name for field in fields if field.init and not field.kw_only], args, strict=False))
     if len(arguments) < len(args) or not arguments.keys().isdisjoint(kwargs):
         return None
@@ -245,7 +245,7 @@ def _written_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
 
 
 def _parameter(field: Field[Any], names: dict[str, Any]) -> str:
-    """Give a field's parameter with its default; what the default is goes into `names`."""
+    """Return a field's parameter with its default; what the default is goes into `names`."""
     if field.default is not MISSING:
         names[f"_default_{field.name}"] = field.default
         return f"{field.name}=_default_{field.name}"
@@ -253,7 +253,7 @@ def _parameter(field: Field[Any], names: dict[str, Any]) -> str:
 
 
 def _assignment(cls: Any, field: Field[Any], names: dict[str, Any], *, frozen: bool) -> str:
-    """Give the line that sets a field, "" for one that is not set."""
+    """Return the line that sets a field, "" for one that is not set."""
     name = field.name
     value = name if field.init else f"_default_{name}"
     if field.default_factory is not MISSING:
@@ -272,7 +272,7 @@ def _assignment(cls: Any, field: Field[Any], names: dict[str, Any], *, frozen: b
 
 
 def _made(field: Field[Any], names: dict[str, Any]) -> str:
-    """Give what makes a field's value: a display for empty lists and dicts, which `dict[str, int]()` makes slowly."""
+    """Return what makes a field's value: a display for empty lists and dicts, which `dict[str, int]()` makes slowly."""
     factory: Any = field.default_factory
     plain = factory.__origin__ if isinstance(factory, GenericAlias) else factory
     if plain in _DISPLAYS:
@@ -322,7 +322,7 @@ def _hashing(cls: type) -> Callable[[object], int]:
 
 
 def _compared(cls: type) -> Callable[[Any], Any]:
-    """Give what takes the fields that count out of an instance."""
+    """Return what takes the fields that count out of an instance."""
     names = [field.name for field in _fields(cls) if field.compare]
     return attrgetter(*names) if names else _nothing
 
@@ -349,7 +349,7 @@ def _add_state(cls: Any, *, frozen: bool) -> None:
 
 
 def _first_taking(cls: Any) -> Callable[[Any], tuple[Any, ...]]:
-    """Give a `__getstate__` that takes the values of the first instances, then puts the written one in its place.
+    """Return a `__getstate__` that takes the values of the first instances, then puts the written one in its place.
 
     Writing and compiling takes as long as taking those of some two hundred instances.
     """
@@ -368,7 +368,10 @@ def _first_taking(cls: Any) -> Callable[[Any], tuple[Any, ...]]:
 
 
 def _first_putting(cls: Any, *, frozen: bool) -> Callable[[Any, tuple[Any, ...]], None]:
-    """Give a `__setstate__` that puts what the other took. It is written as well, but for classes that refuse that."""
+    """Return a `__setstate__` that puts what the other took.
+
+    It is written as well, but for classes that refuse that.
+    """
     names = [field.name for field in _fields(cls)]
     setters = [getattr(cls, name).__set__ for name in names]
     left = _BY_LOOP
@@ -389,7 +392,7 @@ def _listed(names: list[str]) -> str:
 
 
 def _written(name: str, rest: str) -> Any:
-    """Give the function `name`, whose parameters and body are `rest`."""
+    """Return the function `name`, whose parameters and body are `rest`."""
     made: dict[str, Any] = {}
     exec(f"def {name}{rest}", made)  # noqa: S102  # names of fields alone
     return made[name]

@@ -19,7 +19,7 @@ _compile = re.compile
 
 
 def late_pattern(text: str, flags: int = 0) -> Pattern[str]:
-    """Give what `re.compile` gives, compiled when the first of its attributes is asked for."""
+    """Return what `re.compile` gives, compiled when the first of its attributes is asked for."""
     return _compile(text, flags) if "patterns" in OFF else cast("Pattern[str]", _LatePattern(text, flags))
 
 

@@ -72,14 +72,17 @@ def _stand_ins(modules: Mapping[str, ModuleType | None]) -> Generator[None]:
 
 
 def find_library(name: str, *_: Any) -> str | None:
-    """Give the file name of the shared library `name` (`oqs` for liboqs.so.5), None if no loader's directory has it."""
+    """Return the file name of the shared library `name` (`oqs` for liboqs.so.5).
+
+    Returns None if no loader's directory has it.
+    """
     start = f"lib{name}.so"
     files = [file for directory in _directories(start) for file in _listed(directory) if file.startswith(start)]
     return min(files, key=len) if files else None
 
 
 def _directories(start: str) -> list[str]:
-    """Give where a library whose file's name begins with `start` may be."""
+    """Return where a library whose file's name begins with `start` may be."""
     named = [directory for directory in os.environ.get("LD_LIBRARY_PATH", "").split(":") if directory]
     if not _may_be_listed(start.encode()):
         return named
@@ -89,7 +92,7 @@ def _directories(start: str) -> list[str]:
 
 
 def _may_be_listed(start: bytes) -> bool:
-    """Tell whether ldconfig's list may hold such a name: listing the directories takes ten times as long."""
+    """Whether ldconfig's list may hold such a name: listing the directories takes ten times as long."""
     try:
         with open(LIST, "rb") as file:  # noqa: PTH123  # plain text
             return start in file.read()

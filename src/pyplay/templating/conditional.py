@@ -37,7 +37,7 @@ class Verdict(NamedTuple):
 
 
 def check(templar: Renderer, value: Any) -> Verdict:
-    """Tell whether `value`, one condition or several, holds. Later ones are not looked at once one does not hold.
+    """Whether `value`, one condition or several, holds. Later ones are not looked at once one does not hold.
 
     Raises TemplateError for what is no condition or not boolean, UndefinedError.
     """
@@ -51,7 +51,7 @@ def check(templar: Renderer, value: Any) -> Verdict:
 
 
 def holds(templar: Renderer, condition: Any) -> bool:
-    """Tell whether one condition holds. Raises as `check`."""
+    """Whether one condition holds. Raises as `check`."""
     if condition is None or isinstance(condition, bool):
         return condition is not False
     if not isinstance(condition, str):

@@ -30,7 +30,7 @@ class NameView(Mapping[str, Any]):
     """A mapping of ours that templates see: but for a mapping's methods, `view.name` is always the key `name`."""
 
     def described(self) -> str:
-        """Give what messages call this mapping."""
+        """Return what messages call this mapping."""
         return "vars"
 
 
@@ -55,7 +55,7 @@ class VarsView(NameView):
         return sum(1 for _ in self)
 
     def described(self) -> str:
-        """Give what messages call this mapping: for a host `hostvars['name']`."""
+        """Return what messages call this mapping: for a host `hostvars['name']`."""
         scope: Any = self.templar.scope
         host = getattr(scope, "name", None)
         return f"hostvars['{host}']" if host is not None and getattr(scope, "play", None) is None else "vars"
@@ -102,7 +102,7 @@ class ScopeContext(Context):
         return EvalContext(self.environment, self.name)
 
     def resolve_or_missing(self, key: str) -> Any:
-        """Give the value of `key`, or Jinja's `missing`."""
+        """Return the value of `key`, or Jinja's `missing`."""
         if key in self.vars:
             return self.vars[key]
         if key in self.parent:
@@ -112,18 +112,18 @@ class ScopeContext(Context):
         return self.templar.variable(key)
 
     def resolve_or_undefined(self, key: str) -> Any:
-        """Give the value of `key`, or an undefined one of that name."""
+        """Return the value of `key`, or an undefined one of that name."""
         value = self.resolve_or_missing(key)
         return self.environment.undefined(name=key) if value is missing else value
 
     def get_all(self) -> Any:
-        """Give all variables as a mapping that looks them up."""
+        """Return all variables as a mapping that looks them up."""
         if self.templar is None:
             return {**self.parent, **self.vars}
         return VarsView(self.templar, {**self.parent, **self.vars})
 
     def derived(self, locals: dict[str, Any] | None = None) -> ScopeContext:  # noqa: A002  # Jinja's name
-        """Give an independent context in the same template."""
+        """Return an independent context in the same template."""
         context = derive(self.environment, self.name, {}, self.get_all(), locals)
         context.eval_ctx = self.eval_ctx
         context.blocks.update((name, list(stack)) for name, stack in self.blocks.items())
@@ -133,7 +133,7 @@ class ScopeContext(Context):
 def derive(
     environment: jinja2.Environment, name: str | None, blocks: dict[str, Any], variables: Any, local: Any
 ) -> ScopeContext:
-    """Give a context over `variables` (a VarsView or a dict) with the local variables `local` before them."""
+    """Return a context over `variables` (a VarsView or a dict) with the local variables `local` before them."""
     templar = variables.templar if isinstance(variables, VarsView) else None
     own: dict[str, Any] = dict(variables.local if isinstance(variables, VarsView) else variables or {})
     own.update((key, value) for key, value in cast("dict[str, Any]", local or {}).items() if value is not missing)
@@ -141,7 +141,7 @@ def derive(
 
 
 def globals_of(environment: Any) -> dict[str, Any]:
-    """Give the global functions and values of a Jinja `environment`."""
+    """Return the global functions and values of a Jinja `environment`."""
     return environment.globals
 
 
@@ -165,7 +165,7 @@ class ScopedTemplate(jinja2.Template):
         shared: bool = False,  # noqa: FBT001, FBT002  # Jinja's signature
         locals: Mapping[str, Any] | None = None,  # noqa: A002  # Jinja's name
     ) -> ScopeContext:
-        """Give the context that this template renders in."""
+        """Return the context that this template renders in."""
         del shared  # nothing is copied either way
         return derive(self.environment, self.name, self.blocks, vars, locals)
 

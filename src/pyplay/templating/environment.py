@@ -101,11 +101,11 @@ class JinjaEnvironment(SandboxedEnvironment):
 
     @property
     def lexer(self) -> Lexer:
-        """Give the lexer: for texts of playbooks one with raw strings."""
+        """The lexer: for texts of playbooks one with raw strings."""
         return self.own_lexer
 
     def getattr(self, obj: Any, attribute: str) -> Any:
-        """Give `obj.attribute`: attributes of Python first, then keys, as Jinja does."""
+        """Return `obj.attribute`: attributes of Python first, then keys, as Jinja does."""
         if (type(obj) is LazyMap or type(obj) is dict) and attribute not in _DICT_ATTRIBUTES:
             mapping = cast("dict[Any, Any]", obj)
             return mapping[attribute] if attribute in mapping else self.undefined(obj=obj, name=attribute)
@@ -151,18 +151,18 @@ class JinjaEnvironment(SandboxedEnvironment):
 
     @staticmethod
     def unchosen() -> Unchosen:
-        """Give what an `if` without else gives where its condition does not hold."""
+        """Return what an `if` without else gives where its condition does not hold."""
         return Unchosen("the condition of an `if` without `else` did not hold")
 
     @staticmethod
     def checked(value: Any) -> Any:
-        """Give a value that a template file puts out. Raises UndefinedUse, called by the template's own frame."""
+        """Return a value that a template file puts out. Raises UndefinedUse, called by the template's own frame."""
         if type(value) is Undefined:
             value.fail()
         return value
 
     def _load_template(self, name: str, globals: Any) -> jinja2.Template:  # noqa: A002  # Jinja's name
-        """Give the template file that an include, import or extends names."""
+        """Return the template file that an include, import or extends names."""
         del globals
         self.owner.outside(DISK)
         templar = self.owner.state.templar
@@ -185,7 +185,7 @@ class Compiled:
         return self.template.open(templar)
 
     def run(self, templar: Renderer) -> Any:
-        """Give the native value, not yet finished: undefined members and lazy containers are in it."""
+        """Return the native value, not yet finished: undefined members and lazy containers are in it."""
         if not self.loads:
             value = concat(self.template.open(templar))
         else:
@@ -205,7 +205,7 @@ class PathTemplate:
     newlines: int = 0
 
     def run(self, templar: Renderer) -> Any:
-        """Give the native value, as `Compiled.run`."""
+        """Return the native value, as `Compiled.run`."""
         value = templar.variable(self.name)
         environment = templar.environment.jinja
         if value is missing:
@@ -275,7 +275,7 @@ class TemplateEnvironment:
             pass
 
     def function(self, name: str) -> Any:
-        """Give the global function or value `name`, Jinja's `missing` if there is none."""
+        """Return the global function or value `name`, Jinja's `missing` if there is none."""
         return globals_of(self.jinja).get(name, missing)
 
     def deprecate(self, code: str, **words: str) -> None:
@@ -289,16 +289,16 @@ class TemplateEnvironment:
 
     @property
     def broken_conditionals(self) -> bool:
-        """Tell whether conditions may be other than boolean, with a warning."""
+        """Whether conditions may be other than boolean, with a warning."""
         return bool(getattr(self.settings, "allow_broken_conditionals", False)) or self.takes_old
 
     @property
     def takes_old(self) -> bool:
-        """Tell whether what ansible-core 2.18 took is taken, with a warning."""
+        """Whether what ansible-core 2.18 took is taken, with a warning."""
         return getattr(self.settings, "compat", None) == "2.18"
 
     def compile_text(self, text: str) -> Compiled | PathTemplate:
-        """Give the compiled template `text`, from the cache if it can. Raises jinja2.TemplateSyntaxError."""
+        """Return the compiled template `text`, from the cache if it can. Raises jinja2.TemplateSyntaxError."""
         compiled = self._compiled.get(text)
         if compiled is None:
             if len(self._compiled) >= MAX_COMPILED:
@@ -307,7 +307,7 @@ class TemplateEnvironment:
         return compiled
 
     def compile_expression(self, text: str, *, conditional: bool = False) -> Compiled:
-        """Give the compiled expression `text`, in a conditional with templates in its constants rendered."""
+        """Return the compiled expression `text`, in a conditional with templates in its constants rendered."""
         compiled = self._expressions.get((text, conditional))
         if compiled is None:
             if len(self._expressions) >= MAX_COMPILED:
@@ -317,7 +317,7 @@ class TemplateEnvironment:
         return compiled
 
     def compile_template(self, text: str, options: Mapping[str, Any], path: str | None) -> Compiled:
-        """Give the template file `text`, read from `path`, compiled with Jinja's `options` (`trim_blocks`, …)."""
+        """Return the template file `text`, read from `path`, compiled with Jinja's `options` (`trim_blocks`, …)."""
         environment = self._overlay(options)
         key = (text, path, id(environment))
         compiled = self._templates.get(key)
@@ -329,7 +329,7 @@ class TemplateEnvironment:
         return compiled
 
     def compile_file(self, path: str, options: Mapping[str, Any]) -> jinja2.Template:
-        """Give the template in the file at `path`, compiled anew when the file has changed.
+        """Return the template in the file at `path`, compiled anew when the file has changed.
 
         `options` are those of the template that includes it. A newline at its end is no part of it: observed in core.
         """

@@ -54,7 +54,7 @@ _MAX_SHOWN = 60
 
 
 def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None = None) -> UndefinedError:
-    """Give the error of using `undefined`; `used` is where the outermost template stands."""
+    """Return the error of using `undefined`; `used` is where the outermost template stands."""
     name, text = undefined.name, undefined.text
     origin = undefined.origin or used
     if undefined.owner is missing:
@@ -70,7 +70,7 @@ def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None
 
 
 def _lacks_facts(undefined: Undefined, templar: Renderer) -> bool:
-    """Tell whether what is undefined was probably meant for a fact, and there are none at all."""
+    """Whether what is undefined was probably meant for a fact, and there are none at all."""
     if undefined.owner is missing:
         facts = templar.scope.get("ansible_facts")
         return str(undefined.name).startswith("ansible_") and (facts is MISSING or facts == {})
@@ -79,14 +79,14 @@ def _lacks_facts(undefined: Undefined, templar: Renderer) -> bool:
 
 
 def _members(value: Any) -> Iterable[Any]:
-    """Give the names that could have been meant for something under `value`."""
+    """Return the names that could have been meant for something under `value`."""
     if isinstance(value, Mapping):
         return cast("Mapping[Any, Any]", value).keys()
     return (n for n in dir(value) if not n.startswith("_"))
 
 
 def template_error(error: Exception, text: str, origin: Origin | None, templar: Renderer) -> AuthorError:
-    """Give `error`, which came out of the template `text` at `origin`, as a diagnostic."""
+    """Return `error`, which came out of the template `text` at `origin`, as a diagnostic."""
     if isinstance(error, UndefinedUse):
         return undefined_error(error.undefined.placed(text, origin), templar, origin)
     if isinstance(error, TemplateError):  # of finding a filter or test
@@ -195,7 +195,7 @@ def placed_in_file(error: AuthorError, path: str, place: Origin | None) -> Autho
 
 
 def _template_line(trace: TracebackType) -> int:
-    """Give the line of the template that the frame of `trace` is at, 0 if it cannot be told.
+    """Return the line of the template that the frame of `trace` is at, 0 if it cannot be told.
 
     Jinja leaves in the compiled code which of its lines come from which of the template's: `1=12&3=20`.
     """
@@ -208,7 +208,7 @@ def _template_line(trace: TracebackType) -> int:
 
 
 def _narrowed(origin: Origin | None, text: str | None, name: str | None) -> tuple[Origin | None, int]:
-    """Give the place of `name` in the source that `origin` points into, and its length.
+    """Return the place of `name` in the source that `origin` points into, and its length.
 
     `text` is what stands there; a block of several lines begins on the line below its origin.
     """
@@ -228,7 +228,7 @@ def _narrowed(origin: Origin | None, text: str | None, name: str | None) -> tupl
 
 
 def recursion_error(chain: list[str], origin: Origin | None) -> AuthorError:
-    """Give the error of variables that need each other: `chain` ends with the name it began with."""
+    """Return the error of variables that need each other: `chain` ends with the name it began with."""
     shown = " → ".join(chain)
     return TemplateError.of(
         "recursive-variable",

@@ -25,7 +25,7 @@ RUN_DATE = "template_run_date"
 
 
 def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings: Any) -> Mapping[str, Any]:
-    """Give the variables for the template file at `path`, which the task calls `src`; `dest` is where its text goes.
+    """Return the variables for the template file at `path`, which the task calls `src`; `dest` is where its text goes.
 
     `scope` are the variables so far, `settings` has `ansible_managed`. Raises OSError.
     """
@@ -49,7 +49,7 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
 
 
 def _managed(text: str, changed: float) -> str:
-    """Give what the setting `ansible_managed` says of a file last changed at `changed`, as a template.
+    """Return what the setting `ansible_managed` says of a file last changed at `changed`, as a template.
 
     It may hold the fields `{host}`, `{uid}` and `{file}`, codes of strftime, and templates with their braces doubled.
     The fields become templates too, so that a file's name is never taken for one. Raises TemplateError.

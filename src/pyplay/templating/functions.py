@@ -36,13 +36,13 @@ def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> A
 
 @reads_clock
 def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
-    """Give the time, local or `utc`, as a datetime without zone, or as text in the format `fmt`."""
+    """Return the time, local or `utc`, as a datetime without zone, or as text in the format `fmt`."""
     moment = dt.datetime.now(dt.UTC).replace(tzinfo=None) if utc else dt.datetime.now()  # noqa: DTZ005  # as documented
     return moment.strftime(fmt) if fmt else moment
 
 
 def undef(hint: str | None = None) -> Undefined:
-    """Give an undefined value; `hint` is what is said when somebody uses it."""
+    """Return an undefined value; `hint` is what is said when somebody uses it."""
     return Undefined(hint or "a variable is undefined on purpose and must be set")
 
 
@@ -64,7 +64,7 @@ def render_constant(context: ScopeContext, text: str) -> Any:
 
 
 def _templar(context: ScopeContext) -> Any:
-    """Give the templar of `context`; a template imported without context runs for the one that imports it."""
+    """Return the templar of `context`; a template imported without context runs for the one that imports it."""
     owner: Any = context.environment
     return context.templar or owner.owner.state.templar
 

@@ -34,7 +34,7 @@ class Inspector:
         self._sound: set[tuple[str, bool]] = set()  # texts without faults: a role may be used in hundreds of plays
 
     def of_value(self, value: Any) -> Iterator[Diagnostic]:
-        """Give the faults of all templates in a raw value, however deep."""
+        """Yield the faults of all templates in a raw value, however deep."""
         if isinstance(value, Trusted):
             if has_template(value):
                 yield from self._of_text(value, origin_of(value))
@@ -47,7 +47,7 @@ class Inspector:
                 yield from self.of_value(member)
 
     def of_condition(self, condition: Any) -> Iterator[Diagnostic]:
-        """Give the faults of one condition, which is an expression."""
+        """Yield the faults of one condition, which is an expression."""
         if not isinstance(condition, Trusted) or not condition.strip():
             return
         if has_template(condition) and (is_one_template(condition.strip()) or self._environment.takes_old):

@@ -34,5 +34,5 @@ class LateFunctions(Mapping[str, "Callable[..., Any]"]):
         return len(self._homes)
 
     def prefixed(self, prefix: str) -> LateFunctions:
-        """Give the same functions under names with `prefix` before them."""
+        """Return the same functions under names with `prefix` before them."""
         return LateFunctions(self._package, {prefix + name: home for name, home in self._homes.items()})

@@ -36,7 +36,7 @@ class LazyMap(dict[Any, Any]):
         self._key_origins = raw.key_origins if type(raw) is SourceMap else None
 
     def _forced(self) -> dict[Any, Any]:
-        """Render all values in place and give the dict itself."""
+        """Render all values in place and return the dict itself."""
         render = self._render
         for key, raw in RAW_MAP.items(self):  # replacing values does not disturb the iteration
             if type(raw) not in ATOMS:
@@ -53,7 +53,7 @@ class LazyMap(dict[Any, Any]):
         return value
 
     def get(self, key: Any, default: Any = None) -> Any:
-        """Give the rendered value of `key`, or `default`."""
+        """Return the rendered value of `key`, or `default`."""
         if key not in self:
             return default
         return self[key]
@@ -70,15 +70,15 @@ class LazyMap(dict[Any, Any]):
         return dict.fromkeys(iter(self)).keys() if self._key_origins else RAW_MAP.keys(self)
 
     def items(self) -> dict_items[Any, Any]:
-        """Give keys and rendered values."""
+        """Return keys and rendered values."""
         return RAW_MAP.items(self._forced())
 
     def values(self) -> dict_values[Any, Any]:
-        """Give the rendered values."""
+        """Return the rendered values."""
         return RAW_MAP.values(self._forced())
 
     def pop(self, key: Any, *default: Any) -> Any:
-        """Take `key` out and give its rendered value."""
+        """Take `key` out and return its rendered value."""
         return self._render(RAW_MAP.pop(self, key, *default))
 
     def popitem(self) -> tuple[Any, Any]:
@@ -87,12 +87,12 @@ class LazyMap(dict[Any, Any]):
         return key, self._render(raw)
 
     def setdefault(self, key: Any, default: Any = None) -> Any:
-        """Give the rendered value of `key`, put there if it is missing."""
+        """Return the rendered value of `key`, put there if it is missing."""
         RAW_MAP.setdefault(self, key, default)
         return self[key]
 
     def copy(self) -> LazyMap:
-        """Give a copy that renders as this one does."""
+        """Return a copy that renders as this one does."""
         return LazyMap(self._render, dict(RAW_MAP.items(self)))
 
     def __or__(self, other: Any) -> dict[Any, Any]:
@@ -128,7 +128,7 @@ class LazyList(list[Any]):
         self._render = render
 
     def _forced(self) -> list[Any]:
-        """Render all elements in place and give the list itself."""
+        """Render all elements in place and return the list itself."""
         render = self._render
         for index, raw in enumerate(RAW_LIST.__iter__(self)):
             if type(raw) not in ATOMS:
@@ -164,7 +164,7 @@ class LazyList(list[Any]):
         return any(value is wanted or value == wanted for value in self)
 
     def index(self, value: Any, *bounds: SupportsIndex) -> int:
-        """Give where `value` stands first. Raises ValueError."""
+        """Return where `value` stands first. Raises ValueError."""
         return RAW_LIST.index(self._forced(), value, *bounds)
 
     def count(self, value: Any) -> int:
@@ -184,7 +184,7 @@ class LazyList(list[Any]):
         RAW_LIST.sort(self._forced(), key=key, reverse=reverse)
 
     def copy(self) -> LazyList:
-        """Give a copy that renders as this one does."""
+        """Return a copy that renders as this one does."""
         return LazyList(self._render, RAW_LIST.__getitem__(self, slice(None)))
 
     def __add__(self, other: Any) -> list[Any]:
@@ -228,5 +228,5 @@ class LazyList(list[Any]):
 
 
 def members(value: LazyList) -> Iterator[Any]:
-    """Give all elements of `value` rendered, quicker than one by one."""
+    """Return all elements of `value` rendered, quicker than one by one."""
     return RAW_LIST.__iter__(value._forced())  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # no method: templates would see it

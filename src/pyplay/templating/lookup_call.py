@@ -27,7 +27,7 @@ ERRORS = ("strict", "warn", "ignore")
 
 
 def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
-    """Give the lookup of that name, bare or with `ansible.builtin.` before it. Raises LookupFailed."""
+    """Return the lookup of that name, bare or with `ansible.builtin.` before it. Raises LookupFailed."""
     lookups = templar.environment.lookups
     bare = short_name(name)
     function = lookups.get(name) or lookups.get(bare) or lookups.get(BUILTIN_PREFIX + bare)
@@ -41,7 +41,7 @@ def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
 def run_lookup(
     templar: Renderer, name: str, terms: Any, options: dict[str, Any] | None = None, *, wantlist: bool = True
 ) -> list[Any]:
-    """Give the list that the lookup `name` makes of `terms`, which are resolved, as plain data.
+    """Return the list that the lookup `name` makes of `terms`, which are resolved, as plain data.
 
     This is what `with_name:` loops over. Raises LookupFailed, UndefinedUse, or what a lookup raises on purpose.
     """

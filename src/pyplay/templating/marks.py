@@ -24,7 +24,7 @@ def lazy(function: Function) -> Function:
 
 
 def is_lazy(function: object) -> bool:
-    """Tell whether `function` takes undefined arguments."""
+    """Whether `function` takes undefined arguments."""
     return bool(getattr(function, LAZY, False))
 
 

@@ -11,7 +11,7 @@ class Omit:
     __slots__ = ()
 
     def __new__(cls) -> Self:
-        """Give the one object, which unpickling and copying meet here."""
+        """Return the one object, which unpickling and copying meet here."""
         try:
             return OMIT  # type: ignore[return-value]  # the one object of this type
         except NameError:

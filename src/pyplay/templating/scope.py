@@ -27,15 +27,15 @@ class Scope(Protocol):
     """Variables by name. Values are raw: `Trusted` strings in them may be templates."""
 
     def get(self, name: str, /) -> Any:
-        """Give the raw value of `name`, or MISSING."""
+        """Return the raw value of `name`, or MISSING."""
         ...
 
     def names(self) -> Iterable[str]:
-        """Give all names, each once or more often; only asked for messages and for `vars`."""
+        """Return all names, each once or more often; only asked for messages and for `vars`."""
         ...
 
     def is_injected(self, name: str, /) -> bool:
-        """Tell whether `name` is a fact that is a variable of its own only because nobody decided about that."""
+        """Whether `name` is a fact that is a variable of its own only because nobody decided about that."""
         ...
 
     def is_fact(self, name: str, /) -> bool:
@@ -52,11 +52,11 @@ class MapScope:
         self._values = values
 
     def get(self, name: str, /) -> Any:
-        """Give the raw value of `name`, or MISSING."""
+        """Return the raw value of `name`, or MISSING."""
         return self._values.get(name, MISSING)
 
     def names(self) -> Iterable[str]:
-        """Give all names."""
+        """Return all names."""
         return self._values.keys()
 
     def is_injected(self, name: str, /) -> bool:
@@ -79,17 +79,17 @@ class OverlayScope:
         self._extra, self._base = extra, base
 
     def get(self, name: str, /) -> Any:
-        """Give the raw value of `name`, or MISSING."""
+        """Return the raw value of `name`, or MISSING."""
         value = self._extra.get(name, MISSING)
         return self._base.get(name) if value is MISSING else value
 
     def names(self) -> Iterator[str]:
-        """Give all names, those of the overlay first."""
+        """Yield all names, those of the overlay first."""
         yield from self._extra
         yield from self._base.names()
 
     def is_injected(self, name: str, /) -> bool:
-        """Tell whether `name` is an injected fact of the scope below."""
+        """Whether `name` is an injected fact of the scope below."""
         return name not in self._extra and self._base.is_injected(name)
 
     def is_fact(self, name: str, /) -> bool:

@@ -22,7 +22,7 @@ class Opened(str):
     sealed: VaultText
 
     def __new__(cls, text: str, sealed: VaultText) -> Self:
-        """Give `text`, which `sealed` held."""
+        """Return `text`, which `sealed` held."""
         self = super().__new__(cls, text)
         self.sealed = sealed
         return self

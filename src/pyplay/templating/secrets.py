@@ -90,7 +90,7 @@ class SecretTexts:
         return len(self._texts)
 
     def mask(self, text: str) -> str:
-        """Give `text` with every secret in it replaced, also quoted or encoded as texts carry it."""
+        """Return `text` with every secret in it replaced, also quoted or encoded as texts carry it."""
         if not self._texts:
             return text
         if self._pattern is None:
@@ -202,7 +202,7 @@ def _within_base64(raw: bytes) -> set[str]:
 
 
 def _forms(secret: str) -> set[str]:
-    """Give `secret` as it is and as texts carry it: quoted for shells, JSON and Python, base64, within URLs."""
+    """Return `secret` as it is and as texts carry it: quoted for shells, JSON and Python, base64, within URLs."""
     import base64  # noqa: PLC0415  # few runs have secrets
     import json  # noqa: PLC0415
     from urllib.parse import quote, quote_plus  # noqa: PLC0415

@@ -75,8 +75,9 @@ class Templar:
     # what callers use
 
     def resolve(self, value: Any) -> Any:
-        """Give `value` rendered all the way down, as plain containers; `omit` members are left out, `omit` alone stays.
+        """Return `value` rendered all the way down, as plain containers.
 
+        `omit` members are left out, `omit` alone stays.
         Strings without template syntax are given back as they are. Raises UndefinedError and TemplateError that tell
         where the template stands.
         """
@@ -97,7 +98,7 @@ class Templar:
             raise faults.template_error(error, str(value), origin_of(value), self) from error
 
     def evaluate(self, expression: str) -> Any:
-        """Give the value of a bare expression, rendered all the way down. Raises as `resolve`.
+        """Return the value of a bare expression, rendered all the way down. Raises as `resolve`.
 
         The caller answers for it: text that came from a host must never get here.
         """
@@ -107,7 +108,7 @@ class Templar:
             raise faults.template_error(error, expression, origin_of(expression), self) from error
 
     def condition(self, value: Any) -> bool:
-        """Tell whether `value`, a condition or a list of them, holds. Raises as `resolve`, also for no boolean."""
+        """Whether `value`, a condition or a list of them, holds. Raises as `resolve`, also for no boolean."""
         return conditional.check(self, value).holds
 
     def check(self, value: Any) -> conditional.Verdict:
@@ -115,15 +116,21 @@ class Templar:
         return conditional.check(self, value)
 
     def render_text(self, text: str, **options: Any) -> str:
-        """Give what the content `text` of a template file renders to. See `text_files.render_text` for the options."""
+        """Return what the content `text` of a template file renders to.
+
+        See `text_files.render_text` for the options.
+        """
         return text_files.render_text(self, text, **options)
 
     def render_native(self, text: str, **options: Any) -> Any:
-        """Give what the content `text` of a template file renders to, an expression alone as its object."""
+        """Return what the content `text` of a template file renders to, an expression alone as its object."""
         return finish(text_files.render_native(self, text, **options))
 
     def lookup(self, name: str, terms: Any, options: dict[str, Any] | None = None) -> list[Any]:
-        """Give what the lookup `name` makes of resolved `terms`: what `with_name` loops over. Raises TemplateError."""
+        """Return what the lookup `name` makes of resolved `terms`: what `with_name` loops over.
+
+        Raises TemplateError.
+        """
         try:
             return lookup_call.run_lookup(self, name, terms, options)
         except PyplayError:
@@ -132,7 +139,7 @@ class Templar:
             raise faults.template_error(error, f"with_{name}", origin_of(terms), self) from error
 
     def with_vars(self, extra: Mapping[str, Any]) -> Templar:
-        """Give a templar that sees the variables `extra`, raw, before all others."""
+        """Return a templar that sees the variables `extra`, raw, before all others."""
         return type(self)(
             self.environment,
             OverlayScope(extra, self.scope),
@@ -148,7 +155,7 @@ class Templar:
         return type(self)(self.environment, self.scope, search_path=path, basedir=self.basedir, notices=self.notices)
 
     def take_notices(self) -> list[Diagnostic]:
-        """Give the warnings and deprecations since the last call, each once."""
+        """Return the warnings and deprecations since the last call, each once."""
         if not self.notices:
             return []
         told = self.environment.told
@@ -160,7 +167,7 @@ class Templar:
     # what templates and this package use
 
     def render(self, value: Any) -> Any:
-        """Give `value` rendered at its top: containers render their members when they are read.
+        """Return `value` rendered at its top: containers render their members when they are read.
 
         An undefined result is given as an `Undefined`, to fail when it is used.
         """
@@ -203,7 +210,7 @@ class Templar:
         return value
 
     def _render_secret(self, value: Secret) -> Any:
-        """Give text of an encrypted file rendered; it and what it becomes are remembered as secrets."""
+        """Return text of an encrypted file rendered; it and what it becomes are remembered as secrets."""
         self.environment.secrets.add(value)
         if not has_template(value):
             return value
@@ -213,7 +220,7 @@ class Templar:
         return result
 
     def variable(self, name: str) -> Any:
-        """Give the variable or global `name`, rendered at its top; Jinja's `missing` if there is none."""
+        """Return the variable or global `name`, rendered at its top; Jinja's `missing` if there is none."""
         raw = self.scope.get(name)
         if name[:8] == _FACT or name in _OLD_NAMES:
             self._notice_name(name, raw)
@@ -241,7 +248,7 @@ class Templar:
             environment.deprecate("injected-fact", name=name, short=name.removeprefix(_FACT))
 
     def expression(self, expression: str, *, is_condition: bool = False) -> Any:
-        """Give the value of a bare expression, rendered at its top, an `Undefined` if it is undefined."""
+        """Return the value of a bare expression, rendered at its top, an `Undefined` if it is undefined."""
         try:
             compiled = self.environment.compile_expression(expression, conditional=is_condition)
         except Exception as error:  # noqa: BLE001  # Jinja's compiler runs users' extensions
@@ -260,15 +267,15 @@ class Templar:
         )
 
     def template_directories(self) -> list[str]:
-        """Give the directories where included templates are searched, nearest first."""
+        """Return the directories where included templates are searched, nearest first."""
         return list(dict.fromkeys(search_directories(self.search_path, self.basedir, "templates")))
 
     def find_template(self, name: str) -> str | None:
-        """Give the path of the template file `name`, None if it is nowhere."""
+        """Return the path of the template file `name`, None if it is nowhere."""
         return find_file(self.search_path, self.basedir, "templates", name)
 
     def _deep(self, value: Any, known: dict[int, Any] | None = None) -> Any:
-        """Give `value` rendered; `known` holds the containers that are: YAML's aliases are rendered once."""
+        """Return `value` rendered; `known` holds the containers that are: YAML's aliases are rendered once."""
         kind = value.__class__
         if kind in ATOMS:
             return value
@@ -337,6 +344,6 @@ class Templar:
 
 
 def _cycle(stack: list[tuple[int, int, str]], entry: tuple[int, int, str]) -> list[str]:
-    """Give the names from where the circle starts to where it closes."""
+    """Return the names from where the circle starts to where it closes."""
     start = stack.index(entry) if entry in stack else max(0, len(stack) - 5)
     return [label for _, _, label in stack[start:]] + [entry[2]]

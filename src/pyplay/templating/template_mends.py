@@ -43,7 +43,7 @@ def _candidates(text: str) -> Iterator[str]:
 
 
 def _delimiters(text: str) -> Iterator[str]:
-    """Give texts in which what is opened by `{{` or `{%` is closed."""
+    """Yield texts in which what is opened by `{{` or `{%` is closed."""
     for opening, closing, half in (("{{", "}}", "}"), ("{%", "%}", "}"), ("{%", "%}", "%")):
         if text.count(opening) <= text.count(closing):
             continue

@@ -43,7 +43,7 @@ _ESCAPES = {"\\n": "\n", "\\r": "\r", "\\t": "\t", "\\\\": "\\"}
 
 
 def render_text(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> str:
-    """Give the text of the template `content`; newlines at its end are kept.
+    """Return the text of the template `content`; newlines at its end are kept.
 
     `path` is the file it was read from: errors name it, and includes are searched in its directory too. `options` are
     the names of `OPTIONS`, None for the default (`trim_blocks` is on). A first line `#jinja2: name: value, …` goes
@@ -53,7 +53,7 @@ def render_text(templar: Renderer, content: str, *, path: str | None = None, **o
 
 
 def render_native(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> Any:
-    """Give the template `content` as `render_text` does, but an expression alone as its object (lookup `template`).
+    """Return the template `content` as `render_text` does, but an expression alone as its object (lookup `template`).
 
     The result is not finished: it may be undefined, or hold what is. Text ends with at least as many newlines as
     `content`, even where a block tag takes the newline behind it (observed in ansible-core 2.21).
@@ -106,7 +106,7 @@ def _text(value: Any, templar: Renderer, path: str | None) -> str:
 
 
 def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, Any]]:
-    """Give the template without its `#jinja2:` line, and the options in it. Raises TemplateError for unknown ones."""
+    """Return the template without its `#jinja2:` line, and the options in it. Raises TemplateError for unknown ones."""
     if not content.startswith(HEADER):
         return content, {}
     line, _, body = content.partition("\n")

@@ -64,17 +64,17 @@ class Undefined(jinja2.StrictUndefined):
 
     @property
     def message(self) -> str:
-        """Give what is undefined, in one sentence."""
+        """What is undefined, in one sentence."""
         return self._undefined_message
 
     @property
     def name(self) -> str | None:
-        """Give the name that is not there, None where it has none (`undef()`, an index)."""
+        """The name that is not there, None where it has none (`undef()`, an index)."""
         return self._undefined_name if isinstance(self._undefined_name, str) else None
 
     @property
     def owner(self) -> Any:
-        """Give the object without the attribute; `jinja2.utils.missing` for a variable."""
+        """The object without the attribute; `jinja2.utils.missing` for a variable."""
         return self._undefined_obj
 
     def placed(self, text: str, origin: Origin | None) -> Undefined:
@@ -142,7 +142,7 @@ class Unchosen(Undefined):
 
 
 def type_name(value: object) -> str:
-    """Give how messages call the type of `value`: `dict object`, `None`; our own views say what they are."""
+    """Return how messages call the type of `value`: `dict object`, `None`; our own views say what they are."""
     described = getattr(type(value), "described", None)
     if described is not None:
         return described(value)

@@ -44,7 +44,7 @@ class UnstorableError(jinja2.TemplateRuntimeError):
 
 
 def plain(value: Any, done: Done | None = None) -> Any:
-    """Give `value` for a filter: exact strings, dicts and lists all the way down, undefined members and Opened kept.
+    """Return `value` for a filter: exact strings, dicts and lists all the way down, undefined members and Opened kept.
 
     `done` is what was made plain already: what stands in several places (YAML's aliases) is made once. Whether an
     undefined member was met stands there, too, under `MET_UNDEFINED`.
@@ -106,7 +106,7 @@ def undefined_member(value: Any, depth: int) -> Undefined | None:
 
 
 def _pairs(value: dict[Any, Any], make: Make, done: Done) -> list[tuple[Any, Any]]:
-    """Give keys as they are, and what `make` makes of the values, each container once."""
+    """Return keys as they are, and what `make` makes of the values, each container once."""
     raws = list(RAW_MAP.values(value))  # before they are rendered: aliases are known by what was written
     return [
         (key, member if type(member) in ATOMS else _once(raw, member, make, done))
@@ -115,7 +115,7 @@ def _pairs(value: dict[Any, Any], make: Make, done: Done) -> list[tuple[Any, Any
 
 
 def _members(value: list[Any], make: Make, done: Done) -> list[Any]:
-    """Give what `make` makes of the members of a list, each container once."""
+    """Return what `make` makes of the members of a list, each container once."""
     if type(value) is not LazyList:
         return [member if type(member) in ATOMS else _once(member, member, make, done) for member in value]
     raws = RAW_LIST.__getitem__(value, slice(None))
@@ -137,7 +137,7 @@ def _once(raw: Any, member: Any, make: Make, done: Done) -> Any:
 
 
 def finish(value: Any, done: Done | None = None) -> Any:
-    """Give `value` as a variable or argument can hold it. Raises UndefinedUse, UnstorableError.
+    """Return `value` as a variable or argument can hold it. Raises UndefinedUse, UnstorableError.
 
     Members that are `omit` are left out of dicts and lists; `omit` alone stays. Tuples, sets and
     iterators become lists. `done` is as for `plain`.
@@ -186,7 +186,7 @@ def _finish_members(members: Iterable[Any], done: Done | None) -> list[Any]:
 
 
 def text_of(value: Any) -> str:
-    """Give what `value` contributes to a text of several parts: nothing for None and `omit`. Raises UndefinedUse."""
+    """Return what `value` contributes to a text of several parts: nothing for None and `omit`. Raises UndefinedUse."""
     if type(value) is str:
         return value
     if value is None or value is OMIT or type(value) is Unchosen:

@@ -20,7 +20,7 @@ _HELP = "templates come from playbooks, roles, inventories and the command line;
 
 
 def templar_class(behaviour: str) -> type[Templar]:
-    """Give the class of templars for a value of the setting: `ignore`, `warning` or `error`."""
+    """Return the class of templars for a value of the setting: `ignore`, `warning` or `error`."""
     return {"warning": WarningTemplar, "error": RefusingTemplar}.get(behaviour, Templar)
 
 
@@ -30,7 +30,7 @@ class WarningTemplar(Templar):
     __slots__ = ()
 
     def variable(self, name: str) -> Any:
-        """Give the variable as `Templar` does, after a look at what it holds."""
+        """Return the variable as `Templar` does, after a look at what it holds."""
         raw = self.scope.get(name)
         if raw is not MISSING:
             for text in _untrusted(raw):
@@ -51,7 +51,7 @@ class RefusingTemplar(WarningTemplar):
 
 
 def _untrusted(value: Any) -> Iterator[str]:
-    """Give the texts in `value` that are data and look like templates; what is encrypted is not looked at."""
+    """Yield the texts in `value` that are data and look like templates; what is encrypted is not looked at."""
     if type(value) is str:
         if is_template(value):
             yield value

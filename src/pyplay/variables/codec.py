@@ -53,7 +53,7 @@ class Codec:
                 self.learn(thing.roles)
 
     def encode(self, value: Any) -> bytes:
-        """Give `value` as bytes."""
+        """Return `value` as bytes."""
         buffer = io.BytesIO()
         pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
         pickler.dispatch_table = self._table
@@ -61,7 +61,7 @@ class Codec:
         return buffer.getvalue()
 
     def decode(self, data: bytes | memoryview) -> Any:
-        """Give the value that `data` holds. Raises UnknownReferenceError."""
+        """Return the value that `data` holds. Raises UnknownReferenceError."""
         return _Unpickler(io.BytesIO(data), self._globals).load()
 
     def _reduce(self, thing: SharedTasks) -> Any:
@@ -85,7 +85,7 @@ class _Unpickler(pickle.Unpickler):
         self._found = replacements
 
     def find_class(self, module: str, name: str, /) -> Any:
-        """Give the global that a pickle names."""
+        """Return the global that a pickle names."""
         replacement = self._found.get((module, name))
         if replacement is None:
             replacement = self._found[module, name] = super().find_class(module, name)
@@ -96,10 +96,10 @@ _PLAIN = Codec()
 
 
 def encode(value: Any) -> bytes:
-    """Give `value` as bytes, with plays, roles and tasks in full."""
+    """Return `value` as bytes, with plays, roles and tasks in full."""
     return _PLAIN.encode(value)
 
 
 def decode(data: bytes | memoryview) -> Any:
-    """Give the value that `encode` made `data` of."""
+    """Return the value that `encode` made `data` of."""
     return _PLAIN.decode(data)

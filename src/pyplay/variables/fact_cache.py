@@ -42,7 +42,7 @@ class FactCache:
         return self._files.directory
 
     def load(self, host: str) -> dict[str, Any] | None:
-        """Give the facts of `host`, None where there are none, or where they are stale or cannot be read."""
+        """Return the facts of `host`, None where there are none, or where they are stale or cannot be read."""
         facts = self._files.load(host)
         return dict(facts) if is_map(facts) else None
 
@@ -64,7 +64,10 @@ class FactCache:
 
 
 def fact_cache(settings: Settings, on_warning: Callable[[Diagnostic], None]) -> FactCache | None:
-    """Give the cache that the settings ask for, None for none. Raises OptionsError for a jsonfile without directory."""
+    """Return the cache that the settings ask for, None for none.
+
+    Raises OptionsError for a jsonfile without directory.
+    """
     kind = short_name(settings.fact_caching)
     if kind == "memory":
         return None

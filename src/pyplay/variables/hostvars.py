@@ -54,7 +54,7 @@ class HostVars(NameView):
         return len(self._manager.inventory.hosts)
 
     def described(self) -> str:
-        """Give what messages call this mapping."""
+        """Return what messages call this mapping."""
         return "hostvars"
 
     def __repr__(self) -> str:

@@ -32,8 +32,9 @@ class RoleLayers:
 
 
 def role_layers(play: Play) -> tuple[RoleLayers, ...]:
-    """Give the layers that the play's roles have for all its tasks, last role first; roles that have none are left out.
+    """Return the layers that the play's roles have for all its tasks, last role first.
 
+    Roles that have none are left out.
     Made once for a play, so a play of many roles with few variables costs its tasks nothing.
     """
     every_role = (

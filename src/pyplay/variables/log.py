@@ -56,7 +56,7 @@ class LogEntry(NamedTuple):
 
 
 def open_memory() -> int:
-    """Give the file descriptor of a new file without a name, in memory where the system has such files."""
+    """Return the file descriptor of a new file without a name, in memory where the system has such files."""
     if hasattr(os, "memfd_create"):
         return os.memfd_create("pyplay-variables")
     import tempfile  # noqa: PLC0415  # seldom: it brings much
@@ -75,7 +75,7 @@ class LogWriter:
         self._last: tuple[Mapping[str, Any], bytes] | None = None  # values and the reference to them
 
     def append(self, delta: Delta) -> int:
-        """Write one change and give the length of the log after it.
+        """Write one change and return the length of the log after it.
 
         Values that are the very object of the change before are not written again.
         """
@@ -115,7 +115,7 @@ class LogReader:
         self._shared: tuple[int, dict[str, Any]] | None = None
 
     def advance(self, position: int) -> Iterator[LogEntry]:
-        """Give the entries between the last position and `position`, oldest first; going back gives none.
+        """Yield the entries between the last position and `position`, oldest first; going back gives none.
 
         Take all of them: the position moves with the entries that were taken.
         """
@@ -133,7 +133,7 @@ class LogReader:
             yield LogEntry(host, LAYERS[number & ~_REFERS], start, start + size, shared=bool(number & _REFERS))
 
     def values(self, entry: LogEntry) -> dict[str, Any]:
-        """Give the values of `entry`; those that hosts share are decoded once. Do not change them."""
+        """Return the values of `entry`; those that hosts share are decoded once. Do not change them."""
         if entry.shared and self._shared is not None and self._shared[0] == entry.start:
             return self._shared[1]
         assert self._map is not None  # noqa: S101  # entries come from the mapping

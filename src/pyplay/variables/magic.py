@@ -71,7 +71,7 @@ def _role_value(attribute: str) -> Magic:
 
 
 def _collection(scope: Place) -> Any:
-    """Give the collection of the role, None for a role that is in none."""
+    """Return the collection of the role, None for a role that is in none."""
     role = scope.task.role if scope.task is not None else None
     if role is None:
         return MISSING
@@ -88,7 +88,7 @@ def _parents(attribute: str) -> Magic:
 
 
 def _including(role: Role) -> Iterator[Role]:
-    """Give the roles that included `role` or its includers, nearest first; those that depend on it do not count."""
+    """Yield the roles that included `role` or its includers, nearest first; those that depend on it do not count."""
     child = role
     for parent in role.parents:
         if not any(child is dependency for dependency in parent.dependencies):
@@ -160,7 +160,7 @@ def _address(other: str) -> Magic:
 
 
 def _user(other: str) -> Magic:
-    """Give what stands under the name `other`, else the task's `remote_user`, else the option."""
+    """Return what stands under the name `other`, else the task's `remote_user`, else the option."""
 
     def value(scope: Place) -> Any:
         setting = scope.find(other)
@@ -174,7 +174,7 @@ def _user(other: str) -> Magic:
 
 
 def _password(other: str) -> Magic:
-    """Give what stands under the name `other`, else the password of the option: data, whatever is typed."""
+    """Return what stands under the name `other`, else the password of the option: data, whatever is typed."""
 
     def value(scope: Place) -> Any:
         setting = scope.find(other)
@@ -185,12 +185,12 @@ def _password(other: str) -> Magic:
 
 
 def _port(other: str) -> Magic:
-    """Give what stands under the name `other`; the keyword `port` is not seen (observed in core)."""
+    """Return what stands under the name `other`; the keyword `port` is not seen (observed in core)."""
     return lambda scope: scope.find(other)
 
 
 def _own(raw: Any) -> Any:
-    """Give a keyword's raw value for the variable that it stands for, which it may ask for itself."""
+    """Return a keyword's raw value for the variable that it stands for, which it may ask for itself."""
     return SelfReference(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
 
 
@@ -208,7 +208,7 @@ def _key_file(scope: Place) -> Any:
 
 
 def _connection(scope: Place) -> Any:
-    """Give the kind of connection that keyword, option or setting name."""
+    """Return the kind of connection that keyword, option or setting name."""
     raw = scope.task.connection if scope.task is not None else None
     if isinstance(raw, str) and has_template(raw):
         return _own(raw)

@@ -81,7 +81,7 @@ class VariableManager:
         self._version = -1
 
     def scope(self, host: str | None, play: Play | None, task: Task | None = None) -> VariableScope:
-        """Give the variables that `task` of `play` sees on `host`.
+        """Return the variables that `task` of `play` sees on `host`.
 
         Without a host: extra variables and those of play, roles and task. A host that the inventory does not have, as a
         delegate may be, has its name, the variables of the group `all` and what the run found out about it.
@@ -101,7 +101,7 @@ class VariableManager:
         )
 
     def templar(self, host: str | None, play: Play, task: Task | None = None) -> Templar:
-        """Give a templar that sees what `task` of `play` sees on `host`."""
+        """Return a templar that sees what `task` of `play` sees on `host`."""
         common = self._common(play, task, with_host=host is not None)
         return self._templar(
             self.environment,
@@ -112,7 +112,7 @@ class VariableManager:
         )
 
     def hostvars_of(self, play: Play | None) -> HostVars:
-        """Give the magic variable `hostvars` as it is in `play`."""
+        """Return the magic variable `hostvars` as it is in `play`."""
         basedir = self.basedir if play is None else play.basedir
         hostvars = self._hostvars.get(basedir)
         if hostvars is None:
@@ -120,7 +120,7 @@ class VariableManager:
         return hostvars
 
     def host_templar(self, name: str, basedir: str) -> Templar:
-        """Give the templar of a host without play and task, as `hostvars` needs it in plays of a file in `basedir`.
+        """Return the templar of a host without play and task, as `hostvars` needs it in plays of a file in `basedir`.
 
         Raises KeyError if there is no such host.
         """
@@ -137,14 +137,14 @@ class VariableManager:
 
     @property
     def groups(self) -> dict[str, AtomList]:
-        """Give host names by group name (the magic variable `groups`). Shared: do not change it."""
+        """Host names by group name (the magic variable `groups`). Shared: do not change it."""
         self._refresh()
         if self._groups is None:
             self._groups = {name: AtomList(hosts) for name, hosts in self.inventory.groups_map().items()}
         return self._groups
 
     def _common(self, play: Play | None, task: Task | None, *, with_host: bool) -> _HostIndependent:
-        """Give what is the same for all hosts that `task` of `play` runs on."""
+        """Return what is the same for all hosts that `task` of `play` runs on."""
         key = (play.id if play is not None else -1, task.id if task is not None else -1, with_host)
         roles = len(play.roles) if play is not None else 0  # an include with `public` adds to them
         shared = self._by_task.get(key)
@@ -153,7 +153,7 @@ class VariableManager:
         return shared
 
     def _common_to_file(self, play: Play | None, task: Task | None, roles: int, *, with_host: bool) -> _HostIndependent:
-        """Give what `_common` gives, anew: tasks of a role's file that bring no variables of their own share it."""
+        """Return what `_common` gives, anew: tasks of a role's file that bring no variables of their own share it."""
         if play is None or task is None or task.vars or task.include_params or any(task.block_vars):
             return self._compute_common(play, task, roles, with_host=with_host)
         role = task.role.id if task.role is not None else -1
@@ -177,7 +177,7 @@ class VariableManager:
         return cached[1]
 
     def _inventory_layers(self, name: str, vars_roots: tuple[str, ...]) -> tuple[Values, ...]:
-        """Give the inventory's layers for a host, highest precedence first: those of `all` for one it does not have."""
+        """Return the inventory's layers for a host, strongest first: those of `all` for one it does not have."""
         self._refresh()
         cached = self._host_layers.get((name, vars_roots))
         if cached is None:
@@ -188,7 +188,7 @@ class VariableManager:
         return cached
 
     def _vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
-        """Give the directories whose `group_vars` and `host_vars` count, the strongest one last.
+        """Return the directories whose `group_vars` and `host_vars` count, the strongest one last.
 
         `top` is the directory of the play's file; `bottom` that of the task's role, else of its file; `all` these two
         and the roles around, outer ones after inner ones. Source: observed with ansible-core 2.21.
@@ -203,7 +203,7 @@ class VariableManager:
         return tuple(roots)[:1] if kind == "bottom" else tuple(roots)
 
     def _vars_files_of(self, basedir: str) -> VarsFiles:
-        """Give the variables in files beside the playbook in `basedir`."""
+        """Return the variables in files beside the playbook in `basedir`."""
         files = self._vars_files.get(basedir)
         if files is None:
             files = self._vars_files[basedir] = VarsFiles(

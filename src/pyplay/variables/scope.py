@@ -57,7 +57,7 @@ class VariableScope:
         self._merging = manager.merging
 
     def get(self, name: str, /) -> Any:
-        """Give the raw value of `name`, or MISSING."""
+        """Return the raw value of `name`, or MISSING."""
         magic = MAGIC.get(name)
         if magic is not None:
             value = magic(self)
@@ -69,7 +69,7 @@ class VariableScope:
         return value
 
     def find(self, name: str) -> Any:
-        """Give the raw value of `name` that users, facts and the inventory set, or MISSING."""
+        """Return the raw value of `name` that users, facts and the inventory set, or MISSING."""
         if self._merging:
             return self._merged(name)
         used = self.manager.store.used
@@ -96,7 +96,7 @@ class VariableScope:
         return ValueSource(value, "magic variables", None)
 
     def defined(self, names: frozenset[str]) -> set[str]:
-        """Give those of `names` that users, facts or the inventory set, with one look per layer."""
+        """Return those of `names` that users, facts or the inventory set, with one look per layer."""
         present: set[str] = set()
         for _, values in self._layers(""):
             if values:
@@ -117,7 +117,7 @@ class VariableScope:
         return stronger
 
     def names(self) -> Iterator[str]:
-        """Give the names of all variables."""
+        """Yield the names of all variables."""
         for _, values in self._layers(None):
             for name in list(values):  # a layer may grow in another thread
                 if name not in MAGIC:
@@ -127,7 +127,7 @@ class VariableScope:
                 yield name  # hostvars of hostvars can be asked for, but are not listed: that would never end
 
     def is_injected(self, name: str, /) -> bool:
-        """Tell whether `name` is a fact that is a variable of its own only because nobody decided about that."""
+        """Whether `name` is a fact that is a variable of its own only because nobody decided about that."""
         return self.manager.injects_by_default and self.is_fact(name)
 
     def is_fact(self, name: str, /) -> bool:
@@ -144,7 +144,7 @@ class VariableScope:
                 yield layer, values
 
     def _merged(self, name: str) -> Any:
-        """Give `name` with mappings of all layers merged, as `hash_behaviour = merge` asks for."""
+        """Return `name` with mappings of all layers merged, as `hash_behaviour = merge` asks for."""
         hits: list[Any] = []
         for _, values in self._layers(name):
             value = values.get(name, MISSING)

@@ -31,7 +31,7 @@ _WHOLE = frozenset({"ansible_local"})
 
 
 def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
-    """Give `facts` with the names that they have under `ansible_facts`."""
+    """Return `facts` with the names that they have under `ansible_facts`."""
     return {name if name in _WHOLE else name.removeprefix(_PREFIX): value for name, value in facts.items()}
 
 
@@ -103,7 +103,7 @@ class Store:
     # reading
 
     def layer(self, layer: str, host: str) -> Mapping[str, Any]:
-        """Give the values of `host` in `layer`; those of the play are under the host "". Do not change it."""
+        """Return the values of `host` in `layer`; those of the play are under the host "". Do not change it."""
         if self._pending and (layer, host) in self._pending:
             self._decode(layer, host)
         if self.cache is not None and layer == "facts" and host not in self._from_cache:
@@ -111,11 +111,11 @@ class Store:
         return self._layers[layer].get(host, _NONE)
 
     def facts(self, host: str) -> Mapping[str, Any]:
-        """Give the facts of `host` under the names that modules gave them."""
+        """Return the facts of `host` under the names that modules gave them."""
         return self.layer("facts", host)
 
     def ansible_facts(self, host: str) -> dict[str, Any]:
-        """Give the facts of `host` as the variable `ansible_facts` has them: without `ansible_` before their names."""
+        """Return the facts of `host` as the variable `ansible_facts` has them: without the prefix `ansible_`."""
         with self._lock:
             facts = self.layer("facts", host)
             without_prefix = self._namespaced.get(host)
@@ -124,7 +124,7 @@ class Store:
             return without_prefix
 
     def play_value(self, name: str, default: Any = None) -> Any:
-        """Give what the engine said of the play (`ansible_play_hosts` …)."""
+        """Return what the engine said of the play (`ansible_play_hosts` …)."""
         return self.layer("play", "").get(name, default)
 
     def _take_cached(self, cache: FactCache, host: str) -> None:

@@ -43,7 +43,7 @@ class Elsewhere:
 
 
 def told(root: Path, playbook: str, around: Elsewhere | None = None, **options: Any) -> list[str]:
-    """Give the rendered diagnostics of a playbook, with `root` as `@`."""
+    """Return the rendered diagnostics of a playbook, with `root` as `@`."""
     path = root / "site.yml"
     path.write_text(dedent(playbook))
     plays = plain_loader(Settings()).load_playbook(str(path))
@@ -53,7 +53,7 @@ def told(root: Path, playbook: str, around: Elsewhere | None = None, **options: 
 
 
 def heads(root: Path, tasks: str, around: Elsewhere | None = None, **options: Any) -> list[str]:
-    """Give the first line of each diagnostic of a play with `tasks`."""
+    """Return the first line of each diagnostic of a play with `tasks`."""
     playbook = "- hosts: all\n  tasks:\n" + indent(dedent(tasks).strip("\n"), "    ") + "\n"
     return [text.partition("\n")[0] for text in told(root, playbook, around, **options)]
 

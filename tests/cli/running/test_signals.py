@@ -29,7 +29,7 @@ PLAY = """
 def ended(
     pyplay: CommandLine, number: int, callback: str, prepare: Callable[[], object] | None = None
 ) -> tuple[int, str, str]:
-    """Give exit status, output and errors of a run that gets a signal while its second task runs."""
+    """Return exit status, output and errors of a run that gets a signal while its second task runs."""
     prepare = prepare or (lambda: signal.signal(signal.SIGHUP, signal.SIG_DFL))  # ignored where tests run under nohup
     pyplay.write({"site.yml": PLAY})
     environ = {**pyplay.environ, "ANSIBLE_STDOUT_CALLBACK": callback}

@@ -42,7 +42,7 @@ RS = 'printf "[sudo: %s] Password: " "$prompt" >&2; read -r answer; echo >&2\n'
 
 
 def sudo(tmp_path: Path, body: str) -> str:
-    """Write a stand-in and give its path."""
+    """Write a stand-in and return its path."""
     path = tmp_path / "sudo"
     path.write_text(SUDO + body)
     path.chmod(0o755)
@@ -52,7 +52,7 @@ def sudo(tmp_path: Path, body: str) -> str:
 def become(
     options: BecomeOptions, argv: Sequence[str] = ("sh", "-c", "echo; echo MARK hello; cat"), seconds: float = 3
 ) -> str:
-    """Start a program and give what its marker's line says."""
+    """Start a program and return what its marker's line says."""
 
     async def go() -> str:
         connector = Connector()

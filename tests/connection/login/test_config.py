@@ -177,7 +177,7 @@ def test_ssh_itself_agrees_on_every_form(tmp_path: Path, host: str, monkeypatch:
 
 
 def answers_of(found: SshTarget) -> Answers:
-    """Give what tokens are made of."""
+    """Return what tokens are made of."""
     return Answers({"user": found.user, "hostname": found.address, "port": str(found.port)})
 
 

@@ -29,7 +29,7 @@ KEY_PROMPT = (
 
 
 def answers(**options: Any) -> Answers:
-    """Give what a login to web1 may be told."""
+    """Return what a login to web1 may be told."""
     given = ConnectionOptions(host="web1", address="203.0.113.1", user="ops", **options)
     return Answers(given, find_target(given, lambda _: SshConfig([])))
 

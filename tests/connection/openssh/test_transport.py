@@ -35,7 +35,7 @@ pytestmark = pytest.mark.skipif(not shutil.which("ssh"), reason="needs ssh")
 
 
 async def output(connection: Connection, line: str = "echo $USER") -> str:
-    """Run a shell line on the host and give its output."""
+    """Run a shell line on the host and return its output."""
     process = await connection.start(["sh", "-c", line])
     process.write_eof()
     out = b""
@@ -45,7 +45,7 @@ async def output(connection: Connection, line: str = "echo $USER") -> str:
 
 
 def told(connector: Connector) -> list[Diagnostic]:
-    """Give the list that gets what the connector tells."""
+    """Return the list that gets what the connector tells."""
     heard: list[Diagnostic] = []
     connector._tell = heard.append
     return heard
@@ -68,7 +68,7 @@ def test_a_password_is_given_without_being_seen(tmp_path: Path) -> None:
 
 
 def told_of_processes() -> list[bytes]:
-    """Give the words and the environments of this process's children."""
+    """Return the words and the environments of this process's children."""
     found = subprocess.run(["pgrep", "-P", str(os.getpid())], capture_output=True, text=True, check=False).stdout
     there = [Path("/proc", pid) for pid in found.split() if Path("/proc", pid).exists()]
     return [(process / name).read_bytes() for process in there for name in ("cmdline", "environ")]
@@ -155,7 +155,7 @@ def test_what_asyncssh_cannot_do_goes_through_ssh(tmp_path: Path, changes: dict[
 
 
 def reason_to_go_through_ssh(tmp_path: Path, **changes: Any) -> str:
-    """Give what is told of a host that takes no key, and that ssh cannot get into either."""
+    """Return what is told of a host that takes no key, and that ssh cannot get into either."""
     heard: list[Diagnostic] = []
 
     async def go() -> None:
@@ -260,7 +260,7 @@ def test_a_lost_host_is_told(tmp_path: Path) -> None:
 
 
 def entries(directory: str) -> list[Path]:
-    """Give what is in a directory."""
+    """Return what is in a directory."""
     return list(Path(directory).iterdir())
 
 
@@ -295,7 +295,7 @@ def test_retries_outlast_a_short_outage(tmp_path: Path) -> None:
 
 
 def web1_answers() -> Answers:
-    """Give what a login to web1 may be told."""
+    """Return what a login to web1 may be told."""
     options = ConnectionOptions(host="web1", address="203.0.113.1", user="ops")
     return Answers(options, find_target(options, lambda _: SshConfig([])))
 

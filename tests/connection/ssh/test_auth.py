@@ -25,7 +25,7 @@ Requests = list[tuple[str, bool]]
 
 @pytest.fixture
 def requests(monkeypatch: pytest.MonkeyPatch) -> Requests:
-    """Give what clients ask servers for, as it happens: the method, and whether the request is signed."""
+    """Return what clients ask servers for, as it happens: the method, and whether the request is signed."""
     told: Requests = []
     send = asyncssh.SSHClientConnection.send_userauth_request
 
@@ -105,7 +105,7 @@ def test_tickets_are_another_way_where_there_is_a_library_for_them(
 
 @pytest.fixture
 def agent(tmp_path: Path) -> Iterator[str]:
-    """Give the socket of an ssh-agent without keys."""
+    """Yield the socket of an ssh-agent without keys."""
     path = str(tmp_path / "agent")
     process = subprocess.Popen(["ssh-agent", "-D", "-a", path], stdout=subprocess.DEVNULL)
     for _ in range(100):

@@ -28,7 +28,7 @@ def test_this_machine_is_near(tmp_path: Path) -> None:
 
 
 def link(answer: bytes | OSError) -> SimpleNamespace:
-    """Give a socket of which the kernel says this."""
+    """Return a socket of which the kernel says this."""
 
     def getsockopt(level: int, option: int, size: int) -> bytes:
         assert (level, option) == (socket.IPPROTO_TCP, socket.TCP_INFO)

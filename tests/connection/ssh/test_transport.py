@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 
 
 async def says(connector: Connector, options: Any, line: str = "echo $USER") -> str:
-    """Run a shell line on the host and give its output."""
+    """Run a shell line on the host and return its output."""
     process = await (await connector.open(options)).start(["sh", "-c", line])
     process.write_eof()
     out = b""
@@ -212,7 +212,7 @@ def test_a_server_that_hangs_up_before_it_greets_is_asked_again(
 
 
 def link_local() -> str:
-    """Give a link-local address of this machine, with its scope."""
+    """Return a link-local address of this machine, with its scope."""
     lines = [line.split() for line in Path("/proc/net/if_inet6").read_text("ascii").splitlines()]
     found = [(words[0], words[5]) for words in lines if words[3] == "20"]
     return f"{ipaddress.IPv6Address(bytes.fromhex(found[0][0]))}%{found[0][1]}" if found else ""
@@ -350,7 +350,7 @@ def test_a_certified_host_key_is_trusted_through_its_authority(tmp_path: Path) -
 
 
 def jump_words(fleet: Fleet, tmp_path: Path, how: str) -> str:
-    """Give the words by which the last host is reached through the first."""
+    """Return the words by which the last host is reached through the first."""
     config = tmp_path / "config"
     hop = fleet.hosts[0]
     common = (
@@ -537,7 +537,7 @@ def test_retries_outlast_a_short_outage(tmp_path: Path) -> None:
 
 @pytest.fixture
 def agent(tmp_path: Path) -> Iterator[str]:
-    """Give the socket of a fresh ssh-agent."""
+    """Yield the socket of a fresh ssh-agent."""
     path = str(tmp_path / "agent")
     process = subprocess.Popen(["ssh-agent", "-D", "-a", path], stdout=subprocess.DEVNULL)
     for _ in range(100):

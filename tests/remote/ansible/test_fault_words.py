@@ -34,7 +34,7 @@ SPEC: dict[str, Any] = {
 
 
 def faults(given: dict[str, Any], **rules: Any) -> list[str]:
-    """Give the sentences on these arguments."""
+    """Return the sentences on these arguments."""
     messages: list[str] = ArgumentSpecValidator(SPEC, **rules).validate(given).error_messages
     return messages
 

@@ -87,7 +87,7 @@ def test_what_is_known_is_what_ansible_core_knows_now(tmp_path: Path) -> None:
 
 
 def describe_oracle(binaries: str, home: Path) -> list[dict[str, Any]]:
-    """Give the contents of KNOWN as the ansible-config in the directory `binaries` tells them."""
+    """Return the contents of KNOWN as the ansible-config in the directory `binaries` tells them."""
     environ = {"HOME": str(home), "PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8"}
 
     def ask(*words: str) -> Any:

@@ -43,7 +43,7 @@ TEMPLATES = [
 
 
 def outcome(templar: Templar, text: str) -> Any:
-    """Give what a template gives, or the words of its fault."""
+    """Return what a template gives, or the words of its fault."""
     templar.environment._compiled.clear()  # or it would not be compiled again
     try:
         return templar.resolve(Trusted(text))

@@ -117,7 +117,7 @@ def test_json_and_yaml_come_back(value: Any) -> None:
 
 
 def _is_odd_yaml(value: Any) -> bool:
-    """Tell whether PyYAML itself does not bring `value` back (control characters, lone surrogates)."""
+    """Whether PyYAML itself does not bring `value` back (control characters, lone surrogates)."""
     return yaml.safe_load(yaml.safe_dump([value], allow_unicode=True)) != [value]
 
 

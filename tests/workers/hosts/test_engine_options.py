@@ -284,7 +284,7 @@ def engine_of(row: dict[str, Any]) -> Engine:
 
 
 def named() -> list[Any]:
-    """Give (plugin, way of setting, name) for every name that is documented."""
+    """Return (plugin, way of setting, name) for every name that is documented."""
     found = {
         (row["option"].rpartition(".")[0], way, name)
         for row in KNOWN
@@ -329,7 +329,7 @@ def test_every_name_takes_effect_or_says_why_not(
 
 
 def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
-    """Give all that follows from options."""
+    """Return all that follows from options."""
     entry = enter(connection)
     return (
         replace(connection, engine_options=()),

@@ -43,7 +43,7 @@ VOLATILE = ("start", "end", "delta", "exception", "atime", "mtime", "ctime", "in
 
 
 def noting(monkeypatch: pytest.MonkeyPatch, turns: Any, name_of: Callable[[Any], str]) -> list[str]:
-    """Give the names of `turns` of which something was sent ahead, as it is."""
+    """Return the names of `turns` of which something was sent ahead, as it is."""
     names: list[str] = []
     whole = turns.sent
 
@@ -58,14 +58,14 @@ def noting(monkeypatch: pytest.MonkeyPatch, turns: Any, name_of: Callable[[Any],
 
 @pytest.fixture
 def sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """Have the local connection count as a network; gives the names of tasks that were sent ahead."""
+    """Have the local connection count as a network; returns the names of tasks that were sent ahead."""
     monkeypatch.setattr(stretches, "LOCAL_KINDS", ())
     return noting(monkeypatch, TaskTurn, lambda turn: turn._task.name)
 
 
 @pytest.fixture
 def items_sent(monkeypatch: pytest.MonkeyPatch) -> list[str]:
-    """Give the names of the tasks of items that were sent ahead of their tasks."""
+    """Return the names of the tasks of items that were sent ahead of their tasks."""
     return noting(monkeypatch, TaskItemTurn, lambda turn: turn._turn._task.name)
 
 
@@ -83,12 +83,12 @@ class Told(Bench):
 
 
 def tasks_of(text: str) -> list[Task]:
-    """Give the tasks of a YAML list, with ids of their own."""
+    """Return the tasks of a YAML list, with ids of their own."""
     return [replace(task_of(entry), id=number) for number, entry in enumerate(load_text(text, "site.yml"), 1)]
 
 
 def ahead_of(tasks: list[Task], bench: Bench) -> tuple[list[Task], set[int]]:
-    """Give what the engine would name as following the first of `tasks`, and the ids of what is held."""
+    """Return what the engine would name as following the first of `tasks`, and the ids of what is held."""
 
     def known(task: Task) -> bool:
         return may_send_task_ahead(task, bench.settings) or may_be_skipped_ahead(task)
@@ -139,7 +139,7 @@ def lasting(value: Any) -> Any:
 
 
 def shown(result: Any) -> dict[str, Any]:
-    """Give what is to be seen of a result, but for what takes time."""
+    """Return what is to be seen of a result, but for what takes time."""
     kept = lasting(result.result)
     flags = (result.failed, result.changed, result.skipped, result.ignored, result.notify, result.register, result.name)
     return {"result": kept, "flags": flags, "store": lasting(result.store)}
@@ -152,7 +152,7 @@ def both(
     before: Callable[[], None] = lambda: None,
     told: list[str] | None = None,
 ) -> tuple[list[Any], str]:
-    """Run tasks with and without sending ahead, and compare; give the results and the log of what ran.
+    """Run tasks with and without sending ahead, and compare; return the results and the log of what ran.
 
     `before` is called before each run, `told` gets the names of tasks of which was told beforehand.
     """

@@ -89,7 +89,7 @@ def run(directory: Path, *words: str, cores: set[int] | None = None) -> tuple[in
 
 
 def lines(out: str) -> list[str]:
-    """Give the lines of an output but for times, sorted: with one core hosts answer in another order."""
+    """Return the lines of an output but for times, sorted: with one core hosts answer in another order."""
     return sorted(line for line in out.splitlines() if "delta" not in line)
 
 

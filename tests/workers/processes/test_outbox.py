@@ -30,12 +30,12 @@ class Pipe:
         return False
 
     def frames(self) -> list[list[Any]]:
-        """Give the messages of each frame that left."""
+        """Return the messages of each frame that left."""
         return [PickleCodec.decode(payload) for payload in FrameReader().feed(b"".join(self.written))]
 
 
 def frames_of(send: Callable[[Outbox, Callable[[float], None]], object], secrets: SecretTexts) -> list[list[Any]]:
-    """Give the frames that leave in a turn in which `send` gets an outbox and what lets seconds pass."""
+    """Return the frames that leave in a turn in which `send` gets an outbox and what lets seconds pass."""
     pipe, now = Pipe(), [100.0]
 
     def sleep(seconds: float) -> None:

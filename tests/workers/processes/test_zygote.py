@@ -109,7 +109,7 @@ def no_fork() -> int:
 
 
 def files() -> set[str]:
-    """Give what is open in this process, pipes and sockets by number. What earlier tests left may go at any time."""
+    """Return what is open in this process, pipes and sockets by number. What earlier tests left may go at any time."""
     found = set[str]()
     for entry in Path("/proc/self/fd").iterdir():
         with suppress(FileNotFoundError):

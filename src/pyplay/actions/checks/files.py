@@ -55,12 +55,12 @@ def mode_faults(task: Task) -> Iterator[Diagnostic]:
 
 
 def reads_file(task: Task) -> bool:
-    """Tell whether the task's module reads a local file."""
+    """Whether the task's module reads a local file."""
     return bool(traits_of(task.resolved_action).local_file)
 
 
 def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diagnostic | None:
-    """Give the fault of a local file that the task names and that is nowhere; None where all is well or not known.
+    """Return the fault of a local file that the task names and that is nowhere; None where all is well or not known.
 
     The task's module `reads_file`.
     """
@@ -95,7 +95,7 @@ def _key(task: Task) -> str:
 
 
 def _local_source(task: Task) -> str | None:
-    """Give the local file or directory that a task names, None where it names none, or not literally."""
+    """Return the local file or directory that a task names, None where it names none, or not literally."""
     short, args = short_name(task.resolved_action), task.args
     if VARIABLE in args:
         return None

@@ -33,14 +33,14 @@ _PART = late_pattern(r"[^.\[\]]+")
 
 
 def is_unknown(value: Any) -> bool:
-    """Tell whether a raw value is known only when the task is reached: a template, or something sealed."""
+    """Whether a raw value is known only when the task is reached: a template, or something sealed."""
     if isinstance(value, VaultText):
         return True
     return isinstance(value, str) and ("{{" in value or "{%" in value or "{#" in value)
 
 
 def option_faults(task: Task, table: OptionTable) -> list[Diagnostic]:
-    """Give the faults of the task's arguments as far as they are known, each placed where it is written.
+    """Return the faults of the task's arguments as far as they are known, each placed where it is written.
 
     Options that a template or `module_defaults` may add are not missed.
     """
@@ -62,7 +62,7 @@ def option_faults(task: Task, table: OptionTable) -> list[Diagnostic]:
 
 
 def _shape(args: Mapping[str, Any], table: OptionTable, *, open_ended: bool) -> Any:
-    """Give what the verdict depends on: the names, and the values that are judged; None if that cannot be told."""
+    """Return what the verdict depends on: the names, and the values that are judged; None if that cannot be told."""
     names, judged, taken = table.names, table.judged, table.spec.get("others") == "taken"
     parts: list[Any] = [open_ended]
     for name, value in args.items():
@@ -91,7 +91,7 @@ def _is_words(value: Any) -> bool:
 
 
 def _has_defaults(task: Task) -> bool:
-    """Tell whether `module_defaults` may add options to the task."""
+    """Whether `module_defaults` may add options to the task."""
     if not task.module_defaults:
         return False
     names = {short_name(task.action), short_name(task.resolved_action)}
@@ -104,7 +104,7 @@ def _has_defaults(task: Task) -> bool:
 
 
 def _other_faults(task: Task, table: OptionTable, others: list[str]) -> Iterator[Diagnostic]:
-    """Give the options that the table does not name; they are ignored where it says so, and taken where it does."""
+    """Yield the options that the table does not name; they are ignored where it says so, and taken where it does."""
     how = table.spec.get("others")
     if how == "taken":
         return
@@ -152,7 +152,7 @@ def _placed(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
 
 
 def _place(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, int]:
-    """Give the argument that a fault is about as it was written, and where it, or the wrong value in it, stands."""
+    """Return the argument that a fault is about as it was written, and where it, or the wrong value in it, stands."""
     parts: list[str] = _PART.findall(fault.option)
     head = parts[0] if parts else ""
     key = next((name for name in task.args if table.names.get(name) == head), head)
@@ -176,7 +176,7 @@ def _place(fault: Fault, task: Task, table: OptionTable) -> tuple[str, Origin, i
 
 
 def place_inside(value: Any, part: str) -> tuple[Any, Origin | None]:
-    """Give what stands under a key or index of a value, and where the key stands."""
+    """Return what stands under a key or index of a value, and where the key stands."""
     if isinstance(value, SourceMap):
         return value.get(part), value.key_origins.get(part)
     if is_list(value) and part.isdigit() and int(part) < len(value):

@@ -42,19 +42,19 @@ class Surroundings(Protocol):
     """What the checker asks about the plays that it looks at."""
 
     def has_hosts(self, play: Play) -> bool:
-        """Tell whether the play has hosts now."""
+        """Whether the play has hosts now."""
         ...
 
     def runs_here(self, play: Play) -> bool:
-        """Tell whether tasks of the play may run on the controller itself, and so make files there."""
+        """Whether tasks of the play may run on the controller itself, and so make files there."""
         ...
 
     def search_path(self, play: Play, task: Task) -> Sequence[str]:
-        """Give the directories in which files that the task names are searched."""
+        """Return the directories in which files that the task names are searched."""
         ...
 
     def has_variable(self, play: Play, task: Task, name: str) -> bool:
-        """Tell whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
+        """Whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
         ...
 
 
@@ -101,7 +101,7 @@ class EarlyCheck:
         self._inspected: set[int] = set()  # ids of mappings of variables, which many tasks share
 
     def check(self, plays: Iterable[Play]) -> list[Diagnostic]:
-        """Give all faults, errors and warnings, in the order of the plays. The same fault stands once."""
+        """Return all faults, errors and warnings, in the order of the plays. The same fault stands once."""
         for play in plays:
             self._play(play)
         return list(self._found.values())
@@ -207,7 +207,7 @@ class EarlyCheck:
 
 
 def may_pass(task: Task) -> bool:
-    """Tell whether a task at fault may be passed over, or its failure may: by its own or inherited keywords."""
+    """Whether a task at fault may be passed over, or its failure may: by its own or inherited keywords."""
     if task.failed_when or may_be_true(task.ignore_errors):
         return True
     if any(condition is not True and str(condition).strip().lower() != "true" for condition in task.when):
@@ -216,7 +216,7 @@ def may_pass(task: Task) -> bool:
 
 
 def _walk(blocks: Iterable[Task | Block], covered: bool) -> Iterator[Seen]:  # noqa: FBT001  # its only argument
-    """Give the tasks in the order written. Behind a task that may end the play or a host's part, all are covered."""
+    """Yield the tasks in the order written. Behind a task that may end the play or a host's part, all are covered."""
     left = covered
     for item in blocks:
         if not isinstance(item, Block):
@@ -238,7 +238,7 @@ def _may_leave(task: Task) -> bool:
 
 
 def _may_make_files(task: Task) -> bool:
-    """Tell whether a task may make files on the controller, or brings in tasks that may."""
+    """Whether a task may make files on the controller, or brings in tasks that may."""
     if task.delegate_to is not None:
         return True
     elsewhere = task.connection is not None and str(task.connection) not in LOGIN_KINDS

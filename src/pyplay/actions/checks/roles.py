@@ -29,7 +29,7 @@ _PART = late_pattern(r"[^.\[\]]+")
 
 
 def checks_role(task: Task) -> bool:
-    """Tell whether `task` is the check of a role's variables that the parser put before the role's tasks."""
+    """Whether `task` is the check of a role's variables that the parser put before the role's tasks."""
     about = task.args.get("validate_args_context")
     return task.resolved_action == ACTION and task.role is not None and is_map(about) and about.get("type") == "role"
 
@@ -37,7 +37,7 @@ def checks_role(task: Task) -> bool:
 def role_faults(
     task: Task, role: Role, extra_vars: Mapping[str, Any], is_missing: Callable[[str], bool]
 ) -> Iterator[tuple[Diagnostic, bool]]:
-    """Give the faults of what is written for `role`, and whether later variables may still win over what is wrong.
+    """Yield the faults of what is written for `role`, and whether later variables may still win over what is wrong.
 
     `is_missing(name)` tells that a variable is sure to be defined nowhere else when the role begins.
     """
@@ -63,7 +63,7 @@ def role_faults(
 
 
 def _diagnostic(fault: Fault, task: Task, role: Role, source: Mapping[str, Any]) -> Diagnostic:
-    """Give a fault with the place of the value, or of the use of the role where nothing is written."""
+    """Return a fault with the place of the value, or of the use of the role where nothing is written."""
     parts: list[str] = _PART.findall(fault.option)
     key = parts[0] if parts else ""
     origin = source.key_origins.get(key) if isinstance(source, SourceMap) else None

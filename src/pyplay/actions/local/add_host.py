@@ -43,7 +43,7 @@ _PORT = re.compile(r"(?P<name>\[[^\]]+\]|[^:\[\]]+):(?P<port>\d+)")
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the host, its groups and variables; the controller changes the inventory."""
+    """Return the host, its groups and variables; the controller changes the inventory."""
     args = call.args
     named = next((args[key] for key in _NAMES if args.get(key)), None)
     if not named:
@@ -60,7 +60,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _host(text: str) -> tuple[str, dict[str, Any]]:
-    """Give the name and, where one stands behind it, the port as a variable."""
+    """Return the name and, where one stands behind it, the port as a variable."""
     match = _PORT.fullmatch(text)
     if match is None:
         return text, {}

@@ -31,7 +31,7 @@ _OPTIONS = Options("assert", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the success message, or raise ActionFailed with the condition that does not hold."""
+    """Return the success message, or raise ActionFailed with the condition that does not hold."""
     args = _OPTIONS.check({"that": None, **call.args} if "that" in call.task.args else call.args)
     for option in ("fail_msg", "success_msg"):
         _check_message(option, args.get(option))
@@ -54,7 +54,7 @@ def _check_message(option: str, message: Any) -> None:
 
 
 def _conditions(call: ActionCall) -> list[Any]:
-    """Give the conditions as written: `that` is rendered as a condition, not as a template."""
+    """Return the conditions as written: `that` is rendered as a condition, not as a template."""
     raw = call.task.args.get("that", call.args.get("that"))
     if isinstance(raw, (list, tuple)):
         return list(raw)  # pyright: ignore[reportUnknownArgumentType]  # conditions

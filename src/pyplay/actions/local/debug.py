@@ -34,7 +34,7 @@ _OPTIONS = Options("debug", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the message, or the value under the expression's own text."""
+    """Return the message, or the value under the expression's own text."""
     args = _OPTIONS.check(call.args)
     if call.verbosity < args["verbosity"]:
         return {"skipped": True, "skipped_reason": "Verbosity threshold not met."}
@@ -75,7 +75,7 @@ class _Outline:
         self.messages: list[str] = []
 
     def of(self, read: Callable[[], Any]) -> Any:
-        """Give what `read` gives, all the way down."""
+        """Return what `read` gives, all the way down."""
         try:
             value = read()
             if isinstance(value, dict):

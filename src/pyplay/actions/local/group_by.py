@@ -24,7 +24,7 @@ _OPTIONS = Options("group_by", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the group and its parents; the controller changes the inventory."""
+    """Return the group and its parents; the controller changes the inventory."""
     if call.args.get("key") in (None, ""):
         raise ActionFailed("the 'key' param is required when using group_by")
     args = _OPTIONS.check(call.args)

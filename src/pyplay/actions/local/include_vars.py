@@ -116,7 +116,7 @@ def _check_list(option: str, value: Any) -> None:
 
 
 def _read(call: ActionCall, read: _Read) -> dict[str, Any]:
-    """Give the variables of the files, later ones over earlier ones; only what was there before is merged into.
+    """Return the variables of the files, later ones over earlier ones; only what was there before is merged into.
 
     With `hash_behaviour = merge` in the settings the store merges (observed with ansible-core 2.21).
     """
@@ -160,7 +160,7 @@ def _failed(message: str, read: _Read | None = None) -> ActionFailed:
 
 
 def _misread(fault: Diagnostic, read: _Read) -> ActionFailed:
-    """Give the failure for a fault in a file; its line is shown, not the task's."""
+    """Return the failure for a fault in a file; its line is shown, not the task's."""
     place = fault.origin.shown if fault.origin else ""
     told = _failed(fault.message + (f" ({place})" if place else "") + (f"; {fault.help}" if fault.help else ""), read)
     if place:
@@ -169,7 +169,7 @@ def _misread(fault: Diagnostic, read: _Read) -> ActionFailed:
 
 
 def _below(call: ActionCall, root: str) -> Iterator[str]:
-    """Give the files of a directory that are wanted, in order of name, directories by depth."""
+    """Yield the files of a directory that are wanted, in order of name, directories by depth."""
     args = call.args
     depth = integer(args, "depth")
     matching, ignored = text(args, "files_matching"), strings(args, "ignore_files")
@@ -212,7 +212,7 @@ def _load(call: ActionCall, path: str, read: _Read) -> Mapping[str, Any]:
 
 
 def _merged(old: Mapping[str, Any], new: Mapping[str, Any]) -> dict[str, Any]:
-    """Give `old` with `new` over it, mappings in both merged all the way down."""
+    """Return `old` with `new` over it, mappings in both merged all the way down."""
     merged = dict(old)
     for name, value in new.items():
         before: Any = merged.get(name)

@@ -70,7 +70,7 @@ async def _prompt(call: ActionCall, result: dict[str, Any], seconds: float | Non
 
 
 def _duration(args: dict[str, Any]) -> tuple[float | None, str]:
-    """Give the seconds to wait (None: for a person) and the unit to tell the time in."""
+    """Return the seconds to wait (None: for a person) and the unit to tell the time in."""
     units = [name for name in ("seconds", "minutes") if args.get(name) is not None]
     if len(units) > 1:
         raise ActionFailed("parameters are mutually exclusive: minutes|seconds")

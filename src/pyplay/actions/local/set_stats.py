@@ -30,7 +30,7 @@ _OPTIONS = Options("set_stats", OPTIONS)
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Give the values as `ansible_stats`; the controller adds them up."""
+    """Return the values as `ansible_stats`; the controller adds them up."""
     args = _OPTIONS.check(call.args)
     data = args.get("data", {})
     if not isinstance(data, Mapping):
@@ -45,7 +45,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _named(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
-    """Give `data` with the templates in its names rendered, as far as they stand in the task itself."""
+    """Return `data` with the templates in its names rendered, as far as they stand in the task itself."""
     named: dict[str, Any] = {}
     written = call.task.args.get("data")
     origins = written.key_origins if isinstance(written, SourceMap) else {}
@@ -59,6 +59,6 @@ def _named(call: ActionCall, data: Mapping[Any, Any]) -> dict[str, Any]:
 
 
 def _flag(args: Mapping[str, Any], option: str, *, default: bool) -> bool:
-    """Give a boolean; other text is false here (observed with ansible-core 2.21)."""
+    """Return a boolean; other text is false here (observed with ansible-core 2.21)."""
     value = args.get(option)
     return default if value is None else read_boolean(value) is True

@@ -63,7 +63,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def _given(call: ActionCall, spec: Mapping[str, Any], provided: Mapping[str, Any]) -> dict[str, Any]:
-    """Give the values to check: those of variables (and their aliases) that exist, and what was provided."""
+    """Return the values to check: those of variables (and their aliases) that exist, and what was provided."""
     values: dict[str, Any] = {}
     for name, option in spec.items():
         for candidate in (name, *(option.get("aliases") or ())):

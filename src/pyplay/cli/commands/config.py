@@ -152,7 +152,7 @@ def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
 
 
 def _environ(params: Mapping[str, Any]) -> dict[str, str]:
-    """Give the environment that counts. Raises OptionsError for a configuration file that is not there."""
+    """Return the environment that counts. Raises OptionsError for a configuration file that is not there."""
     environ = dict(os.environ)
     if params["config_file"]:
         path = Path(params["config_file"]).expanduser()
@@ -163,7 +163,7 @@ def _environ(params: Mapping[str, Any]) -> dict[str, str]:
 
 
 def _settings(params: Mapping[str, Any]) -> Settings:
-    """Give the settings. Raises OptionsError."""
+    """Return the settings. Raises OptionsError."""
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # --help needs no table
 
     settings = load_settings(_environ(params), os.getcwd())  # noqa: PTH109  # plain text

@@ -91,7 +91,7 @@ def _files(params: Mapping[str, Any]) -> DocFiles:
 
 
 def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
-    """Give the text of --list and --list_files."""
+    """Return the text of --list and --list_files."""
     from pyplay.cli.tools.doc_text import filed, listed  # noqa: PLC0415  # --help needs none of it
 
     kind, names = params["kind"], params["names"]
@@ -108,17 +108,17 @@ def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
 
 
 def _own(kind: str) -> Mapping[str, DocEntry]:
-    """Give the descriptions of what is ours, nothing for kinds whose pages are the documentation's."""
+    """Return the descriptions of what is ours, nothing for kinds whose pages are the documentation's."""
     return _entries(kind) if kind in OWN_KINDS else {}
 
 
 def _is_chosen(name: str, names: Collection[str]) -> bool:
-    """Tell whether `names`, those of things, collections or namespaces, choose `name`."""
+    """Whether `names`, those of things, collections or namespaces, choose `name`."""
     return not names or any(name == each or name.startswith(f"{each}.") for each in map(short_name, names))
 
 
 def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) -> str:
-    """Give the descriptions that are asked for, as text, snippets or JSON."""
+    """Return the descriptions that are asked for, as text, snippets or JSON."""
     from pyplay.cli.tools.doc_text import rendered, snippet  # noqa: PLC0415  # --help needs none of it
 
     kind = params["kind"]
@@ -135,7 +135,7 @@ def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) ->
 
 
 def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -> Mapping[str, DocEntry]:
-    """Give the entries by `names`, in that order; all that are ours without names. Raises OptionsError."""
+    """Return the entries by `names`, in that order; all that are ours without names. Raises OptionsError."""
     own = _own(kind)
     if not names:
         return own
@@ -199,7 +199,7 @@ def _functions(kind: str) -> Mapping[str, Any]:
 
 
 def _modules() -> list[str]:
-    """Give the short names of the modules, actions and statements that describe themselves."""
+    """Return the short names of the modules, actions and statements that describe themselves."""
     from pyplay.actions.registry import ACTIONS  # noqa: PLC0415  # --help needs none of it
     from pyplay.playbook.action_table import SHORT_NAMES  # noqa: PLC0415  # as above
     from pyplay.playbook.statements import STATEMENTS  # noqa: PLC0415  # as above

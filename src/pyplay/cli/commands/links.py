@@ -32,7 +32,7 @@ def command(directory: str, *, force: bool, **_given: Any) -> int:
 
 
 def make_links(directory: Path, script: Path, *, force: bool) -> list[str]:
-    """Make the links to `script` that are not there yet; give their names.
+    """Make the links to `script` that are not there yet; return their names.
 
     Raises OptionsError, before anything is made, for names that something else has (unless `force`).
     """
@@ -72,7 +72,7 @@ def _link(path: Path, script: Path) -> None:
 
 
 def _script() -> Path:
-    """Give the absolute path of pyplay's own script: the one that runs, or the one beside the interpreter."""
+    """Return the absolute path of pyplay's own script: the one that runs, or the one beside the interpreter."""
     for candidate in (Path(sys.argv[0]), Path(sys.executable).with_name(SCRIPT)):
         if candidate.name == SCRIPT and candidate.is_file():
             return candidate.absolute()

@@ -62,7 +62,7 @@ class Vault:
         self.salt = salt.encode() if salt else None
 
     def old(self) -> VaultSecrets:
-        """Give the passwords to open texts with; one is asked for if none is named."""
+        """Return the passwords to open texts with; one is asked for if none is named."""
         return vault_secrets(self.words, self.settings, say, ask=True)
 
     def new(self) -> VaultSecret:
@@ -75,7 +75,7 @@ class Vault:
         return self.pick(secrets)
 
     def pick(self, secrets: VaultSecrets) -> VaultSecret:
-        """Give the one of `secrets` to encrypt with."""
+        """Return the one of `secrets` to encrypt with."""
         label = self.given.get("encrypt_vault_id") or self.settings.vault_encrypt_identity
         if label is None and len(secrets.secrets) > 1:
             known = ", ".join(secret.label for secret in secrets.secrets)
@@ -85,7 +85,7 @@ class Vault:
         return secrets.pick(label)
 
     def rekeyed(self) -> VaultSecret:
-        """Give the password that `rekey` encrypts with."""
+        """Return the password that `rekey` encrypts with."""
         file, identity = self.given["new_vault_password_file"], self.given["new_vault_id"]
         label = self.settings.vault_identity
         if identity:
@@ -100,7 +100,7 @@ class Vault:
         return secrets.pick(self.given["encrypt_vault_id"])
 
     def edit(self, data: bytes, name: str) -> bytes:
-        """Give what a person makes of `data`.
+        """Return what a person makes of `data`.
 
         Raises OptionsError where there is neither a terminal nor an editor that somebody chose: vi would wait for ever.
         """
@@ -219,7 +219,7 @@ def decrypt_files(**params: Any) -> int:
 @o.shared(o.VAULT, o.COMMON, ENCRYPT_ID, NEW)
 @FILES
 def rekey(**params: Any) -> int:
-    """Give encrypted files another password."""
+    """Return encrypted files another password."""
     vault = Vault(params)
     names, secrets = _some(params["names"]), vault.old()
     plain = {name: files.opened(files.read(name), secrets, name=name).plain for name in names}
@@ -243,7 +243,7 @@ def encrypt_string(**params: Any) -> int:
 
 
 def _values(params: dict[str, Any]) -> list[tuple[str | None, str]]:
-    """Give the values to encrypt with their names: the one asked for, the one from standard input, those given."""
+    """Return the values to encrypt with their names: the one asked for, the one from standard input, those given."""
     values: list[tuple[str | None, str]] = []
     names, texts = list(params["names"]), [text for text in params["texts"] if text != files.STANDARD]
     if params["prompt"]:
@@ -270,7 +270,7 @@ def _from_stdin() -> str:
 
 
 def _yaml(name: str | None, text: str) -> str:
-    """Give a variable with its encrypted value as YAML."""
+    """Return a variable with its encrypted value as YAML."""
     head = f"{name}: !vault |" if name else "!vault |"
     return "\n".join([head, *(INDENT + line for line in text.splitlines())])
 

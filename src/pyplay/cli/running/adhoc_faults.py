@@ -28,7 +28,7 @@ def placing(words: str) -> Generator[None]:
 
 
 def placed(fault: Diagnostic, words: str) -> Diagnostic:
-    """Give `fault` with its place in `words`: where it says, at the argument it is about, else at their beginning.
+    """Return `fault` with its place in `words`: where it says, at the argument it is about, else at their beginning.
 
     Without arguments there is no place to show.
     """

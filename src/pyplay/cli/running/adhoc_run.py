@@ -29,7 +29,7 @@ REFUSED = frozenset({"import_playbook"})
 
 
 def reporters(settings: Settings, *, one_line: bool) -> Choice:
-    """Give the reporters of an ad-hoc command: its own, and with `bin_ansible_callbacks` those of playbooks."""
+    """Return the reporters of an ad-hoc command: its own, and with `bin_ansible_callbacks` those of playbooks."""
     shows = "oneline" if one_line else "minimal"
     if not settings.bin_ansible_callbacks:
         return Choice(shows)
@@ -38,7 +38,7 @@ def reporters(settings: Settings, *, one_line: bool) -> Choice:
 
 
 def list_hosts(session: Session, pattern: str) -> str:
-    """Give the text of --list-hosts."""
+    """Return the text of --list-hosts."""
     pattern = _rendered(session, pattern)
     session.check_hosts(pattern)
     hosts = select(session.inventory, pattern, limit=session.options.limit, on_warning=session.warn)
@@ -46,7 +46,7 @@ def list_hosts(session: Session, pattern: str) -> str:
 
 
 def run(session: Session, params: Mapping[str, Any], zygote: Zygote | None = None) -> int:
-    """Run the module on the hosts and give the exit code; `zygote` as for `run_playbooks`. Raises AuthorError."""
+    """Run the module on the hosts and return the exit code; `zygote` as for `run_playbooks`. Raises AuthorError."""
     name = _rendered(session, params["module_name"] or session.settings.module_name)
     arguments = params["module_args"] or session.settings.module_args or ""
     params = {**params, "pattern": _rendered(session, params["pattern"]), "module_args": arguments}
@@ -65,7 +65,7 @@ def run(session: Session, params: Mapping[str, Any], zygote: Zygote | None = Non
 
 
 def _rendered(session: Session, text: str) -> str:
-    """Give `text` with its templates rendered; only extra variables are there yet."""
+    """Return `text` with its templates rendered; only extra variables are there yet."""
     return str(session.render(Trusted(text, Origin(AD_HOC)), session.extra_vars))
 
 

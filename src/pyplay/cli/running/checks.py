@@ -128,20 +128,20 @@ class _Plays:
         self._hosts: dict[int, list[Host]] = {}
 
     def has_hosts(self, play: Play) -> bool:
-        """Tell whether the play has hosts; before --syntax-check that does not matter."""
+        """Whether the play has hosts; before --syntax-check that does not matter."""
         return not self._run or bool(self._hosts_of(play))
 
     def runs_here(self, play: Play) -> bool:
-        """Tell whether a host of the play is, or may be, this machine."""
+        """Whether a host of the play is, or may be, this machine."""
         hosts = self._hosts_of(play)
         return not hosts or any(self._is_here(host, play) for host in hosts)
 
     def search_path(self, play: Play, task: Task) -> Sequence[str]:
-        """Give where files that the task names are searched."""
+        """Return where files that the task names are searched."""
         return search_path(play, task)
 
     def has_variable(self, play: Play, task: Task, name: str) -> bool:
-        """Tell whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
+        """Whether variable `name` is, or may be, defined for `task` on a host of the play before it begins."""
         hosts = self._hosts_of(play)
         if not hosts or len(hosts) > _ASKED:
             return True  # not known, or not looked at: a fault is told when the role is reached

@@ -32,7 +32,7 @@ def parse_extra_vars(
     *,
     merging: bool = False,
 ) -> dict[str, Any]:
-    """Give the variables of all `-e` options; later ones win; where `merging`, mappings become one.
+    """Return the variables of all `-e` options; later ones win; where `merging`, mappings become one.
 
     Words between assignments are warned of.
     Raises OptionsError, PlaybookError for a broken file, AuthorError for one that is not there.
@@ -47,7 +47,7 @@ def parse_extra_vars(
 
 
 def _revived(value: Any, vault: VaultSecrets | None) -> Any:
-    """Give `value` with the marks that JSON has for text that is no template, and for encrypted text, made real."""
+    """Return `value` with the marks that JSON has for text that is no template, and for encrypted text, made real."""
     revived: Any = value
     if is_list(value):
         revived[:] = [_revived(item, vault) for item in revived]
@@ -94,7 +94,7 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
 
 
 def _existing(path: str) -> str:
-    """Give `path`; as core, a file of variables that is not there is an error of its own kind."""
+    """Return `path`; as core, a file of variables that is not there is an error of its own kind."""
     if not os.path.exists(path):  # noqa: PTH110  # a pipe will do, too
         raise AuthorError.of("missing-extra-vars", f"the file of extra variables {path} is not there")
     return path

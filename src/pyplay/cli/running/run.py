@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
-    """Run the plays of `playbooks` and give the exit code. Raises AuthorError for what is found wrong on the way.
+    """Run the plays of `playbooks` and return the exit code. Raises AuthorError for what is found wrong on the way.
 
     `early` is the zygote that was forked when the command began, if there is one.
     """
@@ -113,14 +113,14 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
 
 
 def _shows_templates(tasks: Iterable[Task]) -> bool:
-    """Tell whether names that banners show are templates: then the engine is loaded before anybody waits for it."""
+    """Whether names that banners show are templates: then the engine is loaded before anybody waits for it."""
     from pyplay.templating.syntax import is_template  # noqa: PLC0415  # as above
 
     return any(is_template(task.name) for task in tasks)
 
 
 def hash_answer(answer: str, prompt: Mapping[str, Any]) -> str:
-    """Give the hash of an answer as the `encrypt`, `salt` and `salt_size` of its vars_prompt say."""
+    """Return the hash of an answer as the `encrypt`, `salt` and `salt_size` of its vars_prompt say."""
     import secrets  # noqa: PLC0415  # seldom asked for, and all of this brings much
     import string  # noqa: PLC0415
 

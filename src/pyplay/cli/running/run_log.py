@@ -59,7 +59,7 @@ class RunLog:
             self._on_fault(error)
 
     def along(self, write: Callable[[str], object]) -> Callable[[str], None]:
-        """Give a function that does what `write` does and keeps the text."""
+        """Return a function that does what `write` does and keeps the text."""
 
         def both(text: str) -> None:
             write(text)

@@ -24,12 +24,12 @@ class Words:
     given: Mapping[str, Any]
 
     def __getattr__(self, name: str) -> Any:
-        """Give the option `name`, None where the command has no such option."""
+        """Return the option `name`, None where the command has no such option."""
         return self.given.get(name)
 
 
 def run_options(words: Words, settings: Settings, extra_vars: Mapping[str, Any], secrets: SecretTexts) -> RunOptions:
-    """Give the options of the run: the command line's words, else what the settings say.
+    """Return the options of the run: the command line's words, else what the settings say.
 
     Asks for the passwords that are to be asked for; they are added to `secrets`. Raises OptionsError.
     """
@@ -79,12 +79,15 @@ def _passwords(words: Words, settings: Settings, secrets: SecretTexts) -> dict[s
 
 
 def _existing(settings: Settings) -> Sequence[str]:
-    """Give the inventory sources of the settings; the default one only where it is there."""
+    """Return the inventory sources of the settings; the default one only where it is there."""
     if "inventory" in settings.origins:
         return settings.inventory
     return [source for source in settings.inventory if os.path.exists(source)]  # noqa: PTH110  # plain text
 
 
 def _tags(words: Sequence[str] | None) -> tuple[str, ...]:
-    """Give the tags that an option names. One without a name selects what has a tag of no name: nothing, as in core."""
+    """Return the tags that an option names.
+
+    One without a name selects what has a tag of no name: nothing, as in core.
+    """
     return tuple(tag.strip() for word in words or () for tag in word.split(","))

@@ -112,7 +112,7 @@ class Screen:
 
     @property
     def _for_programs(self) -> bool:
-        """Tell whether programs read what the reporters write: then all else goes to standard error."""
+        """Whether programs read what the reporters write: then all else goes to standard error."""
         from pyplay.report.names import FOR_PROGRAMS  # noqa: PLC0415  # listings have nothing to report
 
         return self._choice.stdout in FOR_PROGRAMS
@@ -222,7 +222,7 @@ class Screen:
 
     @property
     def is_live(self) -> bool:
-        """Tell whether a progress line is kept: on a terminal that can, and that a person looks at."""
+        """Whether a progress line is kept: on a terminal that can, and that a person looks at."""
         wanted = self._settings.progress
         if wanted == "never" or not sys.stdout.isatty() or os.environ.get("TERM", "dumb") == "dumb":
             return False
@@ -233,7 +233,7 @@ class Screen:
         return self._choice.stdout in LIVE
 
     def coloured(self, stream: Any) -> bool:
-        """Tell whether text to `stream` is coloured: forced, forbidden, or a terminal."""
+        """Whether text to `stream` is coloured: forced, forbidden, or a terminal."""
         if self._settings.force_color:
             return True
         return not self._settings.nocolor and stream.isatty()
@@ -249,7 +249,7 @@ _KEPT_BY = frozenset({
 
 
 def _muted(settings: Settings) -> frozenset[str]:
-    """Give the codes and severities of the warnings that the settings turn off."""
+    """Return the codes and severities of the warnings that the settings turn off."""
     switches = {
         "task-warning": settings.action_warnings,
         Severity.DEPRECATION.value: settings.deprecation_warnings,
@@ -262,7 +262,7 @@ _KINDS = {"diff-": "diff_remove", "diff+": "diff_add", "diff@": "diff_lines"}
 
 
 def _palette(settings: Settings) -> Mapping[str, str]:
-    """Give the colours; most runs take them as they are."""
+    """Return the colours; most runs take them as they are."""
     from pyplay.report.colour import PALETTE, palette  # noqa: PLC0415  # listings have nothing to report
 
     names = {kind: f"color_{_KINDS.get(kind, kind)}" for kind in PALETTE}

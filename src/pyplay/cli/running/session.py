@@ -203,7 +203,7 @@ class Session:
         return os.path.abspath(os.path.expanduser(named))  # noqa: PTH100, PTH111  # links stay as written
 
     def load_plays(self) -> list[tuple[str, list[Play]]]:
-        """Give the plays of each playbook that the command names, in that order.
+        """Return the plays of each playbook that the command names, in that order.
 
         Raises AuthorError with the faults of all of them.
         """
@@ -224,7 +224,7 @@ class Session:
         return plays
 
     def _playbook_path(self, written: str) -> str:
-        """Give the path of a playbook that may be named as `namespace.collection.playbook`."""
+        """Return the path of a playbook that may be named as `namespace.collection.playbook`."""
         parts = split_name(written) if _is_full_name(written) else None
         collection = self.collections.find(parts[0]) if parts else None
         if parts is None or collection is None:
@@ -248,7 +248,7 @@ class Session:
         raise InventoryError.of("empty-limit", message, help=f"no host matches --limit {limit}")
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Give `value` with its templates rendered against plain variables."""
+        """Return `value` with its templates rendered against plain variables."""
         return self.services.render(value, variables)
 
     def place_warnings(self, place: Callable[[Diagnostic], Diagnostic]) -> None:
@@ -261,11 +261,11 @@ class Session:
 
 
 def _is_full_name(playbook: str) -> bool:
-    """Tell whether a playbook of the command line is named by its collection: there is no file of that name."""
+    """Whether a playbook of the command line is named by its collection: there is no file of that name."""
     return split_name(playbook) is not None and not is_file(playbook)
 
 
 def _no_playbook(path: str) -> Diagnostic:
-    """Give the fault of a command that names a playbook that is not there (or is no file)."""
+    """Return the fault of a command that names a playbook that is not there (or is no file)."""
     there = os.path.exists(path)  # noqa: PTH110  # plain text
     return Diagnostic("missing-playbook", f"the playbook {path} {'is no file' if there else 'is not there'}")

@@ -24,7 +24,7 @@ class LateVariables:
         self._session, self._plays = session, plays
 
     def templar(self, host: str | None, play: Play, task: Task | None = None) -> Templar:
-        """Give the templar of a host, a play and perhaps a task. Without a host: extra vars and the play's vars."""
+        """Return the templar of a host, a play and perhaps a task. Without a host: extra vars and the play's vars."""
         return self._manager.templar(host, play, task)
 
     def load(self) -> None:

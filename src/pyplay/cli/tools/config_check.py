@@ -26,7 +26,7 @@ OTHER_VARIABLES = re.compile(
 
 
 def unknown_in_file(path: str) -> list[Diagnostic]:
-    """Give the faults of the configuration file at `path`: sections and keys that name no setting."""
+    """Return the faults of the configuration file at `path`: sections and keys that name no setting."""
     known: dict[str, set[str]] = {OWN_SECTION: set()}
     for row in all_rows():
         if row.own:
@@ -54,7 +54,7 @@ def _unknown_key(path: str, section: str, key: str, known: set[str]) -> Diagnost
 
 
 def unknown_variables(environ: Mapping[str, str]) -> list[Diagnostic]:
-    """Give the faults of the environment: variables that look like settings and are none."""
+    """Return the faults of the environment: variables that look like settings and are none."""
     known = {"ANSIBLE_CONFIG", "PYPLAY_CONFIG"}
     for row in all_rows():
         known |= {*row.env, *([row.own_env] if row.own else [])}

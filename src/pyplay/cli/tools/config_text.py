@@ -43,7 +43,7 @@ def _types(type_: str) -> tuple[str, ...]:
 
 
 def described(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
-    """Give every setting of a type with its kind, default, description and the names that it is set by."""
+    """Return every setting of a type with its kind, default, description and the names that it is set by."""
     descriptions = {ansible_name(row): _described(row) for row in BASE} if type_ in (BASE_TYPE, ALL) else {}
     options: dict[str, Any] = {}
     for option in plugins:
@@ -83,7 +83,7 @@ def _described(row: Setting) -> dict[str, Any]:
 def dumped(
     catalogue: Catalogue, type_: str, plugins: Sequence[PluginOption], *, config_file: str | None, only_changed: bool
 ) -> list[Any]:
-    """Give name, value and origin of every setting of a type; with `only_changed` of those that are no default."""
+    """Return name, value and origin of every setting of a type; with `only_changed` of those that are no default."""
     entries: list[Any] = []
     if type_ in (BASE_TYPE, ALL):
         if config_file or not only_changed:
@@ -122,7 +122,7 @@ def _entries(entries: Iterable[SettingValue], *, only_changed: bool) -> list[Any
 
 
 def dumped_text(entries: Sequence[Any]) -> str:
-    """Give `dumped` as lines `NAME(origin) = value` below the names of plugins; what changes nothing says why."""
+    """Return `dumped` as lines `NAME(origin) = value` below the names of plugins; what changes nothing says why."""
     lines: list[str] = []
     for entry in entries:
         if "name" in entry:
@@ -161,7 +161,7 @@ def _line(entry: Any) -> str:
 
 
 def initial(form: str, type_: str, plugins: Sequence[PluginOption], *, disabled: bool) -> str:
-    """Give every setting at its default: as an ini file, as variables of the environment, or as YAML."""
+    """Return every setting at its default: as an ini file, as variables of the environment, or as YAML."""
     rows = _rows(type_, plugins)
     if form == "ini":
         return _ini(rows, disabled=disabled)
@@ -200,7 +200,7 @@ def _ini(rows: Sequence[Setting], *, disabled: bool) -> str:
 
 
 def _text(row: Setting) -> str:
-    """Give the default as a configuration file spells it; places in the user's home as ~."""
+    """Return the default as a configuration file spells it; places in the user's home as ~."""
     if row.default is None:
         return ""
     if row.kind in LISTS:

@@ -44,7 +44,7 @@ class DocFiles:
         self._collections = Collections.of(settings, [directory])
 
     def paths(self, kind: str) -> dict[str, Path]:
-        """Give the files of all of `kind` by name, a collection's under full names."""
+        """Return the files of all of `kind` by name, a collection's under full names."""
         by_name: dict[str, Path] = {}
         for name, path in self._users(kind):
             by_name.setdefault(name, path)
@@ -75,7 +75,7 @@ class DocFiles:
             yield from _plugins(folder, kind)
 
     def _module_folders(self) -> Iterator[Path]:
-        """Give the directories of modules, in the order in which tasks search them; roles' come last."""
+        """Yield the directories of modules, in the order in which tasks search them; roles' come last."""
         yield self._directory / "library"
         yield from map(Path, (*self._module_path, *self._settings.library))
         yield Path(USERS_MODULES).expanduser()
@@ -102,7 +102,7 @@ def _of_collection(collection: Collection, kind: str) -> Iterator[tuple[str, Pat
 
 
 def _plugins(folder: Path, kind: str) -> Iterator[tuple[str, Path]]:
-    """Give the modules or plugins in a directory; of files of filters or tests those that describe their namesake."""
+    """Yield the modules or plugins in a directory; of files of filters or tests those that describe their namesake."""
     if not folder.is_dir():
         return
     suffixes = _MODULES if kind == "module" else (*DOCUMENTS, ".py") if kind in _IN_FILES else (".py",)
@@ -114,7 +114,7 @@ def _plugins(folder: Path, kind: str) -> Iterator[tuple[str, Path]]:
 
 
 def _roles(folder: Path) -> Iterator[tuple[str, Path]]:
-    """Give the roles in a directory that describe their entry points, with the file that does."""
+    """Yield the roles in a directory that describe their entry points, with the file that does."""
     if not folder.is_dir():
         return
     for role in sorted(folder.iterdir()):

@@ -83,7 +83,7 @@ def describes_itself(path: Path) -> bool:
 
 
 def _parts(path: Path) -> dict[str, Any]:
-    """Give DOCUMENTATION, EXAMPLES and RETURN of a plugin: from the document beside it, else from its own text."""
+    """Return DOCUMENTATION, EXAMPLES and RETURN of a plugin: from the document beside it, else from its own text."""
     for file in (path, *(path.with_suffix(suffix) for suffix in DOCUMENTS)):
         if file.suffix in DOCUMENTS and file.is_file():
             return _mapping(_load(file.read_text(encoding="utf-8", errors="replace")))
@@ -92,7 +92,7 @@ def _parts(path: Path) -> dict[str, Any]:
 
 
 def _assigned(path: Path, owner: str = "") -> dict[str, str]:
-    """Give the texts that are assigned to names in a file of Python, those in the class `owner` where one is named."""
+    """Return the texts assigned to names in a Python file, those in the class `owner` where one is named."""
     try:
         body: list[ast.stmt] = ast.parse(path.read_bytes()).body
     except (OSError, SyntaxError, ValueError):
@@ -123,7 +123,7 @@ def _load(text: str) -> Any:
 
 
 def _options(options: Mapping[str, Any]) -> dict[str, dict[str, Any]]:
-    """Give options of others in the form of ours."""
+    """Return options of others in the form of ours."""
     by_name: dict[str, dict[str, Any]] = {}
     for name, option in options.items():
         told = dict(_mapping(option))

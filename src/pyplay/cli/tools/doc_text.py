@@ -43,11 +43,11 @@ class DocEntry:
     returns: Mapping[str, Any] = field(default_factory=dict[str, Any])
 
     def as_data(self) -> dict[str, Any]:
-        """Give the description for programs."""
+        """Return the description for programs."""
         return {key: value for key, value in asdict(self).items() if value or key == "summary"}
 
     def as_core_data(self) -> dict[str, Any]:
-        """Give the description in the form of `ansible-doc --json`, as observed with ansible-core 2.21."""
+        """Return the description in the form of `ansible-doc --json`, as observed with ansible-core 2.21."""
         options = {name: _core_option(option) for name, option in self.options.items()}
         doc = {
             "description": [line for line in (self.text or self.summary).splitlines() if line.strip()],
@@ -84,7 +84,7 @@ def keyword_entry(row: Keyword) -> DocEntry:
 
 
 def keyword_entries() -> dict[str, DocEntry]:
-    """Give the descriptions of all keywords by name."""
+    """Return the descriptions of all keywords by name."""
     return {row.name: keyword_entry(row) for row in sorted(keywords.TABLE, key=lambda row: row.name)}
 
 
@@ -154,7 +154,7 @@ def _docstring(path: Path) -> str:
 
 
 def rendered(entry: DocEntry) -> str:
-    """Give the description as text."""
+    """Return the description as text."""
     parts = [f"{entry.name} ({entry.kind})", _wrapped(entry.summary)]
     if entry.text:
         parts.append("\n" + indent(entry.text, "  "))
@@ -190,7 +190,7 @@ def plain_text(text: object) -> str:
 
 
 def snippet(entry: DocEntry) -> str:
-    """Give a task, or a call, to begin with: all options, each with what it is."""
+    """Return a task, or a call, to begin with: all options, each with what it is."""
     if "called as" in entry.facts:
         return f"{entry.facts['called as']}\n"
     if entry.kind == "inventory":
@@ -207,7 +207,7 @@ def snippet(entry: DocEntry) -> str:
 
 
 def filed(paths: Mapping[str, Path]) -> str:
-    """Give one line per name: its file."""
+    """Return one line per name: its file."""
     width = max(map(len, paths), default=0)
     return "".join(f"{name:<{width}}  {path}\n" for name, path in paths.items())
 
@@ -236,6 +236,6 @@ def _type(option: Mapping[str, Any]) -> str:
 
 
 def listed(entries: Mapping[str, DocEntry]) -> str:
-    """Give one line per description: its name and what it does."""
+    """Return one line per description: its name and what it does."""
     width = max(map(len, entries), default=0)
     return "".join(f"{name:<{width}}  {entry.summary}".rstrip() + "\n" for name, entry in entries.items())

@@ -95,13 +95,13 @@ def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
 
 
 def _only_action(name: str) -> OptionsError:
-    """Give the error of a module whose work is done, or begun, on the controller."""
+    """Return the error of a module whose work is done, or begun, on the controller."""
     message = f"'{name}' works on the controller: it cannot be run or packed by itself"
     return OptionsError.of("no-module", message, help=f"pyplay adhoc localhost -c local -m {name} runs it as a task")
 
 
 def read_arguments(name: str, words: str) -> dict[str, Any]:
-    """Give the arguments that `words` are for module `name`. Raises AuthorError."""
+    """Return the arguments that `words` are for module `name`. Raises AuthorError."""
     if words.startswith("@"):
         try:
             words = Path(words[1:]).expanduser().read_text(encoding="utf-8")
@@ -116,7 +116,7 @@ def read_arguments(name: str, words: str) -> dict[str, Any]:
 
 
 def _json_arguments(text: str) -> dict[str, Any]:
-    """Give the mapping that JSON text is; what is wrapped as modules get it is taken out."""
+    """Return the mapping that JSON text is; what is wrapped as modules get it is taken out."""
     try:
         value = json.loads(text)
     except ValueError as error:

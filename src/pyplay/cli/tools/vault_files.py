@@ -29,7 +29,7 @@ class VaultFileError(AuthorError):
 
 
 def read(name: str) -> bytes:
-    """Give the contents of a file. Raises VaultFileError."""
+    """Return the contents of a file. Raises VaultFileError."""
     if name == STANDARD:
         return sys.stdin.buffer.read()
     try:
@@ -69,7 +69,7 @@ def _replace(path: Path, data: bytes) -> None:
 
 
 def encrypted(data: bytes, secret: VaultSecret, *, name: str, salt: bytes | None) -> bytes:
-    """Give the contents `data` of file `name` encrypted. Raises VaultFileError for what is encrypted already."""
+    """Return the contents `data` of file `name` encrypted. Raises VaultFileError for what is encrypted already."""
     if is_vault_text(data):
         raise VaultFileError.of(
             "encrypted-already", f"{_shown(name)} is encrypted already", help="rekey changes passwords"
@@ -78,14 +78,14 @@ def encrypted(data: bytes, secret: VaultSecret, *, name: str, salt: bytes | None
 
 
 def opened(data: bytes, secrets: VaultSecrets, *, name: str) -> Unlocked:
-    """Give what the contents `data` of file `name` hold, decrypted. Raises AuthorError."""
+    """Return what the contents `data` of file `name` hold, decrypted. Raises AuthorError."""
     if not is_vault_text(data):
         raise VaultFileError.of("not-encrypted", f"{_shown(name)} is not encrypted")
     return unlock(data.decode("ascii", "replace"), secrets, Origin(_shown(name)))
 
 
 def edited(data: bytes, editor: str, *, suffix: str = "") -> bytes:
-    """Give what a person made of `data` in `editor`. The text stands in a private file meanwhile.
+    """Return what a person made of `data` in `editor`. The text stands in a private file meanwhile.
 
     Raises VaultFileError if the editor cannot be run or reports failure.
     """
@@ -104,7 +104,7 @@ def edited(data: bytes, editor: str, *, suffix: str = "") -> bytes:
 
 @contextlib.contextmanager
 def _private_file(data: bytes, suffix: str) -> Generator[Path]:
-    """Give a file that only its owner can read; it is overwritten and removed at the end."""
+    """Yield a file that only its owner can read; it is overwritten and removed at the end."""
     with tempfile.TemporaryDirectory(prefix="pyplay-vault-") as directory:
         path = Path(directory) / f"text{suffix}"
         path.write_bytes(data)

@@ -21,7 +21,7 @@ class Doas:
     pty = True
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:  # noqa: ARG002  # doas has its own prompt
-        """Give doas' words."""
+        """Return doas' words."""
         flags = shlex.split(options.flags) if options.flags else []
         if options.password is None and "-n" not in flags:
             flags.append("-n")

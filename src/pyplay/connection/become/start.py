@@ -42,19 +42,19 @@ class BecomeMethod(Protocol):
     pty: bool  # whether it must have a terminal from the start
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:
-        """Give the words that run `argv` as the user; `key` is a random text for the prompt."""
+        """Return the words that run `argv` as the user; `key` is a random text for the prompt."""
         ...
 
     def asks(self, said: bytes, key: str) -> bool:
-        """Tell whether what was said since the last answer ends by asking for a password."""
+        """Whether what was said since the last answer ends by asking for a password."""
         ...
 
     def refusal(self, said: bytes) -> str | None:
-        """Give why it will not do it, None as long as it has not said so."""
+        """Return why it will not do it, None as long as it has not said so."""
         ...
 
     def wants_pty(self, said: bytes) -> bool:
-        """Tell whether it refused for want of a terminal."""
+        """Whether it refused for want of a terminal."""
         ...
 
 
@@ -62,7 +62,7 @@ METHODS: Mapping[str, BecomeMethod] = {method.name: method for method in (Sudo()
 
 
 def method_of(become: BecomeOptions) -> BecomeMethod:
-    """Give the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
+    """Return the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
     method = METHODS.get(become.method)
     if method is None:
         raise BecomeError(become.method, become.user, f"unknown become method; known are {', '.join(sorted(METHODS))}")
@@ -113,7 +113,7 @@ class _Talk:
             del heard[: -2 * TAIL]
 
     def found(self) -> tuple[str, bytes] | None:
-        """Give the marker's line and what follows it, once the line is whole."""
+        """Return the marker's line and what follows it, once the line is whole."""
         at = self.at
         end = self.out.find(b"\n", max(at, self.passed)) if at >= 0 else -1
         if end < 0:
@@ -128,7 +128,10 @@ class _Talk:
         return self.at >= 0
 
     def _place(self) -> int:
-        """Give where the marker begins a line, -1 if it does not; in the midst of one somebody repeats our command."""
+        """Return where the marker begins a line, -1 if it does not.
+
+        In the midst of one somebody repeats our command.
+        """
         return 0 if self.out.startswith(self.marker) else self.out.find(b"\n" + self.marker) + 1 or -1
 
 
@@ -166,7 +169,7 @@ async def start_program(
 
 
 def _asks_in(prompts: Sequence[str], said: bytes) -> bool:
-    """Tell whether what was said ends in one of `prompts` and a colon, ASCII or full width."""
+    """Whether what was said ends in one of `prompts` and a colon, ASCII or full width."""
     text = said.decode("utf-8", "replace").rstrip()
     return any(text.endswith(prompt.rstrip(": ") + colon) for prompt in prompts for colon in ":：")  # noqa: RUF001  # as said
 
@@ -290,7 +293,7 @@ def _not_begun(
 
 
 def _elided(text: str, words: Sequence[str]) -> str:
-    """Give `text` without the command, should somebody have repeated it: nobody wants to read all of a Runner's."""
+    """Return `text` without the command, should somebody have repeated it: nobody wants to read all of a Runner's."""
     for command in (shlex.join(words), " ".join(words), *words):  # shells begin their errors with the word for $0
         if len(command) > SHOWN:
             text = text.replace(command, "…")
@@ -298,7 +301,7 @@ def _elided(text: str, words: Sequence[str]) -> str:
 
 
 def _shown(talk: _Talk, options: BecomeOptions | None, heard: bytearray | None = None) -> str:
-    """Give the last of what was said (or `heard`), without what does not belong there.
+    """Return the last of what was said (or `heard`), without what does not belong there.
 
     That is the password, should a terminal have echoed it, and our own command.
     """

@@ -35,7 +35,7 @@ class Su:
     pty = False
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:  # noqa: ARG002  # su has its own prompt
-        """Give su's words; the line is quoted for a POSIX shell, which -s names whatever the account's shell is."""
+        """Return su's words; the line is quoted for a POSIX shell, which -s names whatever the account's shell is."""
         flags = shlex.split(options.flags) if options.flags else []
         shell = [] if {"-s", "--shell", "-", "-l", "--login"} & set(flags) else ["-s", "/bin/sh"]
         return [*shlex.split(options.exe or "su"), *flags, *shell, options.user, "-c", "exec " + shlex.join(argv)]

@@ -36,7 +36,7 @@ class Sudo:
     pty = False
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:
-        """Give sudo's words. `become_flags` replace ours, as in Ansible; -n goes and -S comes with a password."""
+        """Return sudo's words. `become_flags` replace ours, as in Ansible; -n goes and -S comes with a password."""
         flags = shlex.split(options.flags if options.flags is not None else FLAGS)
         if options.password is not None:
             flags = [flag for flag in (_without_n(flag) for flag in flags) if flag]
@@ -73,13 +73,13 @@ class Sudo:
 
 
 def _ends_asking(said: bytes) -> bool:
-    """Tell whether the last line asks for a password, in whatever words."""
+    """Whether the last line asks for a password, in whatever words."""
     line = said[said.rfind(b"\n") + 1 :].removesuffix(b" ")
     return line.endswith(b":") and b"password" in line.lower()
 
 
 def _for_login_shell(argv: Sequence[str]) -> list[str]:
-    """Give words that survive `sudo -i` and `-s`.
+    """Return words that survive `sudo -i` and `-s`.
 
     These hand one line to the user's shell and protect every special character but the dollar sign, so there must be
     none: the line is rebuilt on the other side. Source: sudo(8), "the command is passed to the shell as an argument".
@@ -90,7 +90,7 @@ def _for_login_shell(argv: Sequence[str]) -> list[str]:
 
 
 def prompt(key: str) -> str:
-    """Give a prompt that nothing else prints."""
+    """Return a prompt that nothing else prints."""
     return f"[pyplay become {key}] password:"
 
 

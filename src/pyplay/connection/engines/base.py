@@ -31,11 +31,14 @@ class Target:
     pty: bool = False  # the program wants a terminal
 
     def flag(self, name: str) -> bool:
-        """Tell whether a boolean option is on."""
+        """Whether a boolean option is on."""
         return self.options.get(name) == "true"
 
     def valued(self, **words: str) -> list[str]:
-        """Give `--word=value` for each of these options that is set; the keyword is the option, its value the word."""
+        """Return `--word=value` for each of these options that is set.
+
+        The keyword is the option, its value the word.
+        """
         return [f"{word}={self.options[name]}" for name, word in words.items() if self.options.get(name)]
 
 
@@ -76,7 +79,7 @@ class Engine:
 def option(
     name: str, variables: str, doc: str, *, env: str = "", ini: str = "", kind: Kind = Kind.TEXT, secret: bool = False
 ) -> Setting:
-    """Give an option of an engine. `variables`, `env` and `ini` (`section.key`) hold names separated by blanks."""
+    """Return an option of an engine. `variables`, `env` and `ini` (`section.key`) hold names separated by blanks."""
     return Setting(
         name,
         kind,

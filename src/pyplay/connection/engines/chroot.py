@@ -11,12 +11,12 @@ from pyplay.connection.engines.base import ROOT, Engine, Entry, Target, option
 
 
 def enter_chroot(target: Target) -> Entry:
-    """Give `chroot DIRECTORY`."""
+    """Return `chroot DIRECTORY`."""
     return Entry(words=(*shlex.split(target.options.get("exe") or "chroot"), target.address))
 
 
 def enter_nspawn(target: Target) -> Entry:
-    """Give `systemd-nspawn … --directory DIRECTORY --`, or of a machine's name, an image of /var/lib/machines.
+    """Return `systemd-nspawn … --directory DIRECTORY --`, or of a machine's name, an image of /var/lib/machines.
 
     Several may be in one directory, as Runners of several users: so it is not locked, and registered under no name.
     """

@@ -39,7 +39,7 @@ ARRIVED_RAW = f"stty raw -echo; {ARRIVED}"  # a terminal that passes every byte 
 
 
 def entry_of(options: ConnectionOptions, *, pty: bool = False) -> Entry:
-    """Give how the engine that `options` name enters where they say."""
+    """Return how the engine that `options` name enters where they say."""
     engine_options = dict(options.engine_options)
     return ENGINES[options.kind].entry(
         Target(address=options.address, user=options.user, options=engine_options, pty=pty)
@@ -183,14 +183,14 @@ async def _let_go(local: LocalProcess) -> None:
 
 
 def _last(said: bytes | bytearray, lead: str = "") -> str:
-    """Give the last lines of what an engine said, on one line."""
+    """Return the last lines of what an engine said, on one line."""
     told = [line.strip() for line in bytes(said).decode("utf-8", "replace").splitlines() if line.strip()]
     lines = [line for line in told if not _LOGGED.match(line)] or told
     return lead + "; ".join(lines[-LAST:]) if lines else ""
 
 
 def _private_file(text: str) -> int:
-    """Give a descriptor of a file that holds `text` and has no name: in memory, or on disk where that cannot be."""
+    """Return a descriptor of a file that holds `text` and has no name: in memory, or on disk where that cannot be."""
     if hasattr(os, "memfd_create"):
         file = os.memfd_create("private")
     else:

@@ -6,12 +6,12 @@ from pyplay.connection.engines.base import ROOT, Engine, Entry, Target
 
 
 def enter_jail(target: Target) -> Entry:
-    """Give `jexec … JAIL`; the user is one of the jail's."""
+    """Return `jexec … JAIL`; the user is one of the jail's."""
     return Entry(words=("jexec", *(["-U", target.user] if target.user else []), target.address))
 
 
 def enter_iocage(target: Target) -> Entry:
-    """Give the same for a jail of iocage, which names it `ioc-NAME`, without dots."""
+    """Return the same for a jail of iocage, which names it `ioc-NAME`, without dots."""
     return enter_jail(Target(address="ioc-" + target.address.replace(".", "_"), user=target.user))
 
 

@@ -24,7 +24,7 @@ _WORDS = {
 
 
 def enter(target: Target, *, program: str) -> Entry:
-    """Give `kubectl … exec -i POD … --`.
+    """Return `kubectl … exec -i POD … --`.
 
     Token and password never stand in its command line, which everybody can read: they are a user of a configuration
     file of its own, which KUBECONFIG adds to the others.
@@ -58,7 +58,7 @@ def _config(login: dict[str, str]) -> str:
 
 
 def _engine(name: str, names: str, *, password: bool) -> Engine:
-    """Give kubectl or one that was made of it: the same options, each with its own name in the variables."""
+    """Return kubectl or one that was made of it: the same options, each with its own name in the variables."""
     by = f"ansible_{name}_"
     logins = (
         option("username", f"{by}username {by}user", "User to log in as.", env="K8S_AUTH_USERNAME"),

@@ -10,12 +10,12 @@ from pyplay.source.config.setting import Kind
 
 
 def enter_lxc(target: Target) -> Entry:
-    """Give `lxc-attach --name CONTAINER --clear-env --`."""
+    """Return `lxc-attach --name CONTAINER --clear-env --`."""
     return Entry(words=("lxc-attach", "--name", target.address, "--clear-env", "--"))
 
 
 def enter_libvirt(target: Target) -> Entry:
-    """Give `virsh … lxc-enter-namespace … DOMAIN --`."""
+    """Return `virsh … lxc-enter-namespace … DOMAIN --`."""
     label = ["--noseclabel"] if target.flag("noseclabel") else []
     return Entry(words=("virsh", "-q", "-c", "lxc:///", "lxc-enter-namespace", *label, target.address, "--"))
 

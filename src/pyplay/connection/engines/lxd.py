@@ -11,7 +11,7 @@ AS_USER = 'exec "$0" "$@"'
 
 
 def enter(target: Target, *, program: str) -> Entry:
-    """Give `lxc … exec … REMOTE:INSTANCE --`, and the words that become the user, who is root otherwise.
+    """Return `lxc … exec … REMOTE:INSTANCE --`, and the words that become the user, who is root otherwise.
 
     Both programs know users by number alone, so there is `su`, as Ansible has it.
     """

@@ -12,7 +12,7 @@ from pyplay.connection.engines.base import ROOT, Engine, Entry, Target, option
 
 
 def enter(target: Target) -> Entry:
-    """Give `systemd-run --machine=MACHINE … --`."""
+    """Return `systemd-run --machine=MACHINE … --`."""
     return Entry(
         words=(
             "systemd-run",

@@ -8,7 +8,7 @@ NAMESPACES = ("--ipc", "--mount", "--net", "--pid", "--uts")
 
 
 def enter(target: Target) -> Entry:
-    """Give `nsenter … --target=PID --`: the first process is the machine's own."""
+    """Return `nsenter … --target=PID --`: the first process is the machine's own."""
     pid = target.options.get("pid") or "1"
     return Entry(words=("nsenter", *NAMESPACES, "--preserve-credentials", f"--target={pid}", "--"))
 

@@ -8,7 +8,7 @@ from pyplay.connection.engines.base import Engine, Entry, Target, option
 
 
 def enter_podman(target: Target) -> Entry:
-    """Give `podman … exec -i … CONTAINER`."""
+    """Return `podman … exec -i … CONTAINER`."""
     return Entry(
         words=(
             target.options.get("executable") or "podman",
@@ -23,7 +23,7 @@ def enter_podman(target: Target) -> Entry:
 
 
 def enter_buildah(target: Target) -> Entry:
-    """Give `buildah run … CONTAINER --`; without a terminal it must be told so where ours is one."""
+    """Return `buildah run … CONTAINER --`; without a terminal it must be told so where ours is one."""
     return Entry(
         words=(
             "buildah",

@@ -44,5 +44,5 @@ _PLAIN: Mapping[str, str] = {
 
 
 def mend_for(kind: str) -> str | None:
-    """Give what can be done about a connection of Ansible's that there is not here, None for a name nobody knows."""
+    """Return what can be done about a connection of Ansible's that there is not here, None for a name nobody knows."""
     return _PLAIN.get(kind.rpartition(".")[2])

@@ -86,8 +86,9 @@ def _take(parsed: SshWords, flag: Flag, value: str, name: str) -> None:
 
 
 def judge_keyword(keyword: str, value: str, place: str, ignored: str = "") -> str | None:
-    """Give a warning for a keyword that is not known, None where all is well. Raises NeedsSsh for what asyncssh lacks.
+    """Return a warning for a keyword that is not known, None where all is well.
 
+    Raises NeedsSsh for what asyncssh lacks.
     `ignored` are the patterns of IgnoreUnknown.
     """
     word = WORDS.get(keyword)

@@ -76,7 +76,7 @@ class Answers:
 
 
 def parse_line(line: str, place: str) -> Setting | None:
-    """Give the setting of one line (`Keyword value` or `Keyword=value`), None for comments and empty lines."""
+    """Return the setting of one line (`Keyword value` or `Keyword=value`), None for comments and empty lines."""
     match = re.match(r"\s*([A-Za-z0-9]+)(?:\s*=\s*|\s+)(.*?)\s*$", line)
     if line.strip() == "" or line.lstrip().startswith("#"):
         return None
@@ -87,7 +87,7 @@ def parse_line(line: str, place: str) -> Setting | None:
 
 
 def words_of(value: str) -> list[str]:
-    """Give the words of a value; quotes keep spaces together, a word that begins with `#` ends it."""
+    """Return the words of a value; quotes keep spaces together, a word that begins with `#` ends it."""
     if not _SPECIAL.intersection(value):
         return value.split()
     try:
@@ -106,7 +106,7 @@ def _split(value: str, quotes: str) -> list[str]:
 
 
 def unquoted(value: str) -> str:
-    """Give a value of one word without its quotes and without a comment behind it."""
+    """Return a value of one word without its quotes and without a comment behind it."""
     if value[:1] in ('"', "'"):
         return next(iter(words_of(value)), "")
     return re.split(r"\s#", value, maxsplit=1)[0].rstrip() if "#" in value else value
@@ -144,7 +144,7 @@ def _read(path: Path, *, user: bool, outer: tuple[Block, ...], depth: int) -> It
 
 
 def _included(name: str, path: Path, *, user: bool) -> list[Path]:
-    """Give the files of an Include: relative ones are beside the user's or the system's configuration."""
+    """Return the files of an Include: relative ones are beside the user's or the system's configuration."""
     wanted = Path(os.path.expandvars(name)).expanduser()
     if not wanted.is_absolute():
         wanted = (Path("~/.ssh").expanduser() if user else path.parent) / wanted
@@ -180,7 +180,7 @@ class SshConfigs:
         self._read: dict[str | None, SshConfig] = {}
 
     def get(self, file: str | None) -> SshConfig:
-        """Give the configuration of -F `file` (`none`: nothing), None: of the usual files. Raises SshConfigError."""
+        """Return the configuration of -F `file` (`none`: nothing), None: of the usual files. Raises SshConfigError."""
         config = self._read.get(file)
         if config is None:
             files = None if file is None else ([] if file == "none" else [(file, True)])
@@ -197,7 +197,7 @@ def _holds(block: Block, host: str, answers: Answers, *, final: bool) -> bool:
 
 
 def matches(name: str, patterns: Sequence[str]) -> bool:
-    """Tell whether one of the patterns (`*`, `?`) fits and none that begins with `!` does."""
+    """Whether one of the patterns (`*`, `?`) fits and none that begins with `!` does."""
     matched = False
     for pattern in patterns:
         if pattern.startswith("!"):
@@ -255,7 +255,7 @@ def _runs(command: str) -> bool:
 
 
 def host_name(host: str, answers: Answers) -> str:
-    """Give the name that HostName makes of `host`; it may hold the tokens %h and %% alone."""
+    """Return the name that HostName makes of `host`; it may hold the tokens %h and %% alone."""
     name = unquoted(answers.values.get("hostname", host))
     unknown = re.search(r"%(?![h%]).?", name.replace("%%", ""))
     if unknown and "hostname" in answers.values:

@@ -81,5 +81,5 @@ class _LoginQueue:
 
 
 def door_of(target: SshTarget) -> Hashable:
-    """Give what tells a server and the way there from others."""
+    """Return what tells a server and the way there from others."""
     return target.address, target.port, target.jumps, target.proxy_command

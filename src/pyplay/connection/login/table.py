@@ -227,7 +227,7 @@ class NeedsSsh(Exception):  # noqa: N818  # a way to go, not a fault
 
 
 def rows() -> list[tuple[str, str, str]]:
-    """Give (word, what becomes of it, how) of the whole table, as the documentation shows it."""
+    """Return (word, what becomes of it, how) of the whole table, as the documentation shows it."""
     table = [(f"-{flag.letter}", *_way_of(flag)) for flag in FLAGS.values()]
     for word in sorted(_WORDS, key=lambda word: word.name.lower()):
         unless = f" (not with `{'`, `'.join(word.harmless)}`)" if word.harmless else ""

@@ -104,7 +104,7 @@ class SshTarget:
 
 
 def read_words(options: ConnectionOptions) -> SshWords:
-    """Give the words of the three variables and of the inventory in ssh's order. Raises SshConfigError."""
+    """Return the words of the three variables and of the inventory in ssh's order. Raises SshConfigError."""
     words = SshWords()
     words.take(parse_words(options.ssh_args, "ssh_args"))
     words.take(parse_words(options.ssh_common_args, "ssh_common_args"))
@@ -326,7 +326,7 @@ class _Reader:
 
 
 def _environment_like(pattern: str) -> dict[str, str]:
-    """Give the environment's variables whose names fit a pattern."""
+    """Return the environment's variables whose names fit a pattern."""
     start = re.split(r"[*?]", pattern, maxsplit=1)[0].lower()
     likely = [name for name in os.environ if name.lower().startswith(start)]  # telling this is quicker
     return {name: os.environ[name] for name in likely if matches(name, [pattern])}

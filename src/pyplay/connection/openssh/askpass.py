@@ -63,7 +63,7 @@ def key_path(prompt: str) -> str | None:
 
 
 def write_program(directory: Path) -> Path:
-    """Write the SSH_ASKPASS program into `directory` and give its path."""
+    """Write the SSH_ASKPASS program into `directory` and return its path."""
     path = directory / "askpass"
     python = shlex.quote(sys.executable)
     path.write_text(f'#!/bin/sh\nexec {python} -I -S -c {shlex.quote(PROGRAM)} "$@"\n')
@@ -86,7 +86,7 @@ class Answers:
     key: str = ""  # kind and fingerprint of a host key that was asked about
 
     async def answer(self, kind: str, prompt: str) -> str | None:
-        """Give the line that answers `prompt`, None for a refusal. `kind` is SSH_ASKPASS_PROMPT's."""
+        """Return the line that answers `prompt`, None for a refusal. `kind` is SSH_ASKPASS_PROMPT's."""
         of_server = prompt.startswith("(")  # ssh puts `(user@host)` before what a server asks, since 8.5
         if "(yes/no" in prompt and not of_server:
             return await self._host_key(prompt)
@@ -102,7 +102,7 @@ class Answers:
         return self._once("PIN" if pin else "password", self._password(pin=pin), prompt)
 
     async def _passphrase(self, prompt: str) -> str | None:
-        """Give the passphrase that is set, else the one that a person types."""
+        """Return the passphrase that is set, else the one that a person types."""
         path = key_path(prompt)
         if self.options.passphrase is not None or self.ask_passphrase is None or path is None:
             return self._once("passphrase", self.options.passphrase, prompt)
@@ -114,7 +114,7 @@ class Answers:
         return typed
 
     def _password(self, *, pin: bool) -> str | None:
-        """Give the password; with a smart card it is the PIN, and nothing but that."""
+        """Return the password; with a smart card it is the PIN, and nothing but that."""
         return self.options.password if pin == bool(self.options.pkcs11_provider) else None
 
     def _once(self, name: str, secret: str | None, prompt: str) -> str | None:
@@ -128,7 +128,7 @@ class Answers:
         return None
 
     def _is_elsewhere(self, prompt: str) -> bool:
-        """Tell whether another host (a jump host) asks for its password: ours is none of its business."""
+        """Whether another host (a jump host) asks for its password: ours is none of its business."""
         match = _ASKED_OF.search(prompt)
         ours = (self.target.address, self.target.name, self.target.key_name)
         return match is not None and not any(name[:100] == match["host"][:100] for name in ours)
@@ -164,7 +164,7 @@ class Askpass:
             self._path.unlink(missing_ok=True)
 
     def environment(self, program: Path) -> dict[str, str]:
-        """Give the environment in which ssh asks here and nowhere else; older releases ask for a DISPLAY, too."""
+        """Return the environment in which ssh asks here and nowhere else; older releases ask for a DISPLAY, too."""
         return {
             "DISPLAY": "-",
             **os.environ,

@@ -38,7 +38,7 @@ def ssh_command(
     asks: bool = False,
     level: str = "VERBOSE",
 ) -> list[str]:
-    """Give the words that run the shell line `command` on the host, with ssh's own messages in `log`.
+    """Return the words that run the shell line `command` on the host, with ssh's own messages in `log`.
 
     `asks`: somebody can be asked for passphrases. `level` is that of the log, which tells faults from an exit.
     """
@@ -66,7 +66,7 @@ def ssh_command(
 
 
 def _prompts(options: ConnectionOptions, *, asks: bool) -> tuple[str, ...]:
-    """Give how often ssh asks: once for what is set, as often as it would by itself for what a person types."""
+    """Return how often ssh asks: once for what is set, as often as it would by itself for what a person types."""
     if options.password is not None or options.passphrase is not None or not asks:
         return ("NumberOfPasswordPrompts=1",)
     return (f"NumberOfPasswordPrompts={ATTEMPTS}", "PasswordAuthentication=no", "KbdInteractiveAuthentication=no")

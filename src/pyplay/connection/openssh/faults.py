@@ -43,7 +43,7 @@ def telling(lines: Sequence[str]) -> list[str]:
 
 
 def explain_end(lines: Sequence[str], status: int, answers: Answers) -> Fault:
-    """Give why ssh ended with `status` after it had said `lines` (its log, then its standard error)."""
+    """Return why ssh ended with `status` after it had said `lines` (its log, then its standard error)."""
     told = telling(lines)
     text = "\n".join(told)
     for pattern, explain in _KNOWN:

@@ -55,7 +55,7 @@ class SshLog(asyncio.Protocol):
         self._ended.set()
 
     def after_login(self) -> list[str]:
-        """Give the lines that came since the login."""
+        """Return the lines that came since the login."""
         marks = [at for at, line in enumerate(self.lines) if line.startswith(AUTHENTICATED)]
         return self.lines[marks[-1] + 1 :] if marks else list(self.lines)
 

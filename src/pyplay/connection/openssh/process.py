@@ -51,7 +51,7 @@ async def spawn(argv: Sequence[str], environment: Mapping[str, str], *, pty: boo
 
 
 def _taken(stream: object) -> int:
-    """Give a descriptor of ours for a stream of Popen's, which is closed."""
+    """Return a descriptor of ours for a stream of Popen's, which is closed."""
     assert hasattr(stream, "fileno") and hasattr(stream, "close")  # noqa: PT018, S101  # PIPE was asked for
     descriptor = os.dup(stream.fileno())  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType, reportAttributeAccessIssue]  # as above
     stream.close()  # pyright: ignore[reportUnknownMemberType, reportAttributeAccessIssue]  # as above

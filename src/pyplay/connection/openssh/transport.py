@@ -69,7 +69,7 @@ class OpensshTransport:
         self._numbers = count(1)
 
     def connect(self, options: ConnectionOptions, why: str = "") -> OpensshConnection:
-        """Give a connection; nothing is started yet. `why` it is this kind is for messages.
+        """Return a connection; nothing is started yet. `why` it is this kind is for messages.
 
         Raises HostUnreachable if ssh is not installed, or for what nobody could honour.
         """
@@ -89,11 +89,11 @@ class OpensshTransport:
         return OpensshConnection(options, plan, self, why)
 
     def place(self, kind: str) -> Path:
-        """Give a new path in the private directory."""
+        """Return a new path in the private directory."""
         return self.directory() / f"{next(self._numbers)}.{kind}"
 
     def directory(self) -> Path:
-        """Give the private directory, made when it is first needed."""
+        """Return the private directory, made when it is first needed."""
         if self._directory is None:
             usual = tempfile.gettempdir()
             where = usual if len(usual) <= LONGEST_DIRECTORY else "/tmp"  # noqa: S108  # mkdtemp makes it private
@@ -185,7 +185,7 @@ class _Login:
         self._said = b""
 
     async def run(self, command: str, *, pty: bool) -> OpensshProcess | Fault:
-        """Give the program once ssh has logged in, else why it did not."""
+        """Return the program once ssh has logged in, else why it did not."""
         trace = self._transport.trace
         level = "VERBOSE" if trace is None else "DEBUG3" if trace.protocol else "DEBUG1"
         log = SshLog(self._transport.place("log"), partial(trace.openssh_record, self._options) if trace else None)

@@ -41,7 +41,7 @@ DEFAULT: Mapping[str, Callable[[], list[bytes]]] = {
 
 @cache
 def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
-    """Give the names that the list `text` of `keyword` comes to, in their order; () for the default.
+    """Return the names that the list `text` of `keyword` comes to, in their order; () for the default.
 
     Raises NeedsSsh if there are none that asyncssh knows.
     """
@@ -66,7 +66,7 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
 
 
 def fit_algorithms(keyword: str, text: str | None) -> str | None:
-    """Give the list `text` of `keyword` without what asyncssh lacks, None for the default.
+    """Return the list `text` of `keyword` without what asyncssh lacks, None for the default.
 
     Raises NeedsSsh if asyncssh knows none of a list that is to replace the default.
     """
@@ -83,6 +83,6 @@ def fit_algorithms(keyword: str, text: str | None) -> str | None:
 
 
 def _parts(text: str) -> tuple[str, list[str]]:
-    """Give the mark before a list, "" for none, and its names."""
+    """Return the mark before a list, "" for none, and its names."""
     mark = text[0] if text[0] in "+-^" else ""
     return mark, text[len(mark) :].split(",")

@@ -58,7 +58,7 @@ def sign_at_once() -> None:
 
 
 def begins_with_keys(target: SshTarget, offered: Offered, options: ConnectionOptions) -> bool:
-    """Tell whether keys are the way in, so that nobody need ask which ways there are.
+    """Whether keys are the way in, so that nobody need ask which ways there are.
 
     Debian's configuration switches GSSAPI on for everybody; without its library here it is no way.
     """
@@ -75,5 +75,5 @@ def try_keys_first(connection: asyncssh.SSHClientConnection) -> None:
 
 
 def _at_hand(pair: Any) -> bool:
-    """Tell whether a key is in memory and opened: others sign elsewhere, and may want a finger for it."""
+    """Whether a key is in memory and opened: others sign elsewhere, and may want a finger for it."""
     return pair.get_key_type() == "local" and not pair.use_executor

@@ -42,5 +42,5 @@ class CoalescingTransport:
             self._transport.write(data)
 
     def __getattr__(self, name: str) -> Any:
-        """Give the transport's own attribute."""
+        """Return the transport's own attribute."""
         return getattr(self._transport, name)

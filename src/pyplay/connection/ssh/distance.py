@@ -20,7 +20,7 @@ _SHORTEST = 148  # `tcpi_min_rtt` in linux/tcp.h, microseconds; the latest ones 
 
 
 def is_far(connection: asyncssh.SSHClientConnection) -> bool:
-    """Tell whether a round trip takes long; where that is not known (another kernel, another host between), it may."""
+    """Whether a round trip takes long; where that is not known (another kernel, another host between), it may."""
     link = connection.get_extra_info("socket")
     if link is None or connection.get_extra_info("remote_peername") is not None:
         return True

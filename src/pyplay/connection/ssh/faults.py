@@ -22,12 +22,12 @@ if TYPE_CHECKING:
 
 
 def shown_key(key: asyncssh.SSHKey) -> str:
-    """Give a key's kind and fingerprint."""
+    """Return a key's kind and fingerprint."""
     return f"{key.get_algorithm()} {key.get_fingerprint()}"
 
 
 def known_place(known: KnownKeys, key: asyncssh.SSHKey) -> str:
-    """Give where the key stands that is known instead of `key`: file:line."""
+    """Return where the key stands that is known instead of `key`: file:line."""
     return known.places.get(key.get_algorithm()) or next(iter(known.places.values()), "")
 
 
@@ -70,7 +70,7 @@ def no_answer(target: SshTarget) -> str:
 
 
 def _is_unscoped(address: str) -> bool:
-    """Tell whether `address` is a link-local one without the interface behind which it is."""
+    """Whether `address` is a link-local one without the interface behind which it is."""
     try:
         return ipaddress.IPv6Address(address).is_link_local and "%" not in address
     except ValueError:
@@ -78,6 +78,6 @@ def _is_unscoped(address: str) -> bool:
 
 
 def text_of(error: Exception | None) -> str:
-    """Give what an exception says, its kind if it says nothing."""
+    """Return what an exception says, its kind if it says nothing."""
     reason = getattr(error, "reason", None) or str(error)
     return reason or type(error).__name__

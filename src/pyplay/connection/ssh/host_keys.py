@@ -47,7 +47,7 @@ class KnownKeys:
 
 
 def is_small(key: asyncssh.SSHKey, bits: int) -> bool:
-    """Tell whether `key` is an RSA key of fewer than `bits` bits."""
+    """Whether `key` is an RSA key of fewer than `bits` bits."""
     size: Any = getattr(key.pyca_key, "key_size", bits)
     return bits > 0 and key.get_algorithm() == "ssh-rsa" and size < bits
 
@@ -63,7 +63,7 @@ class KnownHosts:
             self._read(Path(path).expanduser())
 
     def lookup(self, name: str, port: int) -> KnownKeys:
-        """Give the keys for a host; one on another port than 22 is first looked up as `[name]:port`."""
+        """Return the keys for a host; one on another port than 22 is first looked up as `[name]:port`."""
         plain = name.lower()
         lines = list(self._lines(plain if port == 22 else f"[{plain}]:{port}"))
         if not lines and port != 22:

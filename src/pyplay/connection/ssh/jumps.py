@@ -43,7 +43,7 @@ class Ride:
 
     @contextmanager
     def kept(self) -> Generator[None]:
-        """Give the place back only if what is done within fails."""
+        """Yield the place back only if what is done within fails."""
         try:
             yield
         except BaseException:
@@ -67,7 +67,7 @@ class JumpPool:
     )
 
     async def ride(self, way: ConnectionOptions) -> Ride:
-        """Give a place on a connection to the jump host that `way` leads to. Raises what `login` raises."""
+        """Return a place on a connection to the jump host that `way` leads to. Raises what `login` raises."""
         jumps = self._jumps[way] = [jump for jump in self._jumps.get(way, ()) if not jump.lost]
         jump = next((jump for jump in jumps if jump.carried < CARRIED), None)
         if jump is None:

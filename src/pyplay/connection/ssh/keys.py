@@ -61,7 +61,7 @@ class KeyStore:
         self._refused: set[str] = set()  # files whose passphrase nobody would tell
 
     async def offer(self, target: SshTarget, options: ConnectionOptions) -> Offered:
-        """Give the keys for a host. Where no identities are named, the default ones are taken.
+        """Return the keys for a host. Where no identities are named, the default ones are taken.
 
         An agent's key for a named file comes first, then the file, then the agent's others (too many of them make a
         server hang up), as long as not only the named ones are wanted. Raises NeedsSsh for a named security key.
@@ -114,7 +114,7 @@ class KeyStore:
                 offered.tried.append(f"{path} ({file.fault})")
 
     async def _unlocked(self, path: str, file: KeyFile) -> KeyFile:
-        """Give a key file with the passphrase that a person types; as it was, if nobody does. Raises NeedsSsh.
+        """Return a key file with the passphrase that a person types; as it was, if nobody does. Raises NeedsSsh.
 
         Each is asked for once, however many hosts want it.
         """
@@ -222,6 +222,6 @@ def _explain_key(error: str, passphrase: str | None) -> str:
 
 
 def _is_small(key: Any, bits: int) -> bool:
-    """Tell whether what is offered (a key, maybe with a certificate, or an agent's) is too short an RSA key."""
+    """Whether what is offered (a key, maybe with a certificate, or an agent's) is too short an RSA key."""
     own = key[0] if isinstance(key, tuple) else key  # pyright: ignore[reportUnknownVariableType]  # as offered
     return isinstance(own, asyncssh.SSHKey) and is_small(own, bits)

@@ -112,7 +112,7 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
         return await self._error.read(size)
 
     async def wait(self) -> int:
-        """Give the exit status, minus the signal's number, or -1 if the server did not say."""
+        """Return the exit status, minus the signal's number, or -1 if the server did not say."""
         await self._ended.wait()
         return self._status
 

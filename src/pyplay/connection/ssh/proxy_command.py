@@ -25,7 +25,7 @@ class ProxyCommands:
         self._running: list[subprocess.Popen[bytes]] = []
 
     def start(self, command: str) -> socket.socket:
-        """Start a shell line and give the socket that is its input and output. What it says on stderr is dropped."""
+        """Start a shell line and return the socket that is its input and output. What it says on stderr is dropped."""
         self._running = [child for child in self._running if child.poll() is None]
         near, far = socket.socketpair()
         with far:

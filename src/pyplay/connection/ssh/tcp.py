@@ -38,7 +38,7 @@ async def connect_socket(target: SshTarget) -> socket.socket:
 
 
 async def _addresses(loop: asyncio.AbstractEventLoop, target: SshTarget) -> list[Any]:
-    """Give the addresses of a name; a literal one needs no thread to be resolved."""
+    """Return the addresses of a name; a literal one needs no thread to be resolved."""
     for family in (socket.AF_INET, socket.AF_INET6):
         try:
             socket.inet_pton(family, target.address)

@@ -13,12 +13,12 @@ CONFIG = Path("/etc/krb5.conf")
 
 @cache
 def has_gssapi() -> bool:
-    """Tell whether asyncssh can do GSSAPI by itself."""
+    """Whether asyncssh can do GSSAPI by itself."""
     return importlib.util.find_spec("gssapi") is not None
 
 
 def may_have_tickets() -> bool:
-    """Tell whether there may be tickets. Asks files alone: KEYRING and KCM caches count where krb5.conf names them."""
+    """Whether there may be tickets. Asks files alone: KEYRING and KCM caches count where krb5.conf names them."""
     if os.environ.get("KRB5CCNAME") or os.environ.get("KRB5_CLIENT_KTNAME"):
         return True
     if glob.glob(f"/tmp/krb5cc_{os.getuid()}*"):  # noqa: PTH207, S108  # Kerberos' own place

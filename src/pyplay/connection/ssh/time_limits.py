@@ -24,7 +24,7 @@ class SlowLogin(TimeoutError):  # noqa: N818  # the fact, as HostUnreachable
 
 
 async def in_time(login: Coroutine[Any, Any, T], exchanged: Callable[[], bool], seconds: float) -> T:
-    """Give what `login` gives, if within so many seconds it is done or keys are `exchanged`. Raises TimeoutError."""
+    """Return what `login` gives, if within so many seconds it is done or keys are `exchanged`. Raises TimeoutError."""
     under_way = asyncio.ensure_future(login)
     try:
         done, _ = await asyncio.wait({under_way}, timeout=seconds)

@@ -252,7 +252,7 @@ class SshTransport:
         return known
 
     async def _ride(self, options: ConnectionOptions, target: SshTarget) -> Ride | None:
-        """Give a place on the connection to the last jump host, which all share who go the same way."""
+        """Return a place on the connection to the last jump host, which all share who go the same way."""
         if not target.jumps:
             return None
         try:
@@ -338,7 +338,7 @@ class _Client(asyncssh.SSHClient):
         port: int,  # noqa: ARG002  # the protocol's argument
         key: asyncssh.SSHKey,
     ) -> bool:  # asyncssh's names
-        """Tell whether to go on with this key."""
+        """Whether to go on with this key."""
         if not self._known.trusted:
             self.fault = _UnknownKey(key)
             return False
@@ -356,7 +356,7 @@ class _Client(asyncssh.SSHClient):
 def _explained(
     error: Exception, met: _Client | None, target: SshTarget, offered: Offered, options: ConnectionOptions
 ) -> Exception:
-    """Give what a login that failed with `error` comes to; `met` is what there was of a connection."""
+    """Return what a login that failed with `error` comes to; `met` is what there was of a connection."""
     if met and isinstance(met.fault, _UnknownKey):
         return met.fault
     if isinstance(error, asyncssh.PermissionDenied) and offered.token:
@@ -369,12 +369,12 @@ _TRANSIENT = (OSError, TimeoutError, asyncssh.ConnectionLost, asyncssh.Disconnec
 
 
 def _ends_at_one_key(error: Exception, offered: Offered) -> bool:
-    """Tell whether the server ended the login because it allows one failure only and had it: a refusal."""
+    """Whether the server ended the login because it allows one failure only and had it: a refusal."""
     return len(offered.keys) == 1 and isinstance(error, asyncssh.DisconnectError) and TOO_MANY in error.reason
 
 
 def _hung_up(error: BaseException) -> bool:
-    """Tell whether the other side closed the connection; that nobody answered is another thing."""
+    """Whether the other side closed the connection; that nobody answered is another thing."""
     return isinstance(error, ConnectionError) or (
         isinstance(error, asyncssh.ConnectionLost) and str(error) not in ("", EXPIRED)
     )
@@ -392,7 +392,7 @@ def _host_key_algorithms(target: SshTarget, known: KnownKeys) -> Any:
 
 
 def _way(options: ConnectionOptions, jumps: tuple[Jump, ...]) -> ConnectionOptions:
-    """Give how the last of `jumps` is reached: as with ssh by its own configuration, not by the words for the host.
+    """Return how the last of `jumps` is reached: as with ssh by its own configuration, not by the words for the host.
 
     Equal for all hosts that go the same way; its name is not the host's.
     """

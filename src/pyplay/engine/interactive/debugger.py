@@ -35,7 +35,7 @@ class Verdict(Enum):
 
 
 def invoked(task: Task, result: TaskResult, *, default: str, ignored_too: bool) -> bool:
-    """Tell whether the debugger is to start: by the task's `debugger`, else by `default`.
+    """Whether the debugger is to start: by the task's `debugger`, else by `default`.
 
     Both are one of always, never, on_failed, on_unreachable, on_skipped.
     """

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 def ask(
     prompt: Mapping[str, Any], terminal: Terminal, renderer: Renderer, encrypt: Callable[[str, Mapping[str, Any]], str]
 ) -> Any:
-    """Ask one prompt and give its value; without a terminal, or for an empty answer, its default.
+    """Ask one prompt and return its value; without a terminal, or for an empty answer, its default.
 
     `encrypt` hashes an answer as the prompt's `encrypt`, `salt` and `salt_size` say. The answer may hold templates
     unless the prompt is `unsafe`.

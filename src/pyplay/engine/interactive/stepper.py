@@ -22,7 +22,7 @@ class Stepper:
 
     @property
     def active(self) -> bool:
-        """Tell whether somebody is still asked."""
+        """Whether somebody is still asked."""
         return self._active
 
     def wanted(self, name: str) -> bool:

@@ -71,7 +71,7 @@ class Free(Walk):
             self.flight.send(task, hosts)
 
     def _next(self, host: str) -> Task | None:
-        """Give the task that `host` is to run now; what the controller does itself is done on the way."""
+        """Return the task that `host` is to run now; what the controller does itself is done on the way."""
         iterator = self.batch.iterator
         while host in self.batch.live:
             state, task = iterator.peek(host)
@@ -99,7 +99,7 @@ class Free(Walk):
             self._ready.extend(other for other in self.batch.live if other not in known)
 
     def _held_back(self, task: Task, host: str) -> bool:
-        """Tell whether a throttle makes `host` wait for `task`."""
+        """Whether a throttle makes `host` wait for `task`."""
         if task.throttle is None:
             return False
         try:

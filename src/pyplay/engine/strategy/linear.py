@@ -68,7 +68,7 @@ class Linear(Walk):
         return self.batch.renderer.flag(task.run_once, "run_once", host, task)
 
     def _sharing(self, task: Task, host: str) -> Sequence[str]:
-        """Give who gets the values of the one host that runs `task`: all under run_once, else that host alone."""
+        """Return who gets the values of the one host that runs `task`: all under run_once, else that host alone."""
         if self.batch.renderer.flag(task.run_once, "run_once", host, task):
             return tuple(self.batch.live)
         return (host,)

@@ -40,7 +40,7 @@ _FOREIGN = "mitogen_"
 
 
 def find_strategy(name: str, origin: Origin | None, warn: Callable[[Diagnostic], None]) -> Callable[[Batch], Strategy]:
-    """Give the strategy `name`; `mitogen_X` is X, with a warning. Raises PlaybookError for one that is not known."""
+    """Return the strategy `name`; `mitogen_X` is X, with a warning. Raises PlaybookError for one that is not known."""
     short = short_name(name)
     if short.rpartition(".")[2].startswith(_FOREIGN):
         short = short.rpartition(".")[2].removeprefix(_FOREIGN)

@@ -55,7 +55,7 @@ class Walk:
     def inspect(self, task: Task, result: TaskResult) -> Verdict | None:
         """Let a person look at `result` where the debugger is wanted: it is shown, and the task perhaps sent off again.
 
-        Gives what the person decided, None where the debugger is not wanted.
+        Returns what the person decided, None where the debugger is not wanted.
         """
         settings = self.context.settings
         default = "on_failed" if settings.enable_task_debugger else self.debugger
@@ -71,7 +71,7 @@ class Walk:
         return verdict
 
     def commit(self, task: Task, states: Mapping[str, HostState]) -> list[str]:
-        """Give `task` to the hosts in `states`: a handler given is owed no more."""
+        """Return `task` to the hosts in `states`: a handler given is owed no more."""
         iterator = self.batch.iterator
         iterator.commit_all(states)
         hosts = list(states)
@@ -80,7 +80,7 @@ class Walk:
         return hosts
 
     def wanted(self, task: Task, host: str) -> bool:
-        """Tell whether `task` is to run: under --step a person is asked, with the name as it is on `host`."""
+        """Whether `task` is to run: under --step a person is asked, with the name as it is on `host`."""
         stepper = self.context.stepper
         return not stepper.active or stepper.wanted(self.batch.renderer.name(task, host))
 
@@ -113,7 +113,7 @@ class Walk:
         meta.act(self.batch, self.results, task, hosts, announce)
 
     def limit(self, task: Task, host: str) -> int:
-        """Give how many hosts may run `task` at a time: forks, or throttle where that is less."""
+        """Return how many hosts may run `task` at a time: forks, or throttle where that is less."""
         if task.throttle is None:
             return self.forks
         throttle = self.batch.renderer.whole(task.throttle, "throttle", host, task)

@@ -17,7 +17,7 @@ _LOGOUT_SECONDS = 20  # systemd stops a user's manager 10 s after the last logou
 
 
 def choose(module: object) -> "ShadowUtils":
-    """Give the programs that this host has."""
+    """Return the programs that this host has."""
     if os.uname().sysname in ("FreeBSD", "DragonFly"):
         return Pw(module)
     if module.find_program("useradd") is None and module.find_program("adduser") is not None:
@@ -323,7 +323,7 @@ class Pw(ShadowUtils):
 
 
 def _date(seconds: float) -> str:
-    """Give the date for useradd -e, empty for never."""
+    """Return the date for useradd -e, empty for never."""
     return "" if seconds < 0 else time.strftime("%Y-%m-%d", time.gmtime(seconds))
 
 

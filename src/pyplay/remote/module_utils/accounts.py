@@ -15,7 +15,7 @@ def _rows(path: str) -> list:
 
 
 def find_user(name: str, local: bool = False) -> object:
-    """Give a user's entry (as pwd gives it), None where there is none; `local` looks at /etc/passwd alone."""
+    """Return a user's entry (as pwd gives it), None where there is none; `local` looks at /etc/passwd alone."""
     if not local:
         try:
             return pwd.getpwnam(name)
@@ -28,7 +28,7 @@ def find_user(name: str, local: bool = False) -> object:
 
 
 def all_groups(local: bool = False) -> list:
-    """Give every group (as grp gives it); `local` looks at /etc/group alone."""
+    """Return every group (as grp gives it); `local` looks at /etc/group alone."""
     if not local:
         return grp.getgrall()
     return [
@@ -39,7 +39,7 @@ def all_groups(local: bool = False) -> list:
 
 
 def find_group(name: str, local: bool = False) -> object:
-    """Give a group by name or number, None where there is none."""
+    """Return a group by name or number, None where there is none."""
     text = str(name)
     if not local:
         try:
@@ -59,7 +59,7 @@ def find_group(name: str, local: bool = False) -> object:
 
 
 def groups_of(name: str, primary: int, local: bool = False) -> list:
-    """Give the names of the groups that list `name` as a member, in their order, its primary group left out."""
+    """Return the names of the groups that list `name` as a member, in their order, its primary group left out."""
     return [group.gr_name for group in all_groups(local) if name in group.gr_mem and group.gr_gid != primary]
 
 
@@ -90,7 +90,7 @@ class MasterPasswd(Shadow):
 
 
 def find_shadow(name: str) -> object:
-    """Give a user's Shadow, None where there is none or this user may not read it."""
+    """Return a user's Shadow, None where there is none or this user may not read it."""
     for path, kind in (("/etc/shadow", Shadow), ("/etc/master.passwd", MasterPasswd)):
         for row in _rows(path):
             if row[0] == name:
@@ -99,5 +99,5 @@ def find_shadow(name: str) -> object:
 
 
 def may_read_shadow() -> bool:
-    """Tell whether passwords can be compared at all."""
+    """Whether passwords can be compared at all."""
     return os.access("/etc/shadow", os.R_OK) or os.access("/etc/master.passwd", os.R_OK)

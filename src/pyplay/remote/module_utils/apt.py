@@ -47,7 +47,7 @@ class Spec:
         return bool(re.search(r"[*?\[]", self.name))
 
     def accepts(self, version: str) -> bool:
-        """Tell whether an installed or available version is one that is asked for."""
+        """Whether an installed or available version is one that is asked for."""
         if self.version is None:
             return True
         if self.version_at_least:
@@ -61,7 +61,7 @@ def compare(one: str, operator: str, other: str) -> bool:
 
 
 def installed(names: list) -> dict:
-    """Give {name and name:arch: (version, status)} of the packages that dpkg knows among `names` (globs allowed)."""
+    """Return {name and name:arch: (version, status)} of the packages that dpkg knows among `names` (globs allowed)."""
     form = "${Package}\\t${Architecture}\\t${Version}\\t${db:Status-Status}\\n"
     _, out, _ = process.run(["dpkg-query", "-W", "-f", form, "--"] + list(names))
     by_name = {}
@@ -74,7 +74,7 @@ def installed(names: list) -> dict:
 
 
 def provided(names: list) -> set:
-    """Give those of `names` (virtual packages) that an installed package provides."""
+    """Return those of `names` (virtual packages) that an installed package provides."""
     _, out, _ = process.run(["dpkg-query", "-W", "-f", "${db:Status-Status}\\t${Provides}\\n"])
     virtual = set()
     for line in out.splitlines():
@@ -96,7 +96,7 @@ class Available:
 
 
 def available(names: list, release: object = None) -> dict:
-    """Give {name: Available} for the real packages among `names`; `release` is preferred as by apt-get -t."""
+    """Return {name: Available} for the real packages among `names`; `release` is preferred as by apt-get -t."""
     options = ["-o", "APT::Default-Release=%s" % release] if release else []
     _, out, _ = process.run(["apt-cache"] + options + ["policy"] + list(names))
     by_name = {}
@@ -115,19 +115,19 @@ def available(names: list, release: object = None) -> dict:
 
 
 def virtual(name: str) -> bool:
-    """Tell whether some available package provides `name`."""
+    """Whether some available package provides `name`."""
     _, out, _ = process.run(["apt-cache", "showpkg", name])
     _, _, providers = out.partition("Reverse Provides:")
     return bool(providers.strip())
 
 
 def all_names() -> list:
-    """Give the names of all packages that the lists know."""
+    """Return the names of all packages that the lists know."""
     return process.run(["apt-cache", "pkgnames"])[1].split()
 
 
 def automatic() -> set:
-    """Give the names of packages that were installed only because others need them."""
+    """Return the names of packages that were installed only because others need them."""
     names, name = set(), ""
     try:
         with open("/var/lib/apt/extended_states") as stream:
@@ -142,7 +142,7 @@ def automatic() -> set:
 
 
 def cache_time() -> int:
-    """Give when the package lists were last brought up to date, in seconds since 1970; 0 if never."""
+    """Return when the package lists were last brought up to date, in seconds since 1970; 0 if never."""
     for path in (STAMP, LISTS):
         try:
             return int(os.stat(path).st_mtime)
@@ -162,7 +162,7 @@ def patiently(argv: list, patience: float) -> tuple:
 
 
 def summary(out: str) -> str:
-    """Give the part of apt-get's output that tells what it will do, for the diff."""
+    """Return the part of apt-get's output that tells what it will do, for the diff."""
     kept = []
     for line in out.partition("Reading state information...\n")[2].splitlines():
         kept.append(line)

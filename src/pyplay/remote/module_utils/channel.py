@@ -43,7 +43,7 @@ class Channel:
         return b"".join(pieces)
 
     def request(self, name: str) -> object:
-        """Give the pieces of the content called `name`. Raises KeyError if there is none."""
+        """Yield the pieces of the content called `name`. Raises KeyError if there is none."""
         if name in self.blobs:
             try:
                 self.send(b"U", b"")
@@ -73,7 +73,7 @@ def attach(there: object) -> None:
 
 
 def channel() -> object:
-    """Give the channel of this process, None when the module was started by hand."""
+    """Return the channel of this process, None when the module was started by hand."""
     if not _open and os.environ.get("PYPLAY_CHANNEL"):
         source, target = os.environ.pop("PYPLAY_CHANNEL").split(",")
         attach(Channel(int(source), int(target), {}))
@@ -81,12 +81,12 @@ def channel() -> object:
 
 
 def connected() -> bool:
-    """Tell whether a controller is at the other end."""
+    """Whether a controller is at the other end."""
     return channel() is not None
 
 
 def request_blob(name: str) -> object:
-    """Give the pieces (bytes) of the content called `name`. Raises KeyError if there is none, or no controller."""
+    """Return the pieces (bytes) of the content called `name`. Raises KeyError if there is none, or no controller."""
     there = channel()
     if there is None:
         raise KeyError(name)

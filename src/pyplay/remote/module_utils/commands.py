@@ -8,7 +8,7 @@ from pyplay.remote.module_utils.module import gone
 
 
 def run(module: object, shown: object, words: object, executable: object = None) -> dict:
-    """Run `words` (list, or text for the shell `executable`) as the module's options say; gives the module's result.
+    """Run `words` (list, or text for the shell `executable`) as the module's options say; returns the module's result.
 
     `shown` is the command as the result names it (`cmd`). A status other than 0 fails the task.
     """
@@ -52,7 +52,7 @@ def _there(pattern: str) -> bool:
 
 
 def split(line: str) -> list:
-    """Give the words of a command line, as `shlex.split` does. Raises ValueError."""
+    """Return the words of a command line, as `shlex.split` does. Raises ValueError."""
     if line.isprintable() and not {"'", '"', "\\"}.intersection(line):  # blanks alone part the words
         return line.split()
     import shlex  # noqa: PLC0415  # it takes a host longer to load than most commands to run
@@ -91,12 +91,12 @@ def _execute(module: object, result: dict, words: object, executable: object) ->
 
 
 def _clock(moment: float) -> str:
-    """Give a moment in the host's local time, with microseconds."""
+    """Return a moment in the host's local time, with microseconds."""
     return "%s.%06d" % (time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(moment)), moment % 1 * 1000000)
 
 
 def _span(seconds: float) -> str:
-    """Give a span of time as `datetime.timedelta` spells it, which takes 2 ms to load."""
+    """Return a span of time as `datetime.timedelta` spells it, which takes 2 ms to load."""
     rest, micro = divmod(round(seconds * 1000000), 1000000)
     minutes, seconds = divmod(rest, 60)
     hours, minutes = divmod(minutes, 60)

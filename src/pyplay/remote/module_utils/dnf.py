@@ -18,7 +18,7 @@ _REFUSED = re.compile(
 
 
 def is_five(program: str) -> bool:
-    """Tell whether a program called dnf is dnf5."""
+    """Whether a program called dnf is dnf5."""
     return os.path.basename(os.path.realpath(program)).startswith("dnf5")
 
 
@@ -92,7 +92,7 @@ class Dnf:
         self.root = ["--root", self.args["installroot"]] if self.args["installroot"] != "/" else []
 
     def options(self) -> list:
-        """Give the words that hold for every command."""
+        """Return the words that hold for every command."""
         args, five = self.args, self.five
         words = ["--setopt=%s" % item for item in self._settings()]
         for flag, name in (
@@ -131,7 +131,7 @@ class Dnf:
         return settings
 
     def solving(self, removes: bool) -> list:
-        """Give the words that say how a transaction may be solved."""
+        """Return the words that say how a transaction may be solved."""
         args, words = self.args, []
         if args["allowerasing"] and not removes:
             words.append("--allowerasing")
@@ -162,7 +162,7 @@ class Dnf:
         return self.module.run_command(["rpm"] + self.root + words)[:2]
 
     def installed(self, name: str) -> list:
-        """Give the installed packages (name-version-release.arch) that a name, glob, path or capability means."""
+        """Return the installed packages (name-version-release.arch) that a name, glob, path or capability means."""
         form = ["--qf", "%{NEVRA}\\n"]
         if re.search(r"[*?\[]", name):
             return self.rpm(["-qa", name] + form)[1].split()
@@ -175,7 +175,7 @@ class Dnf:
         return []
 
     def everything(self) -> set:
-        """Give all installed packages; keys, which rpm counts among them, come and go by themselves."""
+        """Return all installed packages; keys, which rpm counts among them, come and go by themselves."""
         names = self.rpm(["-qa", "--qf", "%{NEVRA}\\n"])[1].split()
         return {name for name in names if not name.startswith("gpg-pubkey-")}
 
@@ -186,7 +186,7 @@ class Dnf:
 
 
 def refused(out: str, err: str) -> list:
-    """Give the arguments that dnf found no package for, as sentences."""
+    """Return the arguments that dnf found no package for, as sentences."""
     refusals = []
     for line in (out + err).splitlines():
         text = line.replace("Error: ", "").strip()
@@ -202,7 +202,7 @@ def refused(out: str, err: str) -> list:
 
 
 def old_versions(dnf: Dnf, transaction: Transaction) -> list:
-    """Give the installed packages that others of their name take the place of."""
+    """Return the installed packages that others of their name take the place of."""
     outdated = []
     for name, arch in transaction.replaced:
         outdated += dnf.rpm(["-q", "%s.%s" % (name, arch), "--qf", "%{NEVRA}\\n"])[1].split()
@@ -220,7 +220,7 @@ class Outcome:
         self.downloaded = []
 
     def results(self) -> list:
-        """Give the lines for the module's result."""
+        """Return the lines for the module's result."""
         done = [("Installed", self.installed), ("Downloaded", self.downloaded), ("Removed", self.removed)]
         return self.notes + ["%s: %s" % (verb, name) for verb, names in done for name in sorted(set(names))]
 
@@ -304,7 +304,7 @@ def _file(dnf: Dnf, path: str, install: list, outcome: Outcome) -> None:
 
 
 def _goes_back(dnf: Dnf, name: str) -> bool:
-    """Tell whether a version that is named would take the place of a newer one, which allow_downgrade must allow."""
+    """Whether a version that is named would take the place of a newer one, which allow_downgrade must allow."""
     match = re.match(r"(.+?)-\d[^\s<>=]*$", name)
     if dnf.args["allow_downgrade"] or match is None or not dnf.installed(match.group(1)):
         return False
@@ -324,7 +324,7 @@ def absent(dnf: Dnf, names: list, outcome: Outcome) -> None:
 
 
 def listing(dnf: Dnf, what: str) -> list:
-    """Give the packages or repositories for the option list. Raises ModuleFailed."""
+    """Return the packages or repositories for the option list. Raises ModuleFailed."""
     if what in ("repos", "repositories"):
         _, out, _ = dnf.call(["-q", "repolist", "--enabled"])
         names = [line.split()[0] for line in out.splitlines()[1:] if line.strip()]
@@ -353,7 +353,7 @@ def listing(dnf: Dnf, what: str) -> list:
 
 
 def run(module: object, dnf: Dnf) -> dict:
-    """Do what the options of the module say; gives its result."""
+    """Do what the options of the module say; returns its result."""
     args = module.args
     if args["installroot"] != "/" and not os.path.isdir(args["installroot"]):
         module.fail("installroot %s is no directory" % args["installroot"], rc=1, results=[])

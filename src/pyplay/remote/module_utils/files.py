@@ -25,7 +25,7 @@ _IN_PLACE = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY, errno.EXDEV, e
 
 
 def checksum(path: str, algorithm: str = "sha1") -> str:
-    """Give the digest of a file's content in hexadecimal. Raises OSError, ValueError for an unknown algorithm."""
+    """Return the digest of a file's content in hexadecimal. Raises OSError, ValueError for an unknown algorithm."""
     with open(path, "rb", buffering=0) as stream:
         digest = _new_digest(algorithm, os.fstat(stream.fileno()).st_size)
         for block in iter(lambda: stream.read(CHUNK), b""):
@@ -34,14 +34,14 @@ def checksum(path: str, algorithm: str = "sha1") -> str:
 
 
 def digest_of(data: bytes, algorithm: str = "sha1") -> str:
-    """Give the digest of bytes in hexadecimal."""
+    """Return the digest of bytes in hexadecimal."""
     digest = _new_digest(algorithm, len(data))
     digest.update(data)
     return digest.hexdigest()
 
 
 def _new_digest(algorithm: str, size: int) -> object:
-    """Give what takes some `size` bytes and gives their digest. Raises ValueError for an unknown algorithm."""
+    """Return what takes some `size` bytes and returns their digest. Raises ValueError for an unknown algorithm."""
     if algorithm == "sha1" and size < LITTLE and "hashlib" not in sys.modules:
         try:
             from _sha1 import sha1  # noqa: PLC0415  # as above
@@ -55,7 +55,7 @@ def _new_digest(algorithm: str, size: int) -> object:
 
 
 def md5_of(data: bytes) -> object:
-    """Give the MD5 of bytes, None where the host's policy (FIPS) forbids it."""
+    """Return the MD5 of bytes, None where the host's policy (FIPS) forbids it."""
     try:
         return digest_of(data, "md5")
     except ValueError:
@@ -63,7 +63,7 @@ def md5_of(data: bytes) -> object:
 
 
 def md5_or_none(path: str) -> object:
-    """Give a file's MD5, None where the host's policy (FIPS) forbids it."""
+    """Return a file's MD5, None where the host's policy (FIPS) forbids it."""
     try:
         return checksum(path, "md5")
     except ValueError:
@@ -71,7 +71,7 @@ def md5_or_none(path: str) -> object:
 
 
 def lstat(path: str, directory: object = None) -> object:
-    """Give the status of `path` itself, a link not followed; None where nothing is there. Raises other OSErrors.
+    """Return the status of `path` itself, a link not followed; None where nothing is there. Raises other OSErrors.
 
     A relative path counts from the descriptor `directory`, if given.
     """
@@ -93,7 +93,7 @@ def kind_of(status: object) -> str:
 
 
 def user_name(uid: int) -> str:
-    """Give a user's name, the number as text where it has none."""
+    """Return a user's name, the number as text where it has none."""
     try:
         return pwd.getpwuid(uid).pw_name
     except KeyError:
@@ -101,7 +101,7 @@ def user_name(uid: int) -> str:
 
 
 def group_name(gid: int) -> str:
-    """Give a group's name, the number as text where it has none."""
+    """Return a group's name, the number as text where it has none."""
     try:
         return grp.getgrgid(gid).gr_name
     except KeyError:
@@ -109,7 +109,7 @@ def group_name(gid: int) -> str:
 
 
 def describe(path: str) -> dict:
-    """Give what results say about a file: uid, gid, owner, group, mode, state, size, secontext (with SELinux)."""
+    """Return what results say about a file: uid, gid, owner, group, mode, state, size, secontext (with SELinux)."""
     status = lstat(path)
     if status is None:
         return {"state": "absent"}
@@ -139,12 +139,12 @@ def fail(path: str, msg: str, lacks: object = None, **result: object) -> None:
 
 
 def selinux_enabled() -> bool:
-    """Tell whether the kernel enforces or logs SELinux labels."""
+    """Whether the kernel enforces or logs SELinux labels."""
     return os.path.exists("/sys/fs/selinux/enforce")
 
 
 def read_context(path: str) -> object:
-    """Give the parts of a file's SELinux context (user, role, type, level), None where it has none."""
+    """Return the parts of a file's SELinux context (user, role, type, level), None where it has none."""
     try:
         text = (
             os.getxattr(path, _SELINUX, follow_symlinks=path.startswith(_DESCRIPTORS))
@@ -157,7 +157,7 @@ def read_context(path: str) -> object:
 
 
 def default_context(path: str) -> object:
-    """Give the parts of the context that the policy has for `path`, None where there is none."""
+    """Return the parts of the context that the policy has for `path`, None where there is none."""
     from pyplay.remote.module_utils import process  # noqa: PLC0415  # only with SELinux
 
     program = process.find("matchpathcon")
@@ -201,7 +201,7 @@ class Held:
 
 
 def name_of(descriptor: int, path: str) -> str:
-    """Give a name by which calls that take paths reach what `descriptor` holds; without /proc its `path`."""
+    """Return a name by which calls that take paths reach what `descriptor` holds; without /proc its `path`."""
     name = "%s%d" % (_DESCRIPTORS, descriptor)
     return name if os.path.lexists(name) else path
 
@@ -248,7 +248,7 @@ class Original:
         return (self.data or b"").decode("utf-8", "surrogateescape")
 
     def apply(self, path: str, wanted: "Wanted", check: bool) -> "Changes":
-        """Give the file the wanted attributes where they differ; `path` is its name in messages. See `apply`."""
+        """Return the file the wanted attributes where they differ; `path` is its name in messages. See `apply`."""
         if self.place < 0:
             return apply(self.target, wanted, check, path)
         return apply(self.base, wanted, check, path, self.place)
@@ -292,7 +292,7 @@ class Wanted:
         )
 
     def but(self, **changes: object) -> "Wanted":
-        """Give a copy with some attributes changed."""
+        """Return a copy with some attributes changed."""
         values = {name: getattr(self, name) for name in self.__slots__}
         values.update(changes)
         return Wanted(**values)
@@ -375,7 +375,7 @@ class Changes:
 
 
 def apply(path: str, wanted: Wanted, check: bool, shown: str = "", directory: object = None) -> Changes:
-    """Give a file the wanted attributes, where they differ, and tell what did.
+    """Return a file the wanted attributes, where they differ, and tell what did.
 
     `path` itself is changed, not what a link points to; a link's mode is left alone. With `check` nothing is written;
     where the file is not there yet (check mode again) there is nothing to compare. `shown` is its name in messages;
@@ -490,13 +490,13 @@ def _apply_context(path: str, context: tuple, changes: Changes, check: bool, sho
 
 
 def read_bytes(path: str) -> bytes:
-    """Give a file's content; raises OSError."""
+    """Return a file's content; raises OSError."""
     with open(path, "rb") as stream:
         return stream.read()
 
 
 def backup(path: str) -> str:
-    """Copy a file (content, owner, mode, times) beside itself and give the copy's path; "" where there is no file.
+    """Copy a file (content, owner, mode, times) beside itself and return the copy's path; "" where there is no file.
 
     Raises ModuleFailed.
     """
@@ -797,7 +797,7 @@ class Replacement:
     def validate(self, command: object, owner: bool = True) -> object:
         """Have the program `command` judge the new content, %s being the path of the file that holds it.
 
-        Gives how it ended (rc, stdout, stderr), None where there is no program. Raises ModuleFailed with exit_status,
+        Returns how it ended (rc, stdout, stderr), None where there is no program. Raises ModuleFailed with exit_status,
         stdout and stderr where it says no.
         """
         if not command:

@@ -39,7 +39,7 @@ def _number(read: bool, kind: str, index: int) -> int:
 
 
 def _open(path: str) -> object:
-    """Give a descriptor of a regular file or directory, None for all else and where it may not be read.
+    """Return a descriptor of a regular file or directory, None for all else and where it may not be read.
 
     A link is followed only where it is the name of a descriptor (`files.name_of`).
     """
@@ -67,27 +67,27 @@ def _get(path: str, number: int) -> object:
 
 
 def read_flags(path: str) -> object:
-    """Give the flags of a file as a number, None where the file system has none."""
+    """Return the flags of a file as a number, None where the file system has none."""
     return _get(path, _number(True, "f", 1))
 
 
 def read_version(path: str) -> object:
-    """Give the generation of a file's inode, None where the file system has none."""
+    """Return the generation of a file's inode, None where the file system has none."""
     return _get(path, _number(True, "v", 1))
 
 
 def letters(flags: int) -> str:
-    """Give flags as letters, as lsattr prints them."""
+    """Return flags as letters, as lsattr prints them."""
     return "".join(letter for letter, bit, _ in LETTERS if flags & bit)
 
 
 def names(flags: int) -> list:
-    """Give flags as words."""
+    """Return flags as words."""
     return [name for _, bit, name in LETTERS if flags & bit]
 
 
 def wanted_flags(text: str, current: int) -> int:
-    """Give what `current` becomes by `text`: +i, -a, =Ai, or letters alone, which mean =. Raises ValueError."""
+    """Return what `current` becomes by `text`: +i, -a, =Ai, or letters alone, which mean =. Raises ValueError."""
     operator = text[0] if text[:1] in ("+", "-", "=") else "="
     bits = 0
     for letter in text.lstrip("+-="):

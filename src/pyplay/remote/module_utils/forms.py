@@ -8,7 +8,7 @@ from pyplay.remote.module_utils import channel
 
 
 def multipart(fields: dict) -> tuple:
-    """Give (content type, content) of a form.
+    """Return (content type, content) of a form.
 
     A field is text, or a mapping with `content` or `filename` (a file of this host), and maybe `mime_type` and
     `multipart_encoding` (base64 or 7or8bit). Raises ValueError, OSError.

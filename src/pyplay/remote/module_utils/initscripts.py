@@ -21,11 +21,11 @@ class InitScript:
         return (self.module.args.get("arguments") or "").split()
 
     def enabled(self) -> bool:
-        """Tell whether a start link is in a runlevel."""
+        """Whether a start link is in a runlevel."""
         return bool(self.runlevels())
 
     def runlevels(self) -> set:
-        """Give the runlevels that start it."""
+        """Return the runlevels that start it."""
         links = glob.glob("/etc/rc[0-9S].d/S??" + self.name) + glob.glob("/etc/rc.d/rc[0-9S].d/S??" + self.name)
         return {re.search(r"rc([0-9S])\.d/S", path).group(1) for path in links}
 
@@ -41,7 +41,7 @@ class InitScript:
         self.module.run_command([tool, self.name, "on" if wanted else "off"], check=True)
 
     def running(self) -> bool:
-        """Tell whether it runs: by the process list, or by the script's status."""
+        """Whether it runs: by the process list, or by the script's status."""
         pattern = self.module.args.get("pattern")
         if pattern:
             return any(pattern in line for line in process_lines())
@@ -73,7 +73,7 @@ class OpenRc(InitScript):
     """A service of OpenRC."""
 
     def enabled(self) -> bool:
-        """Tell whether it is in the runlevel."""
+        """Whether it is in the runlevel."""
         return os.path.lexists("/etc/runlevels/%s/%s" % (self.module.args.get("runlevel") or "default", self.name))
 
     def enable(self, wanted: bool) -> None:
@@ -99,7 +99,7 @@ class RcScript(InitScript):
             module.fail(text, lacks=("unit", self.name))
 
     def _variable(self) -> tuple:
-        """Give the variable that enables it, and what it says."""
+        """Return the variable that enables it, and what it says."""
         _, out, _ = super()._call("rcvar")
         match = re.search(r'^(\w+)="?(\w*)"?', out, re.MULTILINE)
         if not match:
@@ -107,7 +107,7 @@ class RcScript(InitScript):
         return match.groups()
 
     def enabled(self) -> bool:
-        """Tell whether its variable says yes."""
+        """Whether its variable says yes."""
         return self._variable()[1].lower() in ("yes", "true", "on", "1")
 
     def enable(self, wanted: bool) -> None:
@@ -120,7 +120,7 @@ class RcScript(InitScript):
 
 
 def process_lines() -> list:
-    """Give the command line of every process but this one."""
+    """Return the command line of every process but this one."""
     lines = []
     for name in os.listdir("/proc"):
         if name.isdigit() and int(name) != os.getpid():
@@ -133,7 +133,7 @@ def process_lines() -> list:
 
 
 def choose(module: object) -> InitScript:
-    """Give the service in the way that this host runs services; fails where it is runit's or s6's."""
+    """Return the service in the way that this host runs services; fails where it is runit's or s6's."""
     if os.uname().sysname in ("FreeBSD", "DragonFly"):
         return RcScript(module)
     if os.path.exists("/sbin/openrc") or os.path.exists("/sbin/openrc-run"):

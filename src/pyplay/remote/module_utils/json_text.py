@@ -25,7 +25,7 @@ class _Plain:
 
 
 def read(text: str) -> object:
-    """Give the value that JSON text holds, as `json.loads` does. Raises ValueError."""
+    """Return the value that JSON text holds, as `json.loads` does. Raises ValueError."""
     try:
         stripped = text.strip(BLANKS)
         value, end = make_scanner(_Plain)(stripped, 0)
@@ -43,7 +43,7 @@ def _refuse(value: object) -> object:
 
 
 def write(value: object, default: object = _refuse) -> str:
-    """Give a value as JSON text, as `json.dumps` does. `default` gives another value for what JSON has not."""
+    """Return a value as JSON text, as `json.dumps` does. `default` gives another value for what JSON has not."""
     try:
         encoder = make_encoder({}, default, encode_basestring_ascii, None, ": ", ", ", False, False, True)
     except TypeError:

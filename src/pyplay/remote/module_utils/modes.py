@@ -12,14 +12,14 @@ class ModeError(ValueError):
 
 
 def current_umask() -> int:
-    """Give the umask of this process."""
+    """Return the umask of this process."""
     mask = os.umask(0o77)
     os.umask(mask)
     return mask
 
 
 def parse_mode(value: object, current: int, directory: bool, umask: object = None) -> int:
-    """Give the permission bits that `value` asks for, on a file that has `current` (st_mode or permission bits).
+    """Return the permission bits that `value` asks for, on a file that has `current` (st_mode or permission bits).
 
     Text of digits is octal, a number is taken as it is, all other text is symbolic as chmod(1) takes it: without a
     class (`+w`) the bits in the umask are left alone; X sets x on directories and where somebody has it already.
@@ -39,7 +39,7 @@ def parse_mode(value: object, current: int, directory: bool, umask: object = Non
 
 
 def _octal(text: str) -> str:
-    """Give the octal digits that a text consists of, "" where there are others in it."""
+    """Return the octal digits that a text consists of, "" where there are others in it."""
     digits = text[2:] if text.startswith("0o") else text
     return "" if digits.strip("01234567") else digits
 
@@ -81,7 +81,7 @@ def _act(mode: int, classes: str, operator: str, permissions: str, directory: bo
 
 
 def _wanted(mode: int, names: str, permissions: str, directory: bool) -> int:
-    """Give the bits that `permissions` mean for the classes `names`."""
+    """Return the bits that `permissions` mean for the classes `names`."""
     value = special = 0
     for letter in permissions:
         if letter in _BITS:
@@ -100,5 +100,5 @@ def _wanted(mode: int, names: str, permissions: str, directory: bool) -> int:
 
 
 def spell_mode(mode: int) -> str:
-    """Give permission bits as results show them: '0644', '01777'."""
+    """Return permission bits as results show them: '0644', '01777'."""
     return "0%03o" % stat.S_IMODE(mode)

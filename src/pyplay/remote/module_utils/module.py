@@ -121,7 +121,7 @@ class Module:
         return rc, out, err
 
     def find_program(self, name: str, required: bool = False, extra: tuple = ()) -> object:
-        """Give the path of a program on PATH, in `extra` or in the system's sbin directories; else None.
+        """Return the path of a program on PATH, in `extra` or in the system's sbin directories; else None.
 
         Raises ModuleFailed where it is `required`.
         """
@@ -134,12 +134,12 @@ class Module:
 
 
 def lacking(lacks: object, result: dict) -> dict:
-    """Give `result` with what is missing on the host, (kind, name), None for nothing."""
+    """Return `result` with what is missing on the host, (kind, name), None for nothing."""
     return result if lacks is None else dict(result, **{LACKS: [str(part) for part in lacks]})
 
 
 def _not_started(error: OSError, argv: object) -> object:
-    """Give what was missing where a program could not be started: itself, or the directory to run it in."""
+    """Return what was missing where a program could not be started: itself, or the directory to run it in."""
     if not isinstance(error, (FileNotFoundError, NotADirectoryError)):
         return None
     name = argv.split()[0] if isinstance(argv, str) else argv[0]
@@ -147,12 +147,12 @@ def _not_started(error: OSError, argv: object) -> object:
 
 
 def gone(error: OSError, path: str) -> object:
-    """Give what `fail` takes as `lacks` where a file could not be read: the path, unless something is there."""
+    """Return what `fail` takes as `lacks` where a file could not be read: the path, unless something is there."""
     return ("path", path) if isinstance(error, (FileNotFoundError, NotADirectoryError)) else None
 
 
 def _hidden_args(spec: dict, args: dict) -> dict:
-    """Give `args` with the values of no_log and hidden options replaced, in sub-options too."""
+    """Return `args` with the values of no_log and hidden options replaced, in sub-options too."""
     table = options.options_of(spec)
     shown = {}
     for name, value in args.items():
@@ -218,7 +218,7 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
 
 
 def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
-    """Run a module in this process and give its complete result, a failure included."""
+    """Run a module in this process and return its complete result, a failure included."""
     module = None
     try:
         module = Module(name, spec, raw_args)
@@ -242,7 +242,7 @@ def _spell(value: object) -> object:
 
 
 def read_arguments(argv: list) -> dict:
-    """Give the arguments of a call, from the file that `argv` names or from stdin.
+    """Return the arguments of a call, from the file that `argv` names or from stdin.
 
     Raises ValueError where they are not the JSON object that the contract asks for.
     """
@@ -271,7 +271,7 @@ def unwind() -> None:
 
 
 def answer(run: object, spec: dict, raw_args: dict) -> tuple:
-    """Run a module and give what is to be written (bytes) and the exit status."""
+    """Run a module and return what is to be written (bytes) and the exit status."""
     return _spelled(call(run, spec, raw_args, _name_of(run)))
 
 

@@ -30,12 +30,12 @@ class Key:
 
 
 def is_armored(data: bytes) -> bool:
-    """Tell whether the keys come as text."""
+    """Whether the keys come as text."""
     return b"-----BEGIN PGP PUBLIC KEY BLOCK-----" in data
 
 
 def keys_in(data: bytes) -> list:
-    """Give the public keys of a file, armored or not, each followed by its subkeys. Raises ValueError."""
+    """Return the public keys of a file, armored or not, each followed by its subkeys. Raises ValueError."""
     if is_armored(data):
         blocks = []
         for body in _ARMOR.findall(data):
@@ -53,7 +53,7 @@ def keys_in(data: bytes) -> list:
 
 
 def _packets(data: bytes) -> object:
-    """Give (tag, body) of each packet."""
+    """Yield (tag, body) of each packet."""
     at = 0
     while at < len(data):
         head = data[at]

@@ -115,7 +115,7 @@ def to_float(value: object) -> float:
 
 
 def to_text(value: object) -> str:
-    """Give any value as text; text stays as it is."""
+    """Return any value as text; text stays as it is."""
     if isinstance(value, str):
         return value
     if isinstance(value, bytes):
@@ -124,12 +124,12 @@ def to_text(value: object) -> str:
 
 
 def to_path(value: object) -> str:
-    """Give text with ~ and $VARIABLES replaced, as the host knows them."""
+    """Return text with ~ and $VARIABLES replaced, as the host knows them."""
     return os.path.expanduser(os.path.expandvars(to_text(value)))
 
 
 def to_list(value: object) -> list:
-    """Give a list: text is split at commas, a number becomes its only item."""
+    """Return a list: text is split at commas, a number becomes its only item."""
     if isinstance(value, list):
         return value
     if isinstance(value, (tuple, set, frozenset)):
@@ -142,7 +142,7 @@ def to_list(value: object) -> list:
 
 
 def to_dict(value: object) -> dict:
-    """Give a mapping: text may be JSON, or words `key=value` parted by commas or spaces."""
+    """Return a mapping: text may be JSON, or words `key=value` parted by commas or spaces."""
     if isinstance(value, dict):
         return value
     if isinstance(value, str):
@@ -179,7 +179,7 @@ def _pairs(text: str) -> dict:
 
 
 def to_json(value: object) -> str:
-    """Give JSON text; text is taken to be JSON already."""
+    """Return JSON text; text is taken to be JSON already."""
     if isinstance(value, (str, bytes)):
         return to_text(value).strip()
     if isinstance(value, (dict, list, tuple)):
@@ -268,7 +268,7 @@ def _kind(value: object) -> str:
 
 
 def options_of(spec: dict) -> dict:
-    """Give all options of a module's table, the common file options included where it asks for them."""
+    """Return all options of a module's table, the common file options included where it asks for them."""
     own = spec.get("options") or {}
     if not spec.get("file_options"):
         return own
@@ -278,7 +278,7 @@ def options_of(spec: dict) -> dict:
 
 
 def is_unset(value: object, option: dict) -> bool:
-    """Tell whether `value` says that `option` is not given."""
+    """Whether `value` says that `option` is not given."""
     if value is None:
         return not option.get("nullable") and not option.get("null_counts")
     return bool(option.get("blank_unset") and value == "")
@@ -299,7 +299,7 @@ class _Check:
         self.secrets = []
 
     def table(self, spec: dict, raw_args: dict, where: str) -> dict:
-        """Check `raw_args` against one table and give its arguments: canonical names, converted, defaults filled."""
+        """Check `raw_args` against one table and return its arguments: canonical names, converted, defaults filled."""
         options = options_of(spec)
         args = self._names(options, raw_args, where)
         values = {}
@@ -388,7 +388,7 @@ class _Check:
         return [self._item(inner, item, "%s[%d]" % (where, index)) for index, item in enumerate(value)]
 
     def _item(self, option: dict, item: object, where: str) -> object:
-        """Give one item of a list. A null is no left out option here: text is empty by it, a number is none."""
+        """Return one item of a list. A null is no left out option here: text is empty by it, a number is none."""
         if item is None and option["type"] in ("str", "path"):
             item = ""
         elif item is None and option["type"] in _NEVER_NULL:
@@ -463,9 +463,9 @@ class Validated:
 def validate(spec: dict, raw_args: dict, dynamic: object = _never, complete: bool = True) -> Validated:
     """Check arguments against a module's table.
 
-    `raw_args` are the arguments without the internal ones (`_ansible_…`, which are left out here). `dynamic(value)` tells
-    that a value is not known yet (a template), so that its type and choice are not judged: for checks before a run.
-    Without `complete` no defaults are filled in.
+    `raw_args` are the arguments without the internal ones (`_ansible_…`, which are left out here). `dynamic(value)`
+    tells that a value is not known yet (a template), so that its type and choice are not judged: for checks before a
+    run. Without `complete` no defaults are filled in.
     """
     check = _Check(dynamic, complete)
     plain = {key: value for key, value in raw_args.items() if not str(key).startswith("_ansible_")}

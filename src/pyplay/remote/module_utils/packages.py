@@ -5,7 +5,7 @@ import re
 
 
 def apt(module: object) -> list:
-    """Give the packages that dpkg has installed."""
+    """Return the packages that dpkg has installed."""
     form = "${db:Status-Status}\\t${Package}\\t${Version}\\t${Architecture}\\t${Section}\\n"
     _, out, _ = module.run_command(["dpkg-query", "-W", "-f", form], check=True)
     packages = []
@@ -21,7 +21,7 @@ def apt(module: object) -> list:
 
 
 def _apt_origins(module: object, names: list) -> dict:
-    """Give who made the installed version of each package, as the release that holds it says (its field Origin).
+    """Return who made the installed version of each package, as the release that holds it says (its field Origin).
 
     One that no release holds has none. Source: `policy` in apt-cache(8).
     """
@@ -42,7 +42,7 @@ def _apt_origins(module: object, names: list) -> dict:
 
 
 def rpm(module: object) -> list:
-    """Give the packages that rpm has installed."""
+    """Return the packages that rpm has installed."""
     form = "%{NAME}\\t%{VERSION}\\t%{RELEASE}\\t%{EPOCH}\\t%{ARCH}\\n"
     _, out, _ = module.run_command(["rpm", "-qa", "--qf", form], check=True)
     packages = []
@@ -56,7 +56,7 @@ def rpm(module: object) -> list:
 
 
 def pacman(module: object) -> list:
-    """Give the packages that pacman has installed."""
+    """Return the packages that pacman has installed."""
     _, out, _ = module.run_command(["pacman", "-Qi"], check=True)
     packages = []
     for block in out.split("\n\n"):
@@ -71,7 +71,7 @@ def pacman(module: object) -> list:
 
 
 def apk(module: object) -> list:
-    """Give the packages in apk's database."""
+    """Return the packages in apk's database."""
     packages = []
     with open("/lib/apk/db/installed") as stream:
         for block in stream.read().split("\n\n"):
@@ -84,7 +84,7 @@ def apk(module: object) -> list:
 
 
 def portage(module: object) -> list:
-    """Give the packages in portage's database: /var/db/pkg/CATEGORY/NAME-VERSION."""
+    """Return the packages in portage's database: /var/db/pkg/CATEGORY/NAME-VERSION."""
     del module
     packages = []
     top = "/var/db/pkg"
@@ -97,7 +97,7 @@ def portage(module: object) -> list:
 
 
 def pkg(module: object) -> list:
-    """Give the packages of FreeBSD's pkg."""
+    """Return the packages of FreeBSD's pkg."""
     _, out, _ = module.run_command(["pkg", "query", "%n\t%v\t%o\t%q"], check=True)
     packages = []
     for line in out.splitlines():
@@ -107,7 +107,7 @@ def pkg(module: object) -> list:
 
 
 def pkg5(module: object) -> list:
-    """Give the packages of Solaris."""
+    """Return the packages of Solaris."""
     _, out, _ = module.run_command(["pkg", "list", "-Hv"], check=True)
     packages = []
     for line in out.splitlines():
@@ -117,7 +117,7 @@ def pkg5(module: object) -> list:
 
 
 def pkg_info(module: object) -> list:
-    """Give the packages of OpenBSD and NetBSD."""
+    """Return the packages of OpenBSD and NetBSD."""
     _, out, _ = module.run_command(["pkg_info", "-a"], check=True)
     packages = []
     for line in out.splitlines():
@@ -142,7 +142,7 @@ _ALIASES = {"yum": "rpm", "dnf": "rpm", "dnf5": "rpm", "zypper": "rpm", "pkgng":
 
 
 def find(name: str) -> object:
-    """Give the name under which `MANAGERS` has a package manager, None for one of another system."""
+    """Return the name under which `MANAGERS` has a package manager, None for one of another system."""
     name = _ALIASES.get(name, name)
     if name in ("pkg", "pkg5"):
         system = os.uname().sysname

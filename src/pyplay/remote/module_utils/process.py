@@ -25,7 +25,7 @@ class Prompted(Exception):
 
 
 def find(name: str, extra: tuple = ()) -> object:
-    """Give the path of the program `name`, looked for in PATH, `extra` and the system's directories, or None."""
+    """Return the path of the program `name`, looked for in PATH, `extra` and the system's directories, or None."""
     if os.sep in name:
         return name if os.access(name, os.X_OK) and not os.path.isdir(name) else None
     for directory in list(extra) + os.environ.get("PATH", "").split(os.pathsep) + list(SYSTEM_DIRS):
@@ -36,7 +36,7 @@ def find(name: str, extra: tuple = ()) -> object:
 
 
 def plain_environment() -> dict:
-    """Give the environment for programs whose output is read: messages in English, no paging, UTF-8 where possible."""
+    """Return the environment for programs whose output is read: English messages, no paging, UTF-8 where possible."""
     environment = dict(os.environ)
     environment.update({"LANG": "C.UTF-8", "LC_ALL": "C.UTF-8", "LC_MESSAGES": "C.UTF-8", "LANGUAGE": "C"})
     return environment
@@ -95,7 +95,7 @@ def run(
 
 
 def _talk(child: object, stdin: object, timeout: object, prompt: object, most: object) -> tuple:
-    """Feed `stdin`, collect both outputs until the child has ended; gives them as bytes."""
+    """Feed `stdin`, collect both outputs until the child has ended; returns them as bytes."""
     parts = {child.stdout: bytearray(), child.stderr: bytearray()}
     pending = memoryview(stdin or b"")
     limit = None if timeout is None else time.monotonic() + timeout
@@ -146,7 +146,7 @@ def _check_output(out: bytearray, err: bytearray, prompt: object, most: object) 
 
 
 def _feed(number: int, pending: memoryview) -> memoryview:
-    """Write what the program takes now; gives what is left, nothing where it takes no more."""
+    """Write what the program takes now; returns what is left, nothing where it takes no more."""
     try:
         return pending[os.write(number, pending[:65536]) :] if pending else pending
     except BrokenPipeError:

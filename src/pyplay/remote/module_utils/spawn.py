@@ -21,11 +21,11 @@ class Program:
         self.returncode = None
 
     def poll(self) -> object:
-        """Give the exit status (minus a signal's number), None while it runs."""
+        """Return the exit status (minus a signal's number), None while it runs."""
         return self._reap(os.WNOHANG)
 
     def wait(self) -> object:
-        """Wait until it has ended; gives the exit status."""
+        """Wait until it has ended; returns the exit status."""
         return self._reap(0)
 
     def _reap(self, how: int) -> object:
@@ -123,7 +123,7 @@ def start_with_all(words: list, feeds: bool, **how: object) -> Child:
 
 
 def _tells_why() -> bool:
-    """Tell whether `posix_spawn` is here and says why a program could not be started."""
+    """Whether `posix_spawn` is here and says why a program could not be started."""
     try:
         name, version = os.confstr("CS_GNU_LIBC_VERSION").split()
         numbers = tuple(int(word) for word in version.split("."))
@@ -133,7 +133,7 @@ def _tells_why() -> bool:
 
 
 def _resolve(name: str, env: dict) -> str:
-    """Give where a program is, in the directories of its PATH if `name` is no path. Raises OSError."""
+    """Return where a program is, in the directories of its PATH if `name` is no path. Raises OSError."""
     if os.path.dirname(name):
         return name
     reason = errno.ENOENT
@@ -147,7 +147,7 @@ def _resolve(name: str, env: dict) -> str:
 
 
 def _inherited() -> list:
-    """Give the descriptors of ours that a program would get, but for the standard streams."""
+    """Return the descriptors of ours that a program would get, but for the standard streams."""
     descriptors = []
     for name in os.listdir("/proc/self/fd"):
         number = int(name)

@@ -29,7 +29,7 @@ PERMISSIONS = (
 
 
 def status_facts(path: str, status: object) -> dict:
-    """Give path, mode, kind, owner's numbers, size, times (seconds) and single permissions; `status` is os.stat's."""
+    """Return path, mode, kind, owner's numbers, size, times (seconds) and single permissions; `status` is os.stat's."""
     mode = status.st_mode
     facts = {
         "path": path,

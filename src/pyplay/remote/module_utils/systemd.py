@@ -62,7 +62,10 @@ class Systemd:
             self.module.fail("systemctl %s failed: %s" % (what, (err or out).strip()))
 
     def show(self):
-        """Give the unit's properties; none with scope `global` where no user's manager runs. Fails where it cannot."""
+        """Return the unit's properties; none with scope `global` where no user's manager runs.
+
+        Fails where it cannot.
+        """
         if "@." in self.unit:
             return self._show_template()
         rc, out, err = self.ask("show", self.unit)
@@ -75,7 +78,7 @@ class Systemd:
         return parse_properties(out)
 
     def _show_template(self):
-        """Give what is known of a template, which is no unit and has no properties."""
+        """Return what is known of a template, which is no unit and has no properties."""
         _, out, _ = self.ask("list-unit-files", self.unit)
         line = _TEMPLATE.search(out)
         return {"LoadState": "not-found"} if line is None else {"UnitFileState": line.group(2)}
@@ -85,7 +88,7 @@ _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 
 
 def is_enabled(systemd):
-    """Tell whether the unit starts at every boot: links in /etc, or an init script that is switched on.
+    """Whether the unit starts at every boot: links in /etc, or an init script that is switched on.
 
     Links in /run are gone after the next boot. A unit that has no links of its own may lead to others (`Also=`,
     `Alias=`), which are told below the word.
@@ -101,7 +104,7 @@ def is_enabled(systemd):
 
 
 def mask(systemd, status, wanted):
-    """Mask or unmask; gives whether that changes something."""
+    """Mask or unmask; returns whether that changes something."""
     masked = status.get("LoadState") == "masked" or status.get("UnitFileState") == "masked"
     if systemd.module.args["scope"] == "global":
         masked = systemd.ask("is-enabled", systemd.unit)[1].strip() == "masked"
@@ -112,7 +115,7 @@ def mask(systemd, status, wanted):
 
 
 def enable(systemd, wanted):
-    """Enable or disable; gives whether that changes something."""
+    """Enable or disable; returns whether that changes something."""
     if is_enabled(systemd) == wanted:
         return False
     systemd.act("enable" if wanted else "disable", systemd.unit)
@@ -120,7 +123,7 @@ def enable(systemd, wanted):
 
 
 def bring(systemd, status, state):
-    """Bring the unit into a state; gives whether that changes something."""
+    """Bring the unit into a state; returns whether that changes something."""
     active = status.get("ActiveState")
     running = active in ("active", "activating", "reloading") and not (
         active == "activating" and status.get("SubState") == "auto-restart"

@@ -15,7 +15,7 @@ def finish(
     backup: str = "backup_file",
     validation: bool = False,
 ) -> dict:
-    """Write the edited content where it differs and give the module's result.
+    """Write the edited content where it differs and return the module's result.
 
     `original` is the file as it was read; `msg` says what the edit did, `result` holds further keys, `backup` is the
     key for the copy of the old file, `validation`: tell how the validating program ended. The module has `path`,

@@ -84,7 +84,7 @@ class Request:
 
 
 def request_of(args: dict, url: object = None, headers: object = None, **more: object) -> Request:
-    """Give the request that a module's options describe (get_url, uri); `more` goes to Request as it is."""
+    """Return the request that a module's options describe (get_url, uri); `more` goes to Request as it is."""
     return Request(
         url or args["url"],
         headers=headers,
@@ -229,14 +229,14 @@ def open_url(request: Request) -> object:
 
 
 def body(response: object, decompress: bool = True) -> object:
-    """Give the stream of an answer's content, unpacked where it came packed."""
+    """Return the stream of an answer's content, unpacked where it came packed."""
     if decompress and (response.headers.get("Content-Encoding") or "").lower() == "gzip":
         return gzip.GzipFile(fileobj=response)
     return response
 
 
 def content(request: Request) -> bytes:
-    """Give the whole content that the request is answered with, unpacked. Raises RequestFailed, OSError."""
+    """Return the whole content that the request is answered with, unpacked. Raises RequestFailed, OSError."""
     with open_url(request) as response:
         return body(response).read()
 

@@ -4,7 +4,7 @@ import os
 
 
 def usage(path: str) -> dict:
-    """Give sizes (bytes) and counts of blocks and inodes at `path`, {} where it cannot be asked."""
+    """Return sizes (bytes) and counts of blocks and inodes at `path`, {} where it cannot be asked."""
     try:
         status = os.statvfs(path)
     except OSError:
@@ -23,7 +23,7 @@ def usage(path: str) -> dict:
 
 
 def usage_in_time(path: str, timeout: float) -> object:
-    """Give the usage of a file system that may hang (a dead NFS server), None if `timeout` seconds are not enough."""
+    """Return the usage of a file system that may hang (a dead NFS server), None if `timeout` seconds are not enough."""
     import threading  # noqa: PLC0415  # only with network file systems and timeouts
 
     answer = []

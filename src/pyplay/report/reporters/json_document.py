@@ -109,7 +109,7 @@ class JsonReporter(QuietReporter):
         return self._object([("hosts", hosts), ("task", [record])])
 
     def _object(self, entries: Sequence[tuple[str, Iterable[str]]]) -> Iterator[str]:
-        """Give a JSON object in pieces, of keys and values that are JSON in pieces of whole lines."""
+        """Return a JSON object in pieces, of keys and values that are JSON in pieces of whole lines."""
         return self._bracketed("{}", ((f"{document(key)}: ", value) for key, value in sorted(entries, key=_key)))
 
     def _array(self, values: Iterable[Iterable[str]]) -> Iterator[str]:

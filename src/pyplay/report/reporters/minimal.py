@@ -53,7 +53,7 @@ class MinimalReporter(Reporter):
             self._output.line(hint, colour)
 
     def entry(self, result: TaskResult, state: str, action: str) -> str:
-        """Give what stands behind the host: the state, and the result or the output."""
+        """Return what stands behind the host: the state, and the result or the output."""
         if result.skipped:
             return state
         if is_command(result, action):
@@ -74,7 +74,7 @@ def _outputs(result: TaskResult) -> str:
 
 
 def is_command(result: TaskResult, action: str) -> bool:
-    """Tell whether a result is the one of a program that ran: shown by its output."""
+    """Whether a result is the one of a program that ran: shown by its output."""
     shown = result.result
     return (
         traits_of(action).shown == "output"
@@ -87,7 +87,7 @@ def is_command(result: TaskResult, action: str) -> bool:
 
 
 def host_state(result: TaskResult) -> tuple[str, str]:
-    """Give the word for how a task ended on a host, and its colour."""
+    """Return the word for how a task ended on a host, and its colour."""
     if result.unreachable:
         return "UNREACHABLE!", "unreachable"
     if result.failed:

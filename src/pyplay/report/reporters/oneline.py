@@ -16,7 +16,7 @@ class OneLineReporter(MinimalReporter):
     """Writes `host | STATE | rc=N | (stdout) …` for commands, `host | STATE => {...}` for others."""
 
     def entry(self, result: TaskResult, state: str, action: str) -> str:
-        """Give what stands behind the host."""
+        """Return what stands behind the host."""
         shown = result.result
         if result.skipped:
             return state

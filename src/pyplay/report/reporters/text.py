@@ -158,7 +158,7 @@ class TextReporter(Reporter):
                 self._line(f"{word}: [{host}] => (item={label}){self._dumped(shown, action, always=always)}", word)
 
     def _attempted(self, item: ItemResult) -> str:
-        """Give what came of an attempt, where that is shown: of debug and its like always, else from -vvv on."""
+        """Return what came of an attempt, where that is shown: of debug and its like always, else from -vvv on."""
         result = item.result
         if self._output.verbosity < 3 and (item.private or not is_verbose(result)):
             return ""

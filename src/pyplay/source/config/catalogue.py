@@ -58,7 +58,7 @@ class SettingValue:
 
     @property
     def changed(self) -> bool:
-        """Tell whether it was set."""
+        """Whether it was set."""
         return self.origin != DEFAULT
 
 
@@ -72,18 +72,18 @@ class Catalogue:
         self._settings, self._environ, self._cwd = settings, environ, cwd
 
     def base(self) -> list[SettingValue]:
-        """Give every setting that is no plugin's, by name."""
+        """Return every setting that is no plugin's, by name."""
         return [self._entry(ansible_name(row), row) for row in BASE]
 
     def find(self, name: str) -> SettingValue | None:
-        """Give the setting that Ansible, or we, call `name`."""
+        """Return the setting that Ansible, or we, call `name`."""
         if name == "CONFIG_FILE":
             return SettingValue(name, Setting("config_file", Kind.PATH, None, ""), self._settings.config_file)
         row = find_row(name)
         return self._entry(name, row) if row else None
 
     def plugins(self, type_: str, options: Sequence[PluginOption] = PLUGIN_OPTIONS) -> dict[str, list[SettingValue]]:
-        """Give the options of the plugins of a type, by plugin; both by name."""
+        """Return the options of the plugins of a type, by plugin; both by name."""
         by_plugin: dict[str, list[SettingValue]] = {}
         for option in sorted(options, key=lambda option: (option.plugin, option.name)):
             if option.type == type_:
@@ -91,7 +91,7 @@ class Catalogue:
         return by_plugin
 
     def plugin_option(self, type_: str, plugin: str, name: str, variables: Mapping[str, Any]) -> SettingValue | None:
-        """Give an option of a plugin for a host with `variables`; None if there is no such option."""
+        """Return an option of a plugin for a host with `variables`; None if there is no such option."""
         plugin = short_name(plugin)
         for option in PLUGIN_OPTIONS:
             if (option.type, option.plugin, option.name) == (type_, plugin, name):
@@ -101,7 +101,7 @@ class Catalogue:
         return None
 
     def galaxy_servers(self) -> dict[str, list[SettingValue]]:
-        """Give the options of each server of collections, in the order of `server_list`."""
+        """Return the options of each server of collections, in the order of `server_list`."""
         return {server: self._server(server) for server in self._foreign.values["galaxy_server_list"] or ()}
 
     def _server(self, server: str) -> list[SettingValue]:
@@ -153,7 +153,7 @@ class Catalogue:
 
 
 def find_row(name: str) -> Setting | None:
-    """Give the setting that Ansible's configuration, or we, call `name`; the latter in lower case."""
+    """Return the setting that Ansible's configuration, or we, call `name`; the latter in lower case."""
     for row in (*SETTINGS, *FOREIGN):
         if name in (ansible_name(row), row.name) and (row.own or name == row.ansible):
             return row
@@ -161,12 +161,12 @@ def find_row(name: str) -> Setting | None:
 
 
 def plain(value: Any) -> Any:
-    """Give the value of a setting as JSON and templates have it: a list for a tuple."""
+    """Return the value of a setting as JSON and templates have it: a list for a tuple."""
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any
 
 
 def from_variables(entry: SettingValue, variables: Mapping[str, Any]) -> SettingValue:
-    """Give `entry` as a host with `variables` has it."""
+    """Return `entry` as a host with `variables` has it."""
     return _from_variables(entry.name, entry.row, entry.row.variables, variables) or entry
 
 

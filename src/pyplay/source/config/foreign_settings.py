@@ -589,5 +589,5 @@ _HOME = next(row for row in SETTINGS if row.name == "home")
 
 
 def read_foreign(environ: Mapping[str, str], cwd: str) -> Found:
-    """Give the values of these settings. Raises OptionsError as `load_settings` does."""
+    """Return the values of these settings. Raises OptionsError as `load_settings` does."""
     return read_settings((_HOME, *FOREIGN), environ, cwd, whole=False)

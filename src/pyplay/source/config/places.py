@@ -11,7 +11,7 @@ _DELIMITER = re.compile(r"[=:]")
 
 
 def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
-    """Give the place of the last `key` of `[section]` in the file at `path` and the key's length; keys in lower case.
+    """Return the place of the last `key` of `[section]` in the file at `path` and the key's length; keys in lower case.
 
     Only the file, and no length, where there is none.
     """

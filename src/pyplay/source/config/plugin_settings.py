@@ -58,7 +58,7 @@ def _foreign(kind: Kind, default: Any, doc: str, idle: str, *, env: str = "", in
 
 
 def _option(path: str, *rows: str | Setting, by: str = "") -> PluginOption:
-    """Give an option `type.plugin.name`. `by`: the host's variables, without `ansible_`, that set it."""
+    """Return an option `type.plugin.name`. `by`: the host's variables, without `ansible_`, that set it."""
     type_, plugin, name = path.split(".")
     settings = tuple(_ROWS[row] if isinstance(row, str) else row for row in rows)
     return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{word}" for word in by.split()))
@@ -305,5 +305,5 @@ PLUGIN_ONLY = frozenset(row.name for option in PLUGIN_OPTIONS for row in option.
 
 
 def read_plugin_rows(environ: Mapping[str, str], cwd: str) -> Found:
-    """Give the values of PLUGIN_ROWS. Raises OptionsError as `load_settings` does."""
+    """Return the values of PLUGIN_ROWS. Raises OptionsError as `load_settings` does."""
     return read_settings(PLUGIN_ROWS, environ, cwd, whole=False)

@@ -52,12 +52,12 @@ class Setting:
         self.name = name
 
     def __get__(self, instance: object, owner: type) -> Any:
-        """Give the row to the class, its default to an instance that has no value of its own."""
+        """Return the row to the class, its default to an instance that has no value of its own."""
         return self if instance is None else self.default
 
     @property
     def own_env(self) -> str:
-        """Give the variable that wins over all others."""
+        """The variable that wins over all others."""
         return f"PYPLAY_{self.name.upper()}"
 
 
@@ -74,7 +74,7 @@ def setting(
     by: str = "",
     secret: bool = False,
 ) -> Any:
-    """Give the row of a setting, without its name. `env` and `ini` (`section.key`) hold names separated by blanks.
+    """Return the row of a setting, without its name. `env` and `ini` (`section.key`) hold names separated by blanks.
 
     The last name that is set wins. `by`: the variables of hosts that set it, too.
 
@@ -96,7 +96,7 @@ def setting(
 
 
 def table_of(settings: type) -> tuple[Setting, ...]:
-    """Give the rows of the settings that class `settings` declares with `setting`."""
+    """Return the rows of the settings that class `settings` declares with `setting`."""
     return tuple(row for row in vars(settings).values() if isinstance(row, Setting))
 
 

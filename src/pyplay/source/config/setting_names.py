@@ -57,7 +57,7 @@ _PLUGINS = "_plugins"
 
 
 def ansible_name(row: Setting) -> str:
-    """Give the name of a setting in Ansible's configuration, such as DEFAULT_FORKS for `forks`."""
+    """Return the name of a setting in Ansible's configuration, such as DEFAULT_FORKS for `forks`."""
     if row.ansible:
         return row.ansible
     if row.name in _OTHERS:

@@ -51,7 +51,7 @@ class Found:
 
 
 def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True) -> Found:
-    """Give the values of all settings in `table`. Raises OptionsError with every fault found.
+    """Return the values of all settings in `table`. Raises OptionsError with every fault found.
 
     A `whole` table has all that may stand in the section that is ours alone: other names there are faults.
     """
@@ -85,7 +85,7 @@ def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str
 
 
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
-    """Give the ansible.cfg that counts, None if there is none, and warnings about files passed over.
+    """Return the ansible.cfg that counts, None if there is none, and warnings about files passed over.
 
     Source: Ansible's documentation, "The configuration file": ANSIBLE_CONFIG, ./ (unless anybody may write there),
     ~/.ansible.cfg, /etc/ansible/ansible.cfg. None but the first, which somebody named, is taken if anybody may write
@@ -153,7 +153,7 @@ def _without_effect(row: Setting, source: str, path: str | None) -> Diagnostic:
 def _deprecated_settings(
     environ: Mapping[str, str], config: Mapping[str, Mapping[str, str]], path: str | None
 ) -> Iterator[Diagnostic]:
-    """Give a warning for each deprecated setting that is set, whether we have a use for it or not."""
+    """Yield a warning for each deprecated setting that is set, whether we have a use for it or not."""
     for old in SETTINGS.values():
         section = config.get(old.section, {})
         sources = [name for name in old.env if name in environ]
@@ -178,7 +178,7 @@ def _invalid(row: Setting, error: InvalidValueError, path: str | None) -> Diagno
 
 
 def _place(source: str, path: str | None) -> tuple[Origin | None, int]:
-    """Give where `[section] key` stands in the file, and the length of the key; None for a variable."""
+    """Return where `[section] key` stands in the file, and the length of the key; None for a variable."""
     if path is None or not source.startswith("["):
         return None, 0
     from pyplay.source.config.places import find_key  # noqa: PLC0415  # where something is wrong only
@@ -188,7 +188,7 @@ def _place(source: str, path: str | None) -> tuple[Origin | None, int]:
 
 
 def read_config(path: str) -> dict[str, dict[str, str]]:
-    """Give section → key → text of the ini file at `path`; keys are lower case. Raises OptionsError."""
+    """Return section → key → text of the ini file at `path`; keys are lower case. Raises OptionsError."""
     import configparser  # noqa: PLC0415  # only where there is a file
 
     parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
@@ -261,7 +261,7 @@ class _Reader:
         self.home = ""
 
     def default(self, row: Setting) -> Any:
-        """Give the default of a setting, paths made absolute."""
+        """Return the default of a setting, paths made absolute."""
         if row.kind in (Kind.PATHS, Kind.PATH_LIST) and row.default:
             return tuple(self._path(path, self.cwd) for path in row.default)
         if row.kind is Kind.PATH and row.default is not None:
@@ -269,7 +269,7 @@ class _Reader:
         return row.default
 
     def read(self, row: Setting, text: str, source: str, *, in_file: bool) -> Any:
-        """Give what `text` from `source` means for a setting. Raises InvalidValueError."""
+        """Return what `text` from `source` means for a setting. Raises InvalidValueError."""
         text = self._macros(text.strip())
         if in_file and row.kind not in (Kind.LIST, Kind.PATH_LIST):
             text = _unquoted(text)
@@ -345,19 +345,19 @@ class _Reader:
 
 
 def _unquoted(text: str) -> str:
-    """Give `text` without the quotes around it."""
+    """Return `text` without the quotes around it."""
     return text[1:-1] if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" else text
 
 
 def _expand_user(text: str, home: str) -> str:
-    """Give `text` with `~` replaced by `home`, `~user` by that user's home."""
+    """Return `text` with `~` replaced by `home`, `~user` by that user's home."""
     if text == "~" or text.startswith("~/"):
         return home.rstrip("/") + text[1:] or "/"
     return os.path.expanduser(text) if text.startswith("~") else text  # noqa: PTH111  # plain text
 
 
 def _home(environ: Mapping[str, str]) -> str:
-    """Give the user's home: HOME, else what the user database says, else (a user unknown to it) `/`."""
+    """Return the user's home: HOME, else what the user database says, else (a user unknown to it) `/`."""
     if named := environ.get("HOME"):
         return named
     import pwd  # noqa: PLC0415  # services and cron jobs only

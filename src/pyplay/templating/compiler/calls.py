@@ -164,7 +164,7 @@ def _needing_attribute(function: Function) -> Function:
 
 
 def _checked(arg: Any) -> Any:
-    """Give an argument of which only the outside is looked at: it must be there, what is in it is left as it is."""
+    """Return an argument of which only the outside is looked at: it must be there, what is in it is left as it is."""
     if isinstance(arg, jinja2.Undefined):
         if isinstance(arg, Unchosen):
             return arg
@@ -217,7 +217,7 @@ def _ready_trusted(arg: Any) -> Any:
 
 
 def watched(function: Function, outside: Callable[[str], object]) -> Function:
-    """Give `function`, before which `outside` is told what it looks at; `function` itself if that is nothing."""
+    """Return `function`, before which `outside` is told what it looks at; `function` itself if that is nothing."""
     reads = what_it_reads(function)
     if not reads:
         return function
@@ -264,7 +264,7 @@ class CallTable(dict[str, Any]):
         return call
 
     def get(self, key: str, default: Any = None) -> Any:
-        """Give the guarded function of that name, or `default`."""
+        """Return the guarded function of that name, or `default`."""
         try:
             return self[key]
         except (KeyError, TypeError):
@@ -274,7 +274,7 @@ class CallTable(dict[str, Any]):
         return isinstance(name, str) and self.get(name) is not None
 
     def known(self) -> Iterator[str]:
-        """Give all names, for "did you mean"."""
+        """Yield all names, for "did you mean"."""
         yield from self._found
         yield from self._fallback
 

@@ -70,7 +70,7 @@ class NativeCodeGenerator(CodeGenerator):
             super().visit_Name(node, frame)
 
     def _knows(self, node: nodes.Template) -> bool:
-        """Name the filters and tests of a template; tell whether there are all of them."""
+        """Name the filters and tests of a template; return whether there are all of them."""
         known, finder = cast("Any", self.environment), DependencyFinderVisitor()
         for part in node.body:
             finder.visit(part)
@@ -138,12 +138,12 @@ class NativeCodeGenerator(CodeGenerator):
 
 
 def _only_puts_out(node: nodes.Template) -> bool:
-    """Tell whether a template has no statements: it is text and expressions."""
+    """Whether a template has no statements: it is text and expressions."""
     return bool(node.body) and all(isinstance(part, nodes.Output) and part.nodes for part in node.body)
 
 
 def may_load(tree: nodes.Template) -> bool:
-    """Tell whether a template may load others."""
+    """Whether a template may load others."""
     return not _only_puts_out(tree) and next(tree.find_all(_LOADERS), None) is not None
 
 
@@ -191,7 +191,7 @@ def _replaced(node: nodes.Node) -> nodes.Node:
 
 
 def parse_expression(environment: jinja2.Environment, text: str) -> nodes.Template:
-    """Give the tree of a template that is the expression `text` alone. Raises jinja2.TemplateSyntaxError."""
+    """Return the tree of a template that is the expression `text` alone. Raises jinja2.TemplateSyntaxError."""
     parser = Parser(environment, text, state="variable")
     expression = parser.parse_expression()
     if not parser.stream.eos:

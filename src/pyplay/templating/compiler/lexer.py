@@ -33,7 +33,7 @@ class TemplateLexer(lexer.Lexer):
     def wrap(
         self, stream: Iterable[tuple[int, str, str]], name: str | None = None, filename: str | None = None
     ) -> Iterator[lexer.Token]:
-        """Give the tokens of `stream`."""
+        """Return the tokens of `stream`."""
         return super().wrap(self._escaped(stream), name, filename)
 
     def _escaped(self, stream: Iterable[tuple[int, str, str]]) -> Iterator[tuple[int, str, str]]:

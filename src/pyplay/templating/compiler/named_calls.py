@@ -17,7 +17,7 @@ _SOFT = (nodes.CondExpr, nodes.If)
 
 
 def named_calls(node: nodes.Node, *, soft: bool = False) -> Iterator[tuple[str, str, bool]]:
-    """Give kind and name of every filter and test that a tree calls, and whether it is sure to be called."""
+    """Yield kind and name of every filter and test that a tree calls, and whether it is sure to be called."""
     if isinstance(node, nodes.Filter):
         yield "filter", node.name, not soft
         yield from _named(node, soft=soft)
@@ -28,7 +28,7 @@ def named_calls(node: nodes.Node, *, soft: bool = False) -> Iterator[tuple[str, 
 
 
 def _named(node: nodes.Filter, *, soft: bool) -> Iterator[tuple[str, str, bool]]:
-    """Give the filter or test whose name is an argument of a filter."""
+    """Yield the filter or test whose name is an argument of a filter."""
     constants = [arg.value if isinstance(arg, nodes.Const) else None for arg in node.args]
     if node.name in _FILTER_CALLERS and constants and isinstance(constants[0], str):
         yield "filter", constants[0], not soft

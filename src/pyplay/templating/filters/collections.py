@@ -19,14 +19,14 @@ _NULLS = (None, "None", "null")
 
 
 def dict2items(value: Any, key_name: str = "key", value_name: str = "value") -> list[dict[str, Any]]:
-    """Give a mapping as a list of `{key: …, value: …}`, for loops; the two names can be chosen."""
+    """Return a mapping as a list of `{key: …, value: …}`, for loops; the two names can be chosen."""
     if not is_mapping(value):
         raise FilterError(f"requires a dictionary, not {type_name(value)}")
     return [{key_name: key, value_name: item} for key, item in value.items()]
 
 
 def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> dict[Any, Any]:
-    """Give the mapping that a list of `{key: …, value: …}` stands for: the way back from dict2items."""
+    """Return the mapping that a list of `{key: …, value: …}` stands for: the way back from dict2items."""
     if not is_listlike(value):
         raise FilterError(f"requires a list of dictionaries, not {type_name(value)}")
     result: dict[Any, Any] = {}
@@ -46,7 +46,7 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
 
 
 def flatten(value: Any, levels: int | None = None, skip_nulls: Any = True) -> list[Any]:  # noqa: FBT002
-    """Give a list with the items of lists inside it, down to `levels` (all); nulls are left out if `skip_nulls`."""
+    """Return a list with the items of lists inside it, down to `levels` (all); nulls are left out if `skip_nulls`."""
     return list(_flat(as_list(value), levels, skip_nulls=bool(skip_nulls)))
 
 
@@ -61,7 +61,7 @@ def _flat(items: Any, levels: int | None, *, skip_nulls: bool) -> Iterator[Any]:
 
 
 def subelements(value: Any, subelement: Any, skip_missing: Any = False) -> list[tuple[Any, Any]]:  # noqa: FBT002
-    """Give pairs: every mapping of a list (or mapping of mappings) with each item of the list it has at `subelement`.
+    """Return pairs: every mapping of a list (or mapping of mappings) with each item of the list it has at `subelement`.
 
     `subelement` is a dotted path (`a.b`) or a list of keys. Mappings without it are an error, or left out.
     """
@@ -99,7 +99,7 @@ def _children(item: Any, path: list[Any], *, skip_missing: bool) -> list[Any]:
 
 @pass_environment
 def extract(environment: Environment, item: Any, container: Any, morekeys: Any = None) -> Any:
-    """Give what `container` has at the key or index `item`; with `morekeys` go on into that. For use with map."""
+    """Return what `container` has at the key or index `item`; with `morekeys` go on into that. For use with map."""
     keys: list[Any] = [item]
     if isinstance(morekeys, list):
         keys.extend(morekeys)  # type: ignore[arg-type]
@@ -114,7 +114,7 @@ def extract(environment: Environment, item: Any, container: Any, morekeys: Any =
 
 
 def split(value: Any, sep: str | None = None, maxsplit: int = -1) -> list[str]:
-    """Give the parts of a text between `sep` (any white space), at most `maxsplit` splits."""
+    """Return the parts of a text between `sep` (any white space), at most `maxsplit` splits."""
     if not isinstance(value, str):
         raise FilterError(
             f"needs a text, not {type_name(value)}",
@@ -127,7 +127,7 @@ def split(value: Any, sep: str | None = None, maxsplit: int = -1) -> list[str]:
 
 
 def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
-    """Give tuples of the first items, the second items, … of all lists; `strict` fails if lengths differ."""
+    """Return tuples of the first items, the second items, … of all lists; `strict` fails if lengths differ."""
     try:
         return list(zip(*(as_list(each) for each in lists), strict=bool(strict)))
     except ValueError as error:
@@ -135,20 +135,20 @@ def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
 
 
 def zip_longest(*lists: Any, fillvalue: Any = None) -> list[tuple[Any, ...]]:
-    """Give tuples of the first items, the second items, … of all lists; gaps are filled with `fillvalue`."""
+    """Return tuples of the first items, the second items, … of all lists; gaps are filled with `fillvalue`."""
     return list(itertools.zip_longest(*(as_list(each) for each in lists), fillvalue=fillvalue))
 
 
 def product(*lists: Any, repeat: int = 1) -> list[tuple[Any, ...]]:
-    """Give all tuples with one item of each list; `repeat` takes the lists several times."""
+    """Return all tuples with one item of each list; `repeat` takes the lists several times."""
     return list(itertools.product(*(as_list(each) for each in lists), repeat=repeat))
 
 
 def combinations(value: Any, set_size: int) -> list[tuple[Any, ...]]:
-    """Give all choices of `set_size` items of a list, in order, none twice."""
+    """Return all choices of `set_size` items of a list, in order, none twice."""
     return list(itertools.combinations(as_list(value), set_size))
 
 
 def permutations(value: Any, list_size: int | None = None) -> list[tuple[Any, ...]]:
-    """Give all orders of the items of a list, or of any `list_size` of them."""
+    """Return all orders of the items of a list, or of any `list_size` of them."""
     return list(itertools.permutations(as_list(value), list_size))

@@ -39,7 +39,7 @@ def comment(  # noqa: PLR0917  # the documented options may be given by position
     postfix_count: int = 1,
     newline: str = "\n",
 ) -> str:
-    """Give a text as a comment: style plain (#), erlang (%), c (//), cblock (/* */) or xml (<!-- -->).
+    """Return a text as a comment: style plain (#), erlang (%), c (//), cblock (/* */) or xml (<!-- -->).
 
     `decoration` stands before every line, `beginning` and `end` around the whole, `prefix` and `postfix` (the
     decoration) above and below the text, `prefix_count` and `postfix_count` times; `newline` ends lines.
@@ -61,7 +61,7 @@ def comment(  # noqa: PLR0917  # the documented options may be given by position
 
 
 def _ended(prefix: str, newline: str) -> str:
-    """Give a line above the text: none where it is empty or is itself the end of a line."""
+    """Return a line above the text: none where it is empty or is itself the end of a line."""
     return prefix if prefix in ("", newline) else prefix + newline
 
 

@@ -19,7 +19,7 @@ SHA_DEFAULT_ROUNDS = 5000
 
 
 def _encode(digest: bytes, order: Sequence[Sequence[int]]) -> str:
-    """Give bytes of `digest`, taken in groups of `order`, as characters of six bits, low bits first."""
+    """Return bytes of `digest`, taken in groups of `order`, as characters of six bits, low bits first."""
     characters: list[str] = []
     for group in order:
         value = int.from_bytes(bytes(digest[index] for index in group), "big")
@@ -30,7 +30,7 @@ def _encode(digest: bytes, order: Sequence[Sequence[int]]) -> str:
 
 
 def _triples(size: int, step: tuple[int, int, int], count: int, last: Sequence[int]) -> list[Sequence[int]]:
-    """Give the order of bytes: three columns, rotated from row to row by `step`."""
+    """Return the order of bytes: three columns, rotated from row to row by `step`."""
     width = size // 3
     row = [0, width, 2 * width]
     order: list[Sequence[int]] = []
@@ -50,7 +50,7 @@ def _repeat(data: bytes, length: int) -> bytes:
 
 
 def _sha_crypt(name: str, password: bytes, salt: bytes, rounds: int) -> bytes:
-    """Give the digest of Drepper's scheme; step numbers are those of his text."""
+    """Return the digest of Drepper's scheme; step numbers are those of his text."""
     new: Callable[[bytes], Any] = getattr(hashlib, name)
     alternate = new(password + salt + password).digest()  # steps 4-8
     state = new(password + salt + _repeat(alternate, len(password)))  # 1-3, 9-10
@@ -69,13 +69,13 @@ def _sha_crypt(name: str, password: bytes, salt: bytes, rounds: int) -> bytes:
 
 
 def sha512_crypt(password: bytes, salt: str, rounds: int = SHA_DEFAULT_ROUNDS) -> str:
-    """Give `$6$…`, the SHA-512 hash with at most 16 characters of `salt` and 1000 to 999,999,999 rounds."""
+    """Return `$6$…`, the SHA-512 hash with at most 16 characters of `salt` and 1000 to 999,999,999 rounds."""
     digest = _sha_crypt("sha512", password, salt.encode(), rounds)
     return f"$6${_rounds(rounds)}{salt}${_encode(digest, _SHA512_ORDER)}"
 
 
 def sha256_crypt(password: bytes, salt: str, rounds: int = SHA_DEFAULT_ROUNDS) -> str:
-    """Give `$5$…`, the SHA-256 hash with at most 16 characters of `salt` and 1000 to 999,999,999 rounds."""
+    """Return `$5$…`, the SHA-256 hash with at most 16 characters of `salt` and 1000 to 999,999,999 rounds."""
     digest = _sha_crypt("sha256", password, salt.encode(), rounds)
     return f"$5${_rounds(rounds)}{salt}${_encode(digest, _SHA256_ORDER)}"
 
@@ -89,7 +89,7 @@ def _md5(parts: Iterable[bytes]) -> bytes:
 
 
 def md5_crypt(password: bytes, salt: str) -> str:
-    """Give `$1$…`, the MD5 hash with at most 8 characters of `salt`: for systems that know nothing better."""
+    """Return `$1$…`, the MD5 hash with at most 8 characters of `salt`: for systems that know nothing better."""
     seasoning = salt.encode()
     alternate = _md5((password, seasoning, password))
     parts = [password, b"$1$", seasoning, _repeat(alternate, len(password))]
@@ -105,7 +105,7 @@ def md5_crypt(password: bytes, salt: str) -> str:
 
 
 def libcrypt(password: bytes, setting: str) -> str | None:
-    """Give the hash that the system's crypt(3) makes by `setting`, None if there is none or it does not know it."""
+    """Return the hash that the system's crypt(3) makes by `setting`, None if there is none or it does not know it."""
     import ctypes  # noqa: PLC0415  # rarely used
     import ctypes.util  # noqa: PLC0415
 

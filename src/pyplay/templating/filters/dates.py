@@ -14,7 +14,7 @@ from pyplay.templating.marks import reads_clock
 
 @reads_clock
 def strftime(string_format: Any, second: Any = None, utc: Any = False) -> str:  # noqa: FBT002
-    """Give a time written by a format such as `%Y-%m-%d`: now, or `second` seconds after 1970; local, or in `utc`."""
+    """Return a time written by a format such as `%Y-%m-%d`: now, or `second` seconds after 1970; local, or in `utc`."""
     if not isinstance(string_format, str):
         raise FilterError(f"needs a format, not {type_name(string_format)}")
     try:
@@ -28,13 +28,13 @@ def strftime(string_format: Any, second: Any = None, utc: Any = False) -> str:  
 
 
 def _offset(moment: datetime) -> str:
-    """Give the distance to UTC with a colon, `%:z`: Python before 3.12 does not know it."""
+    """Return the distance to UTC with a colon, `%:z`: Python before 3.12 does not know it."""
     text = moment.astimezone().strftime("%z") if moment.tzinfo is None else moment.strftime("%z")
     return f"{text[:3]}:{text[3:]}"
 
 
 def to_datetime(value: Any, format: str = "%Y-%m-%d %H:%M:%S") -> datetime:  # noqa: A002  # the documented name
-    """Give the point in time that a text written by `format` means: its parts, and differences, can be asked for."""
+    """Return the point in time that a text written by `format` means: its parts, and differences, can be asked for."""
     if not isinstance(value, str):
         raise FilterError(f"needs a text, not {type_name(value)}")
     try:

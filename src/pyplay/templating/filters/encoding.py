@@ -19,13 +19,13 @@ _URL_PARTS = ("fragment", "hostname", "netloc", "password", "path", "port", "que
 
 
 def b64encode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str:  # noqa: FBT001, FBT002  # as documented
-    """Give `value` as Base64. `encoding` is how text becomes bytes; `urlsafe` uses - and _ instead of + and /."""
+    """Return `value` as Base64. `encoding` is how text becomes bytes; `urlsafe` uses - and _ instead of + and /."""
     data = str(value).encode(_known_encoding(encoding), "surrogateescape")
     return (base64.urlsafe_b64encode(data) if urlsafe else base64.b64encode(data)).decode("ascii")
 
 
 def b64decode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str:  # noqa: FBT001, FBT002
-    """Give the text that the Base64 in `value` stands for; bytes that are no text come through as surrogates."""
+    """Return the text that the Base64 in `value` stands for; bytes that are no text come through as surrogates."""
     try:
         text = str(value)
         data = base64.urlsafe_b64decode(text) if urlsafe else base64.b64decode(text)
@@ -46,12 +46,12 @@ def _known_encoding(encoding: str) -> str:
 
 
 def urldecode(value: Any) -> str:
-    """Give the text whose percent-encoded form is `value`; + stands for a space."""
+    """Return the text whose percent-encoded form is `value`; + stands for a space."""
     return unquote_plus(str(value))
 
 
 def split_url(value: Any, query: str = "") -> Any:
-    """Give the parts of a URL as a mapping, or the one part that `query` names (None if it is absent)."""
+    """Return the parts of a URL as a mapping, or the one part that `query` names (None if it is absent)."""
     parts = urlsplit(str(value))
     if not query:
         return {name: _url_part(parts, name) for name in _URL_PARTS}
@@ -68,12 +68,12 @@ def _url_part(parts: SplitResult, name: str) -> Any:
 
 
 def quote(value: Any) -> str:
-    """Give `value` as one word of a shell command; None is the empty word."""
+    """Return `value` as one word of a shell command; None is the empty word."""
     return shlex.quote("" if value is None else str(value))
 
 
 def to_uuid(value: Any, namespace: Any = UUID_NAMESPACE) -> str:
-    """Give the version 5 UUID of a text; the same text and `namespace` always give the same one (RFC 9562 §5.5)."""
+    """Return the version 5 UUID of a text; the same text and `namespace` always give the same one (RFC 9562 §5.5)."""
     try:
         space = namespace if isinstance(namespace, uuid.UUID) else uuid.UUID(str(namespace))
     except ValueError as error:

@@ -9,7 +9,7 @@ from pyplay.templating.filters.errors import FilterError
 
 
 def digest(value: Any, hashtype: str = "sha1") -> str:
-    """Give the hexadecimal digest of a text by the algorithm `hashtype` (any that Python's hashlib has)."""
+    """Return the hexadecimal digest of a text by the algorithm `hashtype` (any that Python's hashlib has)."""
     try:
         state = hashlib.new(hashtype, usedforsecurity=False)
     except ValueError as error:
@@ -22,10 +22,10 @@ def digest(value: Any, hashtype: str = "sha1") -> str:
 
 
 def md5(value: Any) -> str:
-    """Give the MD5 digest of a text: for telling contents apart, not for secrets."""
+    """Return the MD5 digest of a text: for telling contents apart, not for secrets."""
     return digest(value, "md5")
 
 
 def sha1(value: Any) -> str:
-    """Give the SHA-1 digest of a text. Also known as `checksum`: what copy, stat and template report."""
+    """Return the SHA-1 digest of a text. Also known as `checksum`: what copy, stat and template report."""
     return digest(value, "sha1")

@@ -17,18 +17,18 @@ from pyplay.templating.tests.marks import KINDS, tagged_with
 
 @lazy
 def origin(value: Any) -> str | None:
-    """Give where a value was written, as file:line:column; None where that is not known."""
+    """Return where a value was written, as file:line:column; None where that is not known."""
     place = getattr(value, "origin", None)
     return None if place is None else str(place)
 
 
 def apply_trust(value: Any) -> Any:
-    """Give text as if a user had written it: where it is used next, templates in it are rendered."""
+    """Return text as if a user had written it: where it is used next, templates in it are rendered."""
     return Trusted(value) if isinstance(value, str) and not isinstance(value, Trusted) else value
 
 
 def python_literal_eval(value: Any) -> Any:
-    """Give the data that a Python literal stands for; what is no text stays. Raises FilterError."""
+    """Return the data that a Python literal stands for; what is no text stays. Raises FilterError."""
     if not isinstance(value, str):
         return value
     try:
@@ -39,5 +39,5 @@ def python_literal_eval(value: Any) -> Any:
 
 @lazy
 def tag_names(value: Any) -> list[str]:
-    """Give the names of a value's marks."""
+    """Return the names of a value's marks."""
     return sorted(name for name in KINDS if tagged_with(value, name))

@@ -29,7 +29,7 @@ LIST_MERGES: Mapping[str, Callable[[list[Any], list[Any]], list[Any]]] = {
 def merge(
     old: Mapping[str, Any], new: Mapping[str, Any], *, recursive: bool = False, list_merge: str = "replace"
 ) -> dict[str, Any]:
-    """Give `old` overlaid with `new`; mappings inside too if `recursive`; lists found in both by `list_merge`."""
+    """Return `old` overlaid with `new`; mappings inside too if `recursive`; lists found in both by `list_merge`."""
     if not recursive and list_merge == "replace":
         return {**old, **new}
     if not old or old == new:  # as in ansible-core, the lists of equal mappings are not joined
@@ -48,7 +48,7 @@ def merge(
 
 
 def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **unknown: Any) -> dict[str, Any]:
-    """Give one mapping from several, later ones winning; a list of mappings counts as its items.
+    """Return one mapping from several, later ones winning; a list of mappings counts as its items.
 
     `recursive` merges mappings inside too. `list_merge` says what becomes of lists in both: replace, keep, append,
     prepend, append_rp, prepend_rp (the last two leave no duplicates of the newer list's items in the older one).

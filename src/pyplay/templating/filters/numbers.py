@@ -9,7 +9,7 @@ from pyplay.templating.filters.errors import FilterError
 
 
 def log(value: Any, base: Any = math.e) -> float:
-    """Give the logarithm of a number to `base` (e)."""
+    """Return the logarithm of a number to `base` (e)."""
     try:
         return math.log10(value) if base == 10 else math.log(value, base)
     except (TypeError, ValueError, ZeroDivisionError) as error:
@@ -17,7 +17,7 @@ def log(value: Any, base: Any = math.e) -> float:
 
 
 def power(value: Any, exponent: Any) -> float:
-    """Give a number raised to `exponent`."""
+    """Return a number raised to `exponent`."""
     try:
         return math.pow(value, exponent)
     except (TypeError, ValueError, OverflowError) as error:
@@ -25,7 +25,7 @@ def power(value: Any, exponent: Any) -> float:
 
 
 def root(value: Any, base: Any = 2) -> float:
-    """Give the root of a number: the square root, or the one of the degree `base`."""
+    """Return the root of a number: the square root, or the one of the degree `base`."""
     try:
         return math.sqrt(value) if base == 2 else math.pow(value, 1.0 / float(base))
     except (TypeError, ValueError, ZeroDivisionError, OverflowError) as error:

@@ -43,7 +43,7 @@ def password_hash(  # noqa: PLR0917  # options may be given by position, as in c
     rounds: int | None = None,
     ident: str | None = None,
 ) -> str:
-    """Give the hash of a password for /etc/shadow: sha512, sha256, bcrypt (blowfish) or md5.
+    """Return the hash of a password for /etc/shadow: sha512, sha256, bcrypt (blowfish) or md5.
 
     Without `salt` a new one of `salt_size` characters is drawn every time, so the hash is never the same; give one for
     idempotent tasks.
@@ -66,7 +66,7 @@ def _scheme(hashtype: str) -> Scheme:
 
 
 def find_scheme(hashtype: str) -> Scheme:
-    """Give the scheme called `hashtype`. Raises FilterError if there is none."""
+    """Return the scheme called `hashtype`. Raises FilterError if there is none."""
     return _scheme(hashtype)
 
 
@@ -76,7 +76,7 @@ def new_salt(length: int) -> str:
 
 
 def checked_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
-    """Give `salt`, or a new one (of `size` characters) if it is absent or empty.
+    """Return `salt`, or a new one (of `size` characters) if it is absent or empty.
 
     Raises FilterError if the scheme cannot take it.
     """
@@ -126,7 +126,7 @@ def _checked_rounds(scheme: Scheme, rounds: Any) -> int | None:
 
 
 def hash_password(password: str, scheme: Scheme, salt: str, rounds: int | None, ident: str | None = None) -> str:
-    """Give the hash by the system's crypt(3) where it knows the scheme, else by our own code (not bcrypt)."""
+    """Return the hash by the system's crypt(3) where it knows the scheme, else by our own code (not bcrypt)."""
     data = password.encode("utf-8", "surrogateescape")
     if b"\0" in data:
         raise FilterError("a password has no NUL character")

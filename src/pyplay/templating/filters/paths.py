@@ -26,38 +26,38 @@ def _list_help(value: Any, name: str) -> str:
 
 
 def basename(value: Any) -> str:
-    """Give the last part of a path; empty if it ends in a slash."""
+    """Return the last part of a path; empty if it ends in a slash."""
     return posixpath.basename(_text(value, "basename"))
 
 
 def dirname(value: Any) -> str:
-    """Give a path without its last part."""
+    """Return a path without its last part."""
     return posixpath.dirname(_text(value, "dirname"))
 
 
 def expanduser(value: Any) -> str:
-    """Give a path with a leading ~ or ~user replaced by the home directory on the controller."""
+    """Return a path with a leading ~ or ~user replaced by the home directory on the controller."""
     return os.path.expanduser(_text(value, "expanduser"))
 
 
 def expandvars(value: Any) -> str:
-    """Give a path with $NAME and ${NAME} replaced by environment variables of the controller; unknown ones stay."""
+    """Return a path with $NAME and ${NAME} replaced by environment variables of the controller; unknown ones stay."""
     return os.path.expandvars(_text(value, "expandvars"))
 
 
 def normpath(value: Any) -> str:
-    """Give a path without doubled slashes, `.` and `..` where text alone can tell."""
+    """Return a path without doubled slashes, `.` and `..` where text alone can tell."""
     return os.path.normpath(_text(value, "normpath"))
 
 
 @reads_disk
 def realpath(value: Any) -> str:
-    """Give the absolute path with symbolic links followed, as the controller's disk has them."""
+    """Return the absolute path with symbolic links followed, as the controller's disk has them."""
     return os.path.realpath(_text(value, "realpath"))
 
 
 def relpath(value: Any, start: str = os.curdir) -> str:
-    """Give the path as seen from the directory `start` (the current one)."""
+    """Return the path as seen from the directory `start` (the current one)."""
     try:
         return os.path.relpath(_text(value, "relpath"), start)
     except ValueError as error:
@@ -65,7 +65,7 @@ def relpath(value: Any, start: str = os.curdir) -> str:
 
 
 def commonpath(value: Any) -> str:
-    """Give the longest path that all paths of a list share."""
+    """Return the longest path that all paths of a list share."""
     if not is_listlike(value):
         raise FilterError(f"expects a sequence of paths, not {type_name(value)}")
     try:
@@ -75,7 +75,7 @@ def commonpath(value: Any) -> str:
 
 
 def path_join(value: Any) -> str:
-    """Give the paths of a list joined by slashes; an absolute one starts anew. A single path comes back as it is."""
+    """Return the paths of a list joined by slashes; an absolute one starts anew. A single path comes back as it is."""
     if isinstance(value, str):
         return str(value)
     if not is_listlike(value):
@@ -86,26 +86,26 @@ def path_join(value: Any) -> str:
 
 
 def splitext(value: Any) -> tuple[str, str]:
-    """Give a path's root and its extension, with the dot."""
+    """Return a path's root and its extension, with the dot."""
     return os.path.splitext(_text(value, "splitext"))
 
 
 def win_basename(value: Any) -> str:
-    """Give the last part of a Windows path."""
+    """Return the last part of a Windows path."""
     return ntpath.basename(_text(value, "win_basename"))
 
 
 def win_dirname(value: Any) -> str:
-    """Give a Windows path without its last part."""
+    """Return a Windows path without its last part."""
     return ntpath.dirname(_text(value, "win_dirname"))
 
 
 def win_splitdrive(value: Any) -> tuple[str, str]:
-    """Give the drive (or share) of a Windows path, and the rest."""
+    """Return the drive (or share) of a Windows path, and the rest."""
     return ntpath.splitdrive(_text(value, "win_splitdrive"))
 
 
 @reads_disk
 def fileglob(value: Any) -> list[str]:
-    """Give the files, not directories, on the controller that a shell pattern matches, sorted."""
+    """Return the files, not directories, on the controller that a shell pattern matches, sorted."""
     return sorted(path for path in glob.glob(_text(value, "fileglob")) if os.path.isfile(path))

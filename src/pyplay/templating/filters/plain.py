@@ -29,17 +29,17 @@ def note_deprecated(environment: Any, code: str, **words: str) -> None:
 
 
 def is_mapping(value: object) -> TypeGuard[Mapping[Any, Any]]:
-    """Tell whether `value` is a mapping."""
+    """Whether `value` is a mapping."""
     return isinstance(value, Mapping)
 
 
 def is_listlike(value: object) -> TypeGuard[Sequence[Any]]:
-    """Tell whether `value` is a list, tuple or range: items in order, not text."""
+    """Whether `value` is a list, tuple or range: items in order, not text."""
     return isinstance(value, (list, tuple, range))
 
 
 def as_list(value: Any) -> list[Any]:
-    """Give the items of `value` as a list: keys of a mapping, characters of a text. Raises FilterError for others."""
+    """Return the items of `value` as a list: keys of a mapping, characters of a text. Raises FilterError for others."""
     if isinstance(value, list):
         return value  # type: ignore[no-any-return]
     if not isinstance(value, Iterable):
@@ -52,12 +52,12 @@ def _list_hint(value: object) -> str:
 
 
 def is_lazy_sequence(value: object) -> bool:
-    """Tell whether `value` is a view, set, range or generator: something a playbook knows as a list."""
+    """Whether `value` is a view, set, range or generator: something a playbook knows as a list."""
     return isinstance(value, (AbstractSet, ValuesView, range, GeneratorType, map, filter, zip, islice))
 
 
 def type_name(value: object) -> str:
-    """Give the name by which playbook authors know the type of `value`: `str`, `dict`, `NoneType` and the like."""
+    """Return the name by which playbook authors know the type of `value`: `str`, `dict`, `NoneType` and the like."""
     for kind in (bool, int, float, str, dict, list):
         if isinstance(value, kind):
             return kind.__name__
@@ -68,13 +68,13 @@ def type_name(value: object) -> str:
 
 
 def shown(value: object, limit: int = 80) -> str:
-    """Give `value` as it may stand in a message: its repr, cut to `limit` characters."""
+    """Return `value` as it may stand in a message: its repr, cut to `limit` characters."""
     text = repr(str(value) if isinstance(value, str) else value)
     return text if len(text) <= limit else text[: limit - 1] + "…"
 
 
 def freeze(value: Any) -> Any:
-    """Give a hashable stand-in for `value`: two stand-ins are equal exactly if the values are. For sets of dicts."""
+    """Return a hashable stand-in for `value`: two stand-ins are equal exactly if the values are. For sets of dicts."""
     if isinstance(value, Mapping):
         return ("dict", frozenset((key, freeze(item)) for key, item in value.items()))  # type: ignore[misc]
     if isinstance(value, list):

@@ -15,7 +15,7 @@ def _source(seed: Any) -> Random:
 
 
 def random(end: Any, start: int | None = None, step: int | None = None, seed: Any = None) -> Any:
-    """Give one item of a list, or a whole number from `start` (0) to below the value given, in steps of `step`."""
+    """Return one item of a list, or a whole number from `start` (0) to below the value given, in steps of `step`."""
     source = _source(seed)
     try:
         if isinstance(end, int):
@@ -36,7 +36,7 @@ def _items(value: Any) -> Sequence[Any]:
 
 
 def shuffle(value: Any, seed: Any = None) -> Any:
-    """Give the items of a list in random order; what is no list comes back as it is."""
+    """Return the items of a list in random order; what is no list comes back as it is."""
     try:
         items = list(value)
     except TypeError:

@@ -14,7 +14,7 @@ _GROUP_BY_NAME = re.compile(r"\\g<(\S+)>")
 
 
 def compile_pattern(pattern: Any, *, ignorecase: Any = False, multiline: Any = False) -> re.Pattern[str]:
-    """Give the compiled pattern (Python keeps compiled patterns in a cache). Raises FilterError at a wrong one."""
+    """Return the compiled pattern (Python keeps compiled patterns in a cache). Raises FilterError at a wrong one."""
     if not isinstance(pattern, str):
         raise FilterError(f"a regular expression must be a text, not {type_name(pattern)}: {shown(pattern)}")
     flags = (re.IGNORECASE if ignorecase else 0) | (re.MULTILINE if multiline else 0)
@@ -33,7 +33,7 @@ def regex_replace(  # noqa: PLR0917  # the documented positions
     count: int = 0,
     mandatory_count: int = 0,
 ) -> str:
-    r"""Give a text with what `pattern` matches replaced; `\1` and `\g<name>` stand for groups.
+    r"""Return a text with what `pattern` matches replaced; `\1` and `\g<name>` stand for groups.
 
     `count` bounds the replacements (0: all); with `mandatory_count`, another number of them is an error.
     """
@@ -51,12 +51,12 @@ def regex_replace(  # noqa: PLR0917  # the documented positions
 
 
 def regex_findall(value: Any, regex: Any, multiline: Any = False, ignorecase: Any = False) -> list[Any]:  # noqa: FBT002
-    """Give all that `regex` matches: texts, or tuples of its groups if there are several."""
+    """Return all that `regex` matches: texts, or tuples of its groups if there are several."""
     return compile_pattern(regex, ignorecase=ignorecase, multiline=multiline).findall(str(value))
 
 
 def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, ignorecase: Any = False) -> Any:
-    r"""Give the first text that `regex` matches, or None; with `groups` (`\1`, `\g<name>`) a list of these."""
+    r"""Return the first text that `regex` matches, or None; with `groups` (`\1`, `\g<name>`) a list of these."""
     wanted = [_group(group) for group in groups]
     match = compile_pattern(regex, ignorecase=ignorecase, multiline=multiline).search(str(value))
     if match is None:
@@ -80,7 +80,7 @@ def _group(argument: Any) -> int | str:
 
 
 def regex_escape(value: Any, re_type: str = "python") -> str:
-    """Give a text in which nothing is special to a regular expression of the kind `re_type`: python or posix_basic."""
+    """Return a text in which nothing is special to a regular expression of `re_type`: python or posix_basic."""
     if re_type == "python":
         return re.escape(str(value))
     if re_type == "posix_basic":

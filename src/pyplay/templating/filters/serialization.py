@@ -34,7 +34,7 @@ _Loader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def _json_default(value: Any) -> Any:
-    """Give what JSON has for a value that is none of its own types."""
+    """Return what JSON has for a value that is none of its own types."""
     if isinstance(value, Undefined):
         raise_undefined(value)
     if isinstance(value, (datetime, date)):
@@ -62,7 +62,7 @@ def to_json(
     vault_to_text: Any = True,
     preprocess_unsafe: Any = True,
 ) -> str:
-    """Give a value as JSON, on one line unless `indent` is given; the options are those of Python's json module.
+    """Return a value as JSON, on one line unless `indent` is given; the options are those of Python's json module.
 
     `vault_to_text` and `preprocess_unsafe` are taken for the sake of older playbooks: vaulted values are always
     written decrypted and nothing is marked as unsafe, which is what a `profile` would ask for. Further positions have
@@ -93,7 +93,7 @@ def to_json(
 
 
 def _with_text_keys(value: Any) -> Any:
-    """Give `value` with the keys of its mappings written as JSON writes them."""
+    """Return `value` with the keys of its mappings written as JSON writes them."""
     if is_mapping(value):
         return {_text_key(key): _with_text_keys(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
@@ -106,12 +106,12 @@ def _text_key(key: Any) -> Any:
 
 
 def to_nice_json(value: Any, indent: int | str | None = 4, sort_keys: Any = True, **options: Any) -> str:  # noqa: FBT002
-    """Give a value as JSON for people: indented, keys sorted. Takes the options of to_json."""
+    """Return a value as JSON for people: indented, keys sorted. Takes the options of to_json."""
     return to_json(value, indent=indent, sort_keys=sort_keys, **options)
 
 
 def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
-    """Give the data that a JSON text stands for; `options` are those of Python's json.loads.
+    """Return the data that a JSON text stands for; `options` are those of Python's json.loads.
 
     `profile` is `tagless` (None is the same) for plain data; with `legacy` and `inventory_legacy`, the form of what
     `ansible-inventory` prints, `{"__ansible_unsafe": text}` is that text. All of it is data, whatever the profile.
@@ -174,7 +174,7 @@ def to_yaml(
     vault_behavior: str | None = "decrypt",
     **options: Any,
 ) -> str:
-    """Give a value as YAML, the innermost collections in flow style. `options` are those of PyYAML's dump.
+    """Return a value as YAML, the innermost collections in flow style. `options` are those of PyYAML's dump.
 
     They are width, canonical, default_style, explicit_start, explicit_end, line_break, encoding, version, tags.
     `vault_behavior`: vaulted values are written decrypted (`decrypt`), as `<redacted>` (`redact`), or are an error
@@ -211,13 +211,13 @@ _YAML_OPTIONS = frozenset(
 
 
 def to_nice_yaml(value: Any, indent: int = 4, default_flow_style: Any = False, **options: Any) -> str:  # noqa: FBT002
-    """Give a value as YAML for people: one item per line, indented by 4. Takes the options of to_yaml."""
+    """Return a value as YAML for people: one item per line, indented by 4. Takes the options of to_yaml."""
     return to_yaml(value, indent=indent, default_flow_style=default_flow_style, **options)
 
 
 @pass_environment
 def from_yaml(environment: Any, value: Any) -> Any:
-    """Give the data that a YAML text stands for; what is no text comes back as it is, which is a deprecation."""
+    """Return the data that a YAML text stands for; what is no text comes back as it is, which is a deprecation."""
     if not isinstance(value, (str, bytes)):
         note_deprecated(environment, "from-yaml-object", kind=type_name(value))
         return value
@@ -231,7 +231,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
 
 
 def from_yaml_all(value: Any) -> Any:
-    """Give the list of documents in a YAML text; what is no text comes back as it is, None as no documents."""
+    """Return the list of documents in a YAML text; what is no text comes back as it is, None as no documents."""
     if value is None:
         return []
     if not isinstance(value, (str, bytes)):

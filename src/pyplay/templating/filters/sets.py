@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def _by_key(items: list[Any]) -> dict[Any, Any]:
-    """Give the items without duplicates, by their hashable stand-in, in order of first appearance."""
+    """Return the items without duplicates, by their hashable stand-in, in order of first appearance."""
     kept: dict[Any, Any] = {}
     for item in items:
         kept.setdefault(freeze(item), item)
@@ -27,7 +27,7 @@ def _by_key(items: list[Any]) -> dict[Any, Any]:
 
 @pass_environment
 def unique(environment: Environment, value: Any, case_sensitive: Any = None, attribute: Any = None) -> list[Any]:
-    """Give the items of a list without duplicates; text is compared without case unless `case_sensitive`.
+    """Return the items of a list without duplicates; text is compared without case unless `case_sensitive`.
 
     With `attribute`, items with the same attribute count as duplicates. Mappings are compared only where neither
     that nor `case_sensitive: false` is asked for, as in core: FilterError.
@@ -50,29 +50,29 @@ def _itself(item: Any) -> Any:
 
 
 def union(first: Any, second: Any) -> list[Any]:
-    """Give the items of both lists, each once."""
+    """Return the items of both lists, each once."""
     return list(_by_key([*as_list(first), *as_list(second)]).values())
 
 
 def intersect(first: Any, second: Any) -> list[Any]:
-    """Give the items that both lists have, each once."""
+    """Return the items that both lists have, each once."""
     other = _by_key(as_list(second))
     return [item for key, item in _by_key(as_list(first)).items() if key in other]
 
 
 def difference(first: Any, second: Any) -> list[Any]:
-    """Give the items of the first list that the second has not, each once."""
+    """Return the items of the first list that the second has not, each once."""
     other = _by_key(as_list(second))
     return [item for key, item in _by_key(as_list(first)).items() if key not in other]
 
 
 def symmetric_difference(first: Any, second: Any) -> list[Any]:
-    """Give the items that only one of the lists has, each once."""
+    """Return the items that only one of the lists has, each once."""
     return [*difference(first, second), *difference(second, first)]
 
 
 def rekey_on_member(value: Any, key: str, duplicates: str = "error") -> dict[Any, Any]:
-    """Give a mapping of mappings from a list (or mapping) of them, by the value that each has for `key`.
+    """Return a mapping of mappings from a list (or mapping) of them, by the value that each has for `key`.
 
     `duplicates`: error, or overwrite to let the last one win.
     """

@@ -16,7 +16,7 @@ _SIZE = re.compile(r"(\d+(?:\.\d+)?|\.\d+)\s*([A-Za-z]+)?", re.ASCII)
 
 
 def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> str:  # noqa: FBT002
-    """Give a number of bytes (bits with `isbits`) as text, `1.43 MB`, in the fitting unit or in `unit`."""
+    """Return a number of bytes (bits with `isbits`) as text, `1.43 MB`, in the fitting unit or in `unit`."""
     if not isinstance(size, (int, float)):
         raise FilterError(f"failed on bad input: {shown(size)} is no number", help="size | int | human_readable")
     for letter, factor in UNITS.items():
@@ -30,7 +30,7 @@ def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> s
 
 
 def human_to_bytes(size: Any, default_unit: str | None = None, isbits: Any = False) -> int:  # noqa: FBT002
-    """Give the number of bytes that a text such as `10K`, `1.5 GB` or `1 megabyte` means (powers of 1024).
+    """Return the number of bytes that a text such as `10K`, `1.5 GB` or `1 megabyte` means (powers of 1024).
 
     A text without unit is in `default_unit`, or bytes. With `isbits` it reads `10Mb` and `1 megabit`, giving bits.
     """

@@ -16,7 +16,7 @@ _NO = (False, "no", "off", "false", "0")
 
 @pass_environment
 def to_bool(environment: Any, value: Any) -> bool:
-    """Tell whether a value means yes: True, 1, or the words yes, on, true, 1 in any case. All else is no.
+    """Whether a value means yes: True, 1, or the words yes, on, true, 1 in any case. All else is no.
 
     What means neither yes nor no is no, and a deprecation.
     """
@@ -30,7 +30,7 @@ def to_bool(environment: Any, value: Any) -> bool:
 
 @lazy
 def ternary(value: Any, true_val: Any, false_val: Any, none_val: Any = None) -> Any:
-    """Give `true_val` or `false_val` by the truth of a value; `none_val`, if given, when the value is None."""
+    """Return `true_val` or `false_val` by the truth of a value; `none_val`, if given, when the value is None."""
     if isinstance(value, Undefined):
         raise_undefined(value)
     chosen = true_val if value else false_val
@@ -43,7 +43,7 @@ def ternary(value: Any, true_val: Any, false_val: Any, none_val: Any = None) -> 
 
 @lazy
 def mandatory(value: Any, msg: Any = None) -> Any:
-    """Give the value, or fail, saying `msg`, if it is not defined."""
+    """Return the value, or fail, saying `msg`, if it is not defined."""
     if not isinstance(value, Undefined):
         return value
     if msg is not None and not isinstance(msg, Undefined):
@@ -54,5 +54,5 @@ def mandatory(value: Any, msg: Any = None) -> Any:
 
 @lazy
 def type_debug(value: Any) -> str:
-    """Give the name of a value's type: `str`, `int`, `list`, `NoneType` and the like."""
+    """Return the name of a value's type: `str`, `int`, `list`, `NoneType` and the like."""
     return "UndefinedMarker" if isinstance(value, Undefined) else type_name(value)

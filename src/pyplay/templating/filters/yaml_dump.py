@@ -30,7 +30,10 @@ class Dumper(_Base):  # libyaml's, where PyYAML was built with it
     @staticmethod
     @cache
     def for_vaults(behavior: str | None) -> type[Dumper]:
-        """Give the dumper that does with vaulted values what `behavior` says. Raises FilterError for unknown words."""
+        """Return the dumper that does with vaulted values what `behavior` says.
+
+        Raises FilterError for unknown words.
+        """
         behavior = behavior or VAULT_BEHAVIORS[0]
         if behavior not in VAULT_BEHAVIORS:
             known = ", ".join(VAULT_BEHAVIORS)

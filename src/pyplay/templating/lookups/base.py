@@ -38,7 +38,7 @@ class TemplarLike(Protocol):
 
     @property
     def basedir(self) -> str:
-        """Give the playbook's directory."""
+        """The playbook's directory."""
         ...
 
     @property
@@ -56,7 +56,7 @@ class TemplarLike(Protocol):
         ...
 
     def evaluate(self, expression: str) -> Any:
-        """Give the value of a bare expression."""
+        """Return the value of a bare expression."""
         ...
 
     def render_text(self, text: str, **options: Any) -> str:
@@ -68,7 +68,7 @@ class TemplarLike(Protocol):
         ...
 
     def with_vars(self, extra: Mapping[str, Any]) -> TemplarLike:
-        """Give a templar that sees `extra` before all else."""
+        """Return a templar that sees `extra` before all else."""
         ...
 
 
@@ -109,12 +109,15 @@ class LookupCall:
         self.on_warning(deprecated(code, words))
 
     def find_file(self, subdir: str, name: str) -> str | None:
-        """Give the absolute path of the file `name`, searched in `subdir` of the search path; None if there is none."""
+        """Return the absolute path of the file `name`, searched in `subdir` of the search path.
+
+        Returns None if there is none.
+        """
         path = find_file(self.templar.search_path, self.templar.basedir, subdir, name)
         return path or find_beside_tasks(self.templar.search_path, self.templar.basedir, name)
 
     def read_file(self, path: str) -> bytes:
-        """Give the contents of the file at `path`, decrypted if it is a vault file. Raises LookupFailed."""
+        """Return the contents of the file at `path`, decrypted if it is a vault file. Raises LookupFailed."""
         try:
             if self.read_bytes is not None:
                 return self.read_bytes(path)
@@ -124,7 +127,7 @@ class LookupCall:
             raise LookupFailed(f"cannot read {path}: {error.strerror or error}") from error
 
     def require_file(self, subdir: str, name: str, lookup: str) -> str:
-        """Give the path of the file `name` as `find_file` does. Raises LookupFailed if there is none."""
+        """Return the path of the file `name` as `find_file` does. Raises LookupFailed if there is none."""
         path = self.find_file(subdir, name)
         if path is None:
             places = ", ".join(dict.fromkeys([*self.templar.search_path, self.templar.basedir or os.curdir]))

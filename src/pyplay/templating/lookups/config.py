@@ -29,7 +29,7 @@ def config(
     show_origin: Any = False,
     **unknown: Any,
 ) -> list[Any]:
-    """Give the values of settings by their names in Ansible's configuration (`DEFAULT_FORKS`) or here (`forks`).
+    """Return the values of settings by their names in Ansible's configuration (`DEFAULT_FORKS`) or here (`forks`).
 
     With `plugin_type` and `plugin_name`: of that plugin's option. `on_missing` says what an unknown name is: error,
     warn or skip. `show_origin` gives pairs of value and where it came from.

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = True, **unknown: Any) -> list[str]:
-    """Give the contents of files, searched in `files/`; vault files are decrypted.
+    """Return the contents of files, searched in `files/`; vault files are decrypted.
 
     White space at the end is taken off unless `rstrip` is false, that at the start only if `lstrip` is true.
     """
@@ -39,7 +39,7 @@ def file(terms: Any, call: LookupCall, /, *, lstrip: Any = False, rstrip: Any = 
 
 
 def unvault(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Give the contents of files, vault files decrypted, nothing taken off."""
+    """Return the contents of files, vault files decrypted, nothing taken off."""
     warn_unknown(unknown, "unvault", call)
     names = [text(term, "unvault", "a file name") for term in as_terms(terms)]
     return [
@@ -48,7 +48,7 @@ def unvault(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 
 
 def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Give the files, not directories, that shell patterns match, sorted; a pattern is searched in `files/` first.
+    """Return the files, not directories, that shell patterns match, sorted; a pattern is searched in `files/` first.
 
     The first directory of the search path with a match is the one that counts.
     """
@@ -128,7 +128,7 @@ def _combined(names: list[str], paths: list[str]) -> list[str]:
 
 
 def _names(value: Any, option: str, call: LookupCall) -> list[str]:
-    """Give names from a text, divided at separators, which is deprecated, or from a list of such texts."""
+    """Return names from a text, divided at separators, which is deprecated, or from a list of such texts."""
     if value is None:
         return []
     parts: list[str] = []

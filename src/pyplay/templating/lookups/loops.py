@@ -17,25 +17,25 @@ if TYPE_CHECKING:
 
 
 def items(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
-    """Give the terms, lists among them flattened by one level."""
+    """Return the terms, lists among them flattened by one level."""
     warn_unknown(unknown, "items", call)
     return flatten_once(terms)
 
 
 def as_list(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
-    """Give the terms as they are."""
+    """Return the terms as they are."""
     warn_unknown(unknown, "list", call)
     return as_terms(terms)
 
 
 def indexed_items(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[int, Any]]:
-    """Give pairs of index, from 0, and item; lists among the terms are flattened by one level."""
+    """Return pairs of index, from 0, and item; lists among the terms are flattened by one level."""
     warn_unknown(unknown, "indexed_items", call)
     return list(enumerate(flatten_once(terms)))
 
 
 def dictionary(terms: Any, call: LookupCall, /, **unknown: Any) -> list[dict[str, Any]]:
-    """Give `{key: …, value: …}` for every entry of the mappings given."""
+    """Return `{key: …, value: …}` for every entry of the mappings given."""
     warn_unknown(unknown, "dict", call)
     entries: list[dict[str, Any]] = []
     for term in as_terms(terms):
@@ -46,7 +46,7 @@ def dictionary(terms: Any, call: LookupCall, /, **unknown: Any) -> list[dict[str
 
 
 def random_choice(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
-    """Give one of the terms by chance."""
+    """Return one of the terms by chance."""
     warn_unknown(unknown, "random_choice", call)
     choices = as_terms(terms)
     return [random.SystemRandom().choice(choices)] if choices else []
@@ -63,19 +63,19 @@ def _lists(terms: Any, lookup: str) -> list[list[Any]]:
 
 
 def nested(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
-    """Give every combination of one item of each list; items that are lists are flattened."""
+    """Return every combination of one item of each list; items that are lists are flattened."""
     warn_unknown(unknown, "nested", call)
     return [flatten(row, skip_nulls=False) for row in itertools.product(*_lists(terms, "nested"))]
 
 
 def together(terms: Any, call: LookupCall, /, **unknown: Any) -> list[list[Any]]:
-    """Give the first items of all lists, then the second ones, …; where a list is too short stands None."""
+    """Return the first items of all lists, then the second ones, …; where a list is too short stands None."""
     warn_unknown(unknown, "together", call)
     return [flatten_once(row) for row in itertools.zip_longest(*_lists(terms, "together"))]
 
 
 def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[Any, Any]]:
-    """Give pairs: each mapping of the first term, and an item of the list at the dotted path that is the second.
+    """Return pairs: each mapping of the first term, and an item of the list at the dotted path that is the second.
 
     They are tuples, as text made of one shows. The mapping comes without that list. A third term,
     `{skip_missing: true}`, leaves out mappings without that path. Mappings marked `skipped` are left out.
@@ -114,7 +114,7 @@ def _was_skipped(item: Mapping[str, Any]) -> bool:
 
 
 def _take(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tuple[dict[str, Any], list[Any]]:
-    """Give a copy of `item` without what is at `path`, and the list found there."""
+    """Return a copy of `item` without what is at `path`, and the list found there."""
     copy = dict(item)
     place = copy
     for key in path[:-1]:

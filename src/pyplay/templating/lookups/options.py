@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 
 def as_terms(terms: Any) -> list[Any]:
-    """Give `terms` as a list: `with_name:` may have one value there. A mapping or text is one term."""
+    """Return `terms` as a list: `with_name:` may have one value there. A mapping or text is one term."""
     if isinstance(terms, list):
         return cast("list[Any]", terms)
     if is_listlike(terms) or is_lazy_sequence(terms):
@@ -27,7 +27,7 @@ def as_terms(terms: Any) -> list[Any]:
 
 
 def flatten_once(terms: Any) -> list[Any]:
-    """Give the terms, lists among them replaced by their items: what loops of the kind `with_items` do."""
+    """Return the terms, lists among them replaced by their items: what loops of the kind `with_items` do."""
     flat: list[Any] = []
     for term in as_terms(terms):
         if is_listlike(term):
@@ -50,7 +50,7 @@ def text(value: Any, lookup: str, what: str = "a term") -> str:
 
 
 def integer(value: Any, lookup: str, option: str) -> int:
-    """Give `value` as a whole number; texts may be hexadecimal (0x10). Raises LookupFailed."""
+    """Return `value` as a whole number; texts may be hexadecimal (0x10). Raises LookupFailed."""
     try:
         if isinstance(value, str):
             return int(value, 16 if value.lower().lstrip("-").startswith("0x") else 10)
@@ -62,7 +62,7 @@ def integer(value: Any, lookup: str, option: str) -> int:
 
 
 def number(value: Any, lookup: str, option: str) -> float:
-    """Give `value` as a number. Raises LookupFailed."""
+    """Return `value` as a number. Raises LookupFailed."""
     try:
         return float(value)
     except (TypeError, ValueError) as error:
@@ -70,7 +70,7 @@ def number(value: Any, lookup: str, option: str) -> float:
 
 
 def boolean(value: Any, lookup: str, option: str) -> bool:
-    """Give `value` as a boolean; the words yes, no, on, off, … count. Raises LookupFailed."""
+    """Return `value` as a boolean; the words yes, no, on, off, … count. Raises LookupFailed."""
     meant = read_boolean(value)
     if meant is None:
         raise LookupFailed(f"lookup '{lookup}': {option} must be true or false, not {shown(value)}")
@@ -78,7 +78,7 @@ def boolean(value: Any, lookup: str, option: str) -> bool:
 
 
 def items(value: Any, lookup: str, option: str) -> list[Any]:
-    """Give `value` as a list; a text holds items between commas. Raises LookupFailed."""
+    """Return `value` as a list; a text holds items between commas. Raises LookupFailed."""
     if isinstance(value, str):
         return [part.strip() for part in value.split(",") if part.strip()]
     if is_listlike(value):
@@ -87,7 +87,7 @@ def items(value: Any, lookup: str, option: str) -> list[Any]:
 
 
 def split_term(term: Any, lookup: str, known: Mapping[str, Any]) -> tuple[str, dict[str, Any]]:
-    """Give what a term looks for and the options that follow as `key=value`, later ones of `known` names only.
+    """Return what a term looks for and the options that follow as `key=value`, later ones of `known` names only.
 
     Raises LookupFailed for other names.
     """

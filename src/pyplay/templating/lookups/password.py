@@ -58,20 +58,20 @@ class Kept:
         return cls(line, salt, ident)
 
     def line(self) -> str:
-        """Give the line to write."""
+        """Return the line to write."""
         salt = f" salt={self.salt}" if self.salt else ""
         ident = f" ident={self.ident}" if self.salt and self.ident else ""
         return f"{self.password}{salt}{ident}\n"
 
 
 def _cut(line: str, mark: str) -> tuple[str, str | None]:
-    """Give what is before the last `mark`, and the word after it."""
+    """Return what is before the last `mark`, and the word after it."""
     head, separator, tail = line.rpartition(mark)
     return (head, tail) if separator and " " not in tail else (line, None)
 
 
 def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
-    """Give the password kept in a file, made when the file is not there; `/dev/null` keeps nothing.
+    """Return the password kept in a file, made when the file is not there; `/dev/null` keeps nothing.
 
     `length` (20) and `chars` (names of Python's string module, such as digits, or characters) say of what it is made;
     `seed` makes it the same every time. `encrypt` gives its hash (sha512_crypt, bcrypt, …, `ident` is bcrypt's variant)
@@ -118,7 +118,7 @@ def _opened(path: str) -> Generator[int]:
 
 
 def _kept(descriptor: int, wish: Wish) -> Kept:
-    """Give what the file holds, completed by what is wished and missing; what is new is written."""
+    """Return what the file holds, completed by what is wished and missing; what is new is written."""
     with open(descriptor, "r+b", closefd=False) as stream:
         line = stream.read().decode("utf-8", "surrogateescape")
         before = Kept.parse(line) if line.strip("\n") else None
@@ -158,7 +158,7 @@ def make_password(wish: Wish) -> str:
 
 
 def _characters(chars: tuple[str, ...]) -> str:
-    """Give the characters of the sets named, each once; an unknown name stands for its own characters."""
+    """Return the characters of the sets named, each once; an unknown name stands for its own characters."""
     joined = "".join(str(getattr(string, name, name)) if name.isidentifier() else name for name in chars)
     unique = "".join(dict.fromkeys(joined.replace('"', "").replace("'", "")))
     if not unique:
@@ -167,7 +167,7 @@ def _characters(chars: tuple[str, ...]) -> str:
 
 
 def _parse(term: str) -> tuple[str, dict[str, Any]]:
-    """Give the path, which may hold blanks, and the `key=value` words behind it."""
+    """Return the path, which may hold blanks, and the `key=value` words behind it."""
     words = split_args(term)
     first = next(
         (index for index, word in enumerate(words) if word.partition("=")[0] in _OPTIONS and "=" in word), len(words)
@@ -204,7 +204,7 @@ def _with(base: Wish, options: Mapping[str, Any]) -> Wish:
 
 
 def _char_sets(value: Any) -> tuple[str, ...]:
-    """Give the names between commas; `,,` stands for the comma itself."""
+    """Return the names between commas; `,,` stands for the comma itself."""
     if is_listlike(value):
         return tuple(str(item) for item in value)
     line = str(value)

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @lazy
 def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -> list[Any]:
-    """Give environment variables of the controller; `default` (empty) for those not set, which may be undefined."""
+    """Return environment variables of the controller; `default` (empty) for those not set, which may be undefined."""
     warn_unknown(unknown, "env", call)
     values: list[Any] = []
     for term in as_terms(terms):
@@ -31,13 +31,13 @@ def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -
 
 
 def pipe(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Give what shell commands on the controller print, white space at the end taken off. They must not fail."""
+    """Return what shell commands on the controller print, white space at the end taken off. They must not fail."""
     warn_unknown(unknown, "pipe", call)
     return [_output(text(term, "pipe", "a command"), call, "pipe").rstrip() for term in as_terms(terms)]
 
 
 def lines(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Give the lines that shell commands on the controller print. A failing one is a failure."""
+    """Return the lines that shell commands on the controller print. A failing one is a failure."""
     warn_unknown(unknown, "lines", call)
     return [
         line

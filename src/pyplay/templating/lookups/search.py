@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def candidates(search_path: Sequence[str], basedir: str, subdir: str, name: str) -> Iterator[str]:
-    """Give the paths where the file `name` may be, best first, without looking at the disk."""
+    """Yield the paths where the file `name` may be, best first, without looking at the disk."""
     name = os.path.expanduser(name)
     if os.path.isabs(name):
         yield os.path.normpath(name)
@@ -31,7 +31,7 @@ def candidates(search_path: Sequence[str], basedir: str, subdir: str, name: str)
 
 
 def search_directories(search_path: Sequence[str], basedir: str, subdir: str) -> Iterator[str]:
-    """Give the directories to search for files of the kind `subdir` (`files`, `templates`, …), best first."""
+    """Yield the directories to search for files of the kind `subdir` (`files`, `templates`, …), best first."""
     for place in (*search_path, basedir or os.curdir):
         root = os.path.abspath(os.path.expanduser(place))
         if os.path.basename(root) == "tasks":
@@ -47,7 +47,7 @@ def _with_subdir(root: str, subdir: str) -> Iterator[str]:
 
 
 def find_file(search_path: Sequence[str], basedir: str, subdir: str, name: str) -> str | None:
-    """Give the absolute path of the first file (or directory) `name` that exists, None if there is none."""
+    """Return the absolute path of the first file (or directory) `name` that exists, None if there is none."""
     for path in candidates(search_path, basedir, subdir, name):
         if os.path.exists(path):
             return path

@@ -35,7 +35,7 @@ class Counting:
 
 
 def sequence(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
-    """Give numbers as texts, from `start` (1) to `end`, or `count` of them.
+    """Return numbers as texts, from `start` (1) to `end`, or `count` of them.
 
     Steps are `stride`, `format` (%d) writes them. A term holds these options, `start=2 end=10 stride=4`, or is short:
     `5`, `2-10`, `2-10/4`, `2-10:web%02d`. Numbers may be hexadecimal.

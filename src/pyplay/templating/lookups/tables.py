@@ -26,7 +26,7 @@ _PROPERTIES = "java_properties"
 
 
 def csvfile(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
-    """Give, for each key, the value in column `col` (1) of the first row that has the key in column `keycol` (0).
+    """Return, for each key, the value in column `col` (1) of the first row that has the key in column `keycol` (0).
 
     Columns count from 0. `file` (ansible.csv) has columns between `delimiter`s (TAB) and is in `encoding` (utf-8).
     Without such a row: `default`, or nothing. Options may stand in the term: `'key file=x.csv delimiter=,'`.
@@ -79,7 +79,7 @@ def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
 
 
 def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
-    """Give the values of keys in `section` (global) of an ini `file` (ansible.ini), `default` for those not there.
+    """Return the values of keys in `section` (global) of an ini `file` (ansible.ini), `default` for those not there.
 
     `type=properties` reads Java properties, which have no sections. `re` takes keys as regular expressions and gives
     all that match. `case_sensitive`, `allow_no_value` (keys without `=`), `interpolation` (`%(key)s`) and `encoding`

@@ -24,7 +24,7 @@ _STRINGS = (
 def template(
     terms: Any, call: LookupCall, /, *, template_vars: Any = None, trim_blocks: Any = True, **options: Any
 ) -> list[Any]:
-    """Give what template files, searched in `templates/`, render to; one that is a single expression gives its value.
+    """Return what template files, searched in `templates/`, render to; one that is a single expression gives its value.
 
     `template_vars` are more variables. `variable_start_string` and its kin set the marks, `trim_blocks` (true) takes
     off the newline after a block. `convert_data` and `jinja2_native` have no meaning any more.

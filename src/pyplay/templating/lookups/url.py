@@ -27,7 +27,7 @@ _KINDS = {
 
 
 def url(terms: Any, call: LookupCall, /, *, split_lines: Any = True, **options: Any) -> list[str]:
-    """Give the lines of what stands at URLs, or, with `split_lines=false`, each as one text.
+    """Return the lines of what stands at URLs, or, with `split_lines=false`, each as one text.
 
     How it is fetched: `validate_certs` (true), `ca_path`, `ciphers`, `use_proxy` (true), `username` and `password`,
     `force_basic_auth`, `use_netrc` (true), `headers`, `unredirected_headers`, `http_agent`, `force` (no caches),

@@ -18,7 +18,7 @@ _NOTHING = object()
 
 
 def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Give the names of the variables in which a regular expression is found."""
+    """Return the names of the variables in which a regular expression is found."""
     warn_unknown(unknown, "varnames", call)
     matching: list[str] = []
     for term in as_terms(terms):
@@ -33,7 +33,7 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
 
 
 def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown: Any) -> list[Any]:
-    """Give the values of variables by name; for those not defined `default`, if given, else an undefined value."""
+    """Return the values of variables by name; for those not defined `default`, if given, else an undefined value."""
     warn_unknown(unknown, "vars", call)
     values: list[Any] = []
     for term in as_terms(terms):
@@ -50,7 +50,7 @@ def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown
 
 
 def _from_hostvars(name: str, call: LookupCall) -> Any:
-    """Give the variable as the host has it: a task may see fewer than its host."""
+    """Return the variable as the host has it: a task may see fewer than its host."""
     host = call.variables.get("inventory_hostname")
     hosts = call.variables.get("hostvars")
     try:
@@ -70,7 +70,7 @@ def _default(name: str, value: Any, default: Any) -> Any:
 
 
 def inventory_hostnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
-    """Give the names of the hosts that patterns match, in the order of the inventory."""
+    """Return the names of the hosts that patterns match, in the order of the inventory."""
     warn_unknown(unknown, "inventory_hostnames", call)
     patterns = [text(term, "inventory_hostnames", "a pattern") for term in as_terms(terms)]
     return list(call.inventory_hostnames(",".join(patterns))) if patterns else []

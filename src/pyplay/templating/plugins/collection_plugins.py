@@ -35,7 +35,7 @@ class CollectionPlugins:
         self._warned: set[str] = set()
 
     def find(self, name: str) -> Function | None:
-        """Give the plugin of this full name, behind all redirects, None if there is none. Raises TemplateError."""
+        """Return the plugin of this full name, behind all redirects, None if there is none. Raises TemplateError."""
         parts = split_name(name)
         if parts is None:
             return None
@@ -50,7 +50,7 @@ class CollectionPlugins:
         return self._search(*parts)
 
     def find_short(self, name: str) -> Function | None:
-        """Give the plugin of a short name: from where it is known to be, or from the one collection that has it.
+        """Return the plugin of a short name: from where it is known to be, or from the one collection that has it.
 
         Raises TemplateError if several have it.
         """

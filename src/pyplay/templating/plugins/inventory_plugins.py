@@ -35,11 +35,11 @@ class PluginLoader(DataLoader):
         self._context = context
 
     def document(self, path: str) -> Any:
-        """Give what the YAML file at `path` holds."""
+        """Return what the YAML file at `path` holds."""
         return document(path, self._context)
 
     def load_from_file(self, file_name: str, cache: Any = None, unsafe: bool = False, *_: Any, **__: Any) -> Any:  # noqa: FBT001, FBT002
-        """Give what the YAML file at `file_name` holds."""
+        """Return what the YAML file at `file_name` holds."""
         del cache, unsafe
         return document(self.path_dwim(file_name), self._context)
 
@@ -83,7 +83,7 @@ class PluginParser:
 
 
 def _with_settings(definitions: Mapping[str, Any], settings: Settings) -> dict[str, Any]:
-    """Give `definitions` with the defaults that the settings of the inventory cache say."""
+    """Return `definitions` with the defaults that the settings of the inventory cache say."""
     merged = dict(definitions)
     for name in CACHE_OPTIONS & definitions.keys():
         if f"inventory_{name}" in settings.origins:
@@ -104,7 +104,7 @@ class InventoryPlugins:
         self._parsers: dict[str, PluginParser | None] = {}
 
     def find(self, name: str) -> PluginParser | None:
-        """Give the parser that goes by `name`, None if there is none. Raises AuthorError if it cannot be loaded."""
+        """Return the parser that goes by `name`, None if there is none. Raises AuthorError if it cannot be loaded."""
         if name not in self._parsers:
             self._parsers[name] = self._find(name)
         return self._parsers[name]

@@ -39,7 +39,7 @@ class _Elsewhere(Mapping[str, "Callable[..., Any]"]):
 def layered(
     own: Functions | None, ours: LateFunctions, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
-    """Give users' plugins before ours, looked up when asked for; `ansible.builtin.X` is always ours."""
+    """Return users' plugins before ours, looked up when asked for; `ansible.builtin.X` is always ours."""
     layers: list[Functions] = [ours.prefixed(BUILTIN_PREFIX), {} if own is None else own, ours]
     if elsewhere is not None:
         layers.append(_Elsewhere(elsewhere))
@@ -49,5 +49,5 @@ def layered(
 def all_lookups(
     own: Functions | None = None, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
-    """Give every lookup, users' `own` before ours; `elsewhere` finds those of short names that nothing else has."""
+    """Return every lookup, users' `own` before ours; `elsewhere` finds those of short names that nothing else has."""
     return layered(own, LOOKUPS, elsewhere)

@@ -25,7 +25,7 @@ def standard_environment(
     guard_lookups: Callable[[Functions], Functions] | None = None,
     **services: Any,
 ) -> TemplateEnvironment:
-    """Give the template environment of a run.
+    """Return the template environment of a run.
 
     `filters`, `tests` and `lookups` are users' own (see `user_plugins`), mappings that may grow while the run goes on;
     they go before those of pyplay, which go before Jinja's. `elsewhere` finds, by kind, functions of short names that

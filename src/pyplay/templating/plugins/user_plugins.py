@@ -72,7 +72,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         return name in self._loaded() or (isinstance(name, str) and "." in name and self.get(name) is not None)
 
     def find_short(self, name: str) -> Callable[..., Any] | None:
-        """Give the plugin that some collection has under this short name, None if none has. Raises TemplateError."""
+        """Return the plugin that some collection has under this short name, None if none has. Raises TemplateError."""
         with self._lock:
             return self.of_collections.find_short(name)
 
@@ -99,14 +99,14 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
                 self._functions.setdefault(str(each), function)
 
     def load_file(self, path: str, name: str) -> Mapping[str, Callable[..., Any]]:
-        """Give the plugins in the file at `path`, a module of this full name; a broken file has none."""
+        """Return the plugins in the file at `path`, a module of this full name; a broken file has none."""
         if self.kind == "lookup":
             stem = name.rpartition(".")[2]
             return {stem: self._late_lookup(name, path)}
         return self._offered(name, path)
 
     def _offered(self, name: str, path: str) -> Mapping[str, Callable[..., Any]]:
-        """Give the filters or tests of the file at `path`; a broken file has none and is warned about."""
+        """Return the filters or tests of the file at `path`; a broken file has none and is warned about."""
         try:
             module = self._world().load(path, name, name.rpartition(".")[0])
             cls: Any = getattr(module, f"{self.kind.title()}Module", None)
@@ -177,7 +177,7 @@ def _asked_name(module: str) -> str:
 
 
 def _line(error: BaseException, path: str) -> int:
-    """Give the line of `path` where `error` came up, 0 if it is not known."""
+    """Return the line of `path` where `error` came up, 0 if it is not known."""
     import traceback  # noqa: PLC0415  # only for plugins that are broken
 
     if isinstance(error, SyntaxError) and error.filename == path:
@@ -234,7 +234,7 @@ class UserPlugins:
 
     @property
     def ran(self) -> bool:
-        """Tell whether code of users or collections may have run in this process."""
+        """Whether code of users or collections may have run in this process."""
         return self._made is not None
 
     @property
@@ -243,7 +243,7 @@ class UserPlugins:
         return {table.kind: table.find_short for table in self._tables()}
 
     def inventory_plugin(self, name: str) -> PluginParser | None:
-        """Give the parser of the user's or a collection's inventory plugin of this name. Raises AuthorError."""
+        """Return the parser of the user's or a collection's inventory plugin of this name. Raises AuthorError."""
         if self._inventory is None:
             from pyplay.templating.plugins.inventory_plugins import InventoryPlugins  # noqa: PLC0415  # only where it is needed
 

@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def display_class(on_warning: Callable[[Diagnostic], None], verbosity: int = 0) -> type:
-    """Give the class that plugins make their `display` from: it tells `on_warning`.
+    """Return the class that plugins make their `display` from: it tells `on_warning`.
 
     Messages for -v and more become notes of severity warning only when the run is at least that verbose.
     """

@@ -104,7 +104,7 @@ class Importer:
             return self.module(full)
 
     def module(self, name: str) -> ModuleType:
-        """Give the module called `name`, `ansible.` or `ansible_collections.` first. Raises ImportError."""
+        """Return the module called `name`, `ansible.` or `ansible_collections.` first. Raises ImportError."""
         imported = self._modules.get(name)
         if imported is not None:
             return imported
@@ -165,7 +165,7 @@ class Importer:
         raise ModuleNotFoundError(f"{message}; there are {known}" if known else message, name=name)
 
     def _shipped_members(self, name: str) -> Callable[[str], Any] | None:
-        """Give what finds further members of a module of `ansible.module_utils` in what we ship to hosts."""
+        """Return what finds further members of a module of `ansible.module_utils` in what we ship to hosts."""
         stem = os.path.join(_SHIPPED, name.removeprefix(_UTILS).replace(".", os.sep))
         path = next((each for each in (f"{stem}.py", os.path.join(stem, "__init__.py")) if os.path.isfile(each)), None)
         if path is None or not name.startswith(_UTILS):
@@ -188,7 +188,7 @@ class Importer:
         return find
 
     def _file(self, name: str) -> str | None:
-        """Give the user's own file for a module, None if there is none."""
+        """Return the user's own file for a module, None if there is none."""
         for base in self._bases(name):
             for path in (f"{base}.py", os.path.join(base, "__init__.py")):
                 if os.path.isfile(path):

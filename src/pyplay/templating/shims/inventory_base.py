@@ -36,12 +36,12 @@ class PluginHost:
         self.vars = variables
 
     def get_vars(self) -> dict[str, Any]:
-        """Give the host's own variables and its names."""
+        """Return the host's own variables and its names."""
         short = self.name.split(".", maxsplit=1)[0]
         return {**self.vars, "inventory_hostname": self.name, "inventory_hostname_short": short}
 
     def get_name(self) -> str:
-        """Give the name."""
+        """Return the name."""
         return self.name
 
     def set_variable(self, key: str, value: Any) -> None:
@@ -49,7 +49,7 @@ class PluginHost:
         self.vars[str(key)] = value
 
     def __str__(self) -> str:
-        """Give the name."""
+        """Return the name."""
         return self.name
 
 
@@ -74,7 +74,7 @@ class EarlierVars(dict[str, Any]):
             self[key] = value
 
     def setdefault(self, key: str, default: Any = None) -> Any:
-        """Give a variable, set to `default` if there is none."""
+        """Return a variable, set to `default` if there is none."""
         if key not in self:
             self[key] = default
         return self[key]
@@ -119,7 +119,7 @@ class InventoryData:
         return {**self._context.inventory.groups, **self._fragment.groups}
 
     def add_group(self, group: str) -> str:
-        """Add a group; gives the name by which it goes."""
+        """Add a group; returns the name by which it goes."""
         name = self._context.inventory.group_name(str(group))
         self._fragment.group(name)
         return name
@@ -155,7 +155,7 @@ class InventoryData:
             raise AnsibleError(f"{entity} is no known host or group")
 
     def get_host(self, hostname: str) -> PluginHost | None:
-        """Give a host, None if there is none of that name."""
+        """Return a host, None if there is none of that name."""
         before = self._context.inventory.hosts.get(hostname)
         own = self._fragment.own_vars(hostname) if hostname in self._fragment.hosts else None
         if before is None:
@@ -163,7 +163,7 @@ class InventoryData:
         return PluginHost(hostname, EarlierVars({**before.vars, **(own or {})}, hostname, self._fragment))
 
     def get_groups_dict(self) -> dict[str, list[str]]:
-        """Give the names of hosts by group."""
+        """Return the names of hosts by group."""
         by_group = {name: list(hosts) for name, hosts in self._context.inventory.groups_map().items()}
         for name, part in self._fragment.groups.items():
             by_group[name] = list(dict.fromkeys([*by_group.get(name, ()), *part.hosts]))
@@ -188,13 +188,13 @@ class InventoryTemplar:
         self.available_variables: Mapping[str, Any] = dict(context.extra_vars)
 
     def template(self, variable: Any, *_: Any, **__: Any) -> Any:
-        """Give `variable` rendered."""
+        """Return `variable` rendered."""
         render = self._context.render
         return variable if render is None else render(variable, self.available_variables)
 
     @staticmethod
     def is_template(data: Any) -> bool:
-        """Tell whether `data` has template syntax."""
+        """Whether `data` has template syntax."""
         return isinstance(data, str) and ("{{" in data or "{%" in data)
 
 
@@ -222,11 +222,11 @@ class BaseInventoryPlugin(AnsiblePlugin):
         self.templar = InventoryTemplar(self._context)
 
     def verify_file(self, path: str) -> bool:
-        """Tell whether there is a file at `path`."""
+        """Whether there is a file at `path`."""
         return os.path.isfile(path) and os.access(path, os.R_OK)
 
     def _read_config_data(self, path: str) -> Any:
-        """Give the configuration in the file at `path`, and take its options. Raises AnsibleParserError."""
+        """Return the configuration in the file at `path`, and take its options. Raises AnsibleParserError."""
         data = self.loader.document(path)
         if not data:
             raise AnsibleParserError(f"{path} is empty")
@@ -257,7 +257,7 @@ class BaseInventoryPlugin(AnsiblePlugin):
                 self.inventory.set_variable(host, name, value)
 
     def _expand_hostpattern(self, hostpattern: str) -> tuple[list[str], int | None]:
-        """Give the hosts of `web[1:3]:22`, and the port."""
+        """Return the hosts of `web[1:3]:22`, and the port."""
         return expand_host(hostpattern)
 
 
@@ -292,7 +292,7 @@ class Cacheable:
         self._cached = None
 
     def _files(self) -> JsonCache | None:
-        """Give the files to keep answers in, None for none. Raises AnsibleError for jsonfile without a directory."""
+        """Return the files to keep answers in, None for none. Raises AnsibleError for jsonfile without a directory."""
         options: Any = getattr(self, "_options", None)
 
         def get(name: str) -> Any:
@@ -315,7 +315,7 @@ class Cacheable:
         return JsonCache(str(directory), timeout=get("cache_timeout") or 0, prefix=get("cache_prefix") or "")
 
     def get_cache_key(self, path: str) -> str:
-        """Give the key for a source."""
+        """Return the key for a source."""
         digest = hashlib.sha256(path.encode()).hexdigest()[:10]
         return f"{getattr(self, 'NAME', '')}_{digest}"
 
@@ -384,24 +384,24 @@ class Constructable:
 
 
 def detect_range(line: str | None = None) -> bool:
-    """Tell whether a name holds a range, `web[1:3]`."""
+    """Whether a name holds a range, `web[1:3]`."""
     return bool(line) and "[" in str(line) and ":" in str(line) and "]" in str(line)
 
 
 def parse_address(address: str, allow_ranges: bool = False) -> tuple[str, int | None]:  # noqa: FBT001, FBT002
-    """Give name and port of an address such as `host:22` or `[::1]:22`."""
+    """Return name and port of an address such as `host:22` or `[::1]:22`."""
     del allow_ranges
     return split_port(address)
 
 
 def to_safe_group_name(name: str, replacer: str = "_", force: bool = False, silent: bool = False) -> str:  # noqa: FBT001, FBT002
-    """Give a name with what a variable name may not have replaced."""
+    """Return a name with what a variable name may not have replaced."""
     del replacer, force, silent
     return safe_group_name(name)
 
 
 def contents() -> dict[str, Any]:
-    """Give what `ansible.plugins.inventory` holds."""
+    """Return what `ansible.plugins.inventory` holds."""
     return {
         "AnsibleError": AnsibleError,
         "AnsibleParserError": AnsibleParserError,

@@ -20,7 +20,7 @@ class KeptAnswers(MutableMapping[str, Any]):
         self._new: set[str] = set()
 
     def __getitem__(self, key: str) -> Any:
-        """Give the answer for `key`. Raises KeyError."""
+        """Return the answer for `key`. Raises KeyError."""
         if key not in self._values:
             cached = self._files.load(key) if self._files is not None else None
             if cached is None:

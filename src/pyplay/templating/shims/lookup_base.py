@@ -35,7 +35,7 @@ class DataLoader:
         self._basedir = call.templar.basedir if call else ""
 
     def get_basedir(self) -> str:
-        """Give the playbook's directory."""
+        """Return the playbook's directory."""
         return self._basedir or os.curdir
 
     def set_basedir(self, basedir: str) -> None:
@@ -43,16 +43,16 @@ class DataLoader:
         self._basedir = basedir
 
     def path_dwim(self, given: str) -> str:
-        """Give the absolute path of a name."""
+        """Return the absolute path of a name."""
         return os.path.abspath(os.path.join(self.get_basedir(), os.path.expanduser(str(given))))  # noqa: PTH111
 
     def path_dwim_relative(self, path: str, dirname: str, source: str, is_role: bool = False) -> str:  # noqa: FBT001, FBT002
-        """Give the path of `source`, searched in `dirname` below `path`, then in the playbook's directory."""
+        """Return the path of `source`, searched in `dirname` below `path`, then in the playbook's directory."""
         del is_role
         return find_file([path], self.get_basedir(), dirname, source) or self.path_dwim(source)
 
     def path_dwim_relative_stack(self, paths: list[str], dirname: str, source: str, is_role: bool = False) -> str:  # noqa: FBT001, FBT002
-        """Give the path of `source`, searched in `dirname` below each of `paths`. Raises AnsibleFileNotFound."""
+        """Return the path of `source`, searched in `dirname` below each of `paths`. Raises AnsibleFileNotFound."""
         del is_role
         path = find_file(paths, self.get_basedir(), dirname, source)
         if path is None:
@@ -60,27 +60,27 @@ class DataLoader:
         return path
 
     def path_exists(self, path: str) -> bool:
-        """Tell whether there is something at a path."""
+        """Whether there is something at a path."""
         return os.path.exists(self.path_dwim(path))
 
     def is_file(self, path: str) -> bool:
-        """Tell whether there is a file at a path."""
+        """Whether there is a file at a path."""
         return os.path.isfile(self.path_dwim(path))
 
     def is_directory(self, path: str) -> bool:
-        """Tell whether there is a directory at a path."""
+        """Whether there is a directory at a path."""
         return os.path.isdir(self.path_dwim(path))
 
     def list_directory(self, path: str) -> list[str]:
-        """Give the names in a directory."""
+        """Return the names in a directory."""
         return sorted(os.listdir(self.path_dwim(path)))  # noqa: PTH208
 
     def get_text_file_contents(self, file_name: str, encoding: str | None = None) -> str:
-        """Give the text of a file, decrypted if it is a vault file."""
+        """Return the text of a file, decrypted if it is a vault file."""
         return self._read(file_name).decode(encoding or "utf-8", "surrogateescape")
 
     def _get_file_contents(self, file_name: str) -> tuple[bytes, bool]:
-        """Give the bytes of a file, and whether they may be shown: the pair that plugins take apart."""
+        """Return the bytes of a file, and whether they may be shown: the pair that plugins take apart."""
         path = self.path_dwim(file_name)
         try:
             with open(path, "rb") as stream:
@@ -90,12 +90,12 @@ class DataLoader:
         return self._read(file_name), not sealed
 
     def load_from_file(self, file_name: str, cache: Any = None, unsafe: bool = False, *_: Any, **__: Any) -> Any:  # noqa: FBT001, FBT002
-        """Give the data of a YAML or JSON file."""
+        """Return the data of a YAML or JSON file."""
         del cache, unsafe
         return self.load(self.get_text_file_contents(file_name))
 
     def load(self, data: str, *_: Any, **__: Any) -> Any:
-        """Give the data of a YAML or JSON text. Raises AnsibleParserError."""
+        """Return the data of a YAML or JSON text. Raises AnsibleParserError."""
         from pyplay.templating.shims.errors import AnsibleParserError  # noqa: PLC0415
 
         try:
@@ -104,7 +104,7 @@ class DataLoader:
             raise AnsibleParserError(str(error)) from error
 
     def get_real_file(self, file_path: str, decrypt: bool = True) -> str:  # noqa: FBT001, FBT002
-        """Give the path of a file that may be read as it is. Raises AnsibleError for a vault file."""
+        """Return the path of a file that may be read as it is. Raises AnsibleError for a vault file."""
         path = self.path_dwim(file_path)
         _, shown = self._get_file_contents(path)
         if decrypt and not shown:
@@ -138,7 +138,7 @@ class PluginTemplar:
 
     @property
     def available_variables(self) -> Any:
-        """Give the variables set, an empty mapping if none were."""
+        """The variables set, an empty mapping if none were."""
         return self._variables if self._variables is not None else {}
 
     @available_variables.setter
@@ -169,7 +169,7 @@ class PluginTemplar:
             self._variables, self._templar = before
 
     def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **_: Any) -> PluginTemplar:
-        """Give a templar with other variables."""
+        """Return a templar with other variables."""
         copy = PluginTemplar(self._loader, self._variables, templar=self._base)
         if available_variables is not None:
             copy.available_variables = available_variables
@@ -189,13 +189,13 @@ class PluginTemplar:
     do_template = template
 
     def evaluate_expression(self, expression: str, **_: Any) -> Any:
-        """Give the value of an expression."""
+        """Return the value of an expression."""
         if self._templar is None:
             raise AnsibleError("this templar has no variables")
         return self._templar.evaluate(str(expression))
 
     def is_template(self, data: Any) -> bool:
-        """Tell whether a value holds a template."""
+        """Whether a value holds a template."""
         if isinstance(data, Trusted):
             return "{{" in data or "{%" in data
         if isinstance(data, dict):
@@ -223,15 +223,15 @@ class AnsiblePlugin:
                 self._display.deprecated(said)
 
     def get_option(self, option: str, hostvars: Any = None) -> Any:
-        """Give the value of an option. Raises KeyError if the plugin's documentation has none of that name."""
+        """Return the value of an option. Raises KeyError if the plugin's documentation has none of that name."""
         return self._table().get(option, hostvars)[0]
 
     def get_option_and_origin(self, option: str, hostvars: Any = None) -> tuple[Any, str]:
-        """Give the value of an option and where it came from."""
+        """Return the value of an option and where it came from."""
         return self._table().get(option, hostvars)
 
     def get_options(self, hostvars: Any = None) -> dict[str, Any]:
-        """Give all options."""
+        """Return all options."""
         return {name: self._table().get(name, hostvars)[0] for name in self._table().names()}
 
     def set_option(self, option: str, value: Any) -> None:
@@ -239,12 +239,12 @@ class AnsiblePlugin:
         self._table().direct[option] = value
 
     def has_option(self, option: str) -> bool:
-        """Tell whether there is an option of that name."""
+        """Whether there is an option of that name."""
         return option in self._table().names()
 
     @property
     def option_definitions(self) -> Any:
-        """Give what the documentation says of the options."""
+        """What the documentation says of the options."""
         return self._table().definitions
 
     def _table(self) -> PluginOptions:
@@ -266,11 +266,11 @@ class LookupBase(AnsiblePlugin):
         super().__init__()
 
     def run(self, terms: Any, variables: Any = None, **kwargs: Any) -> list[Any]:
-        """Give the results. Plugins define it."""
+        """Return the results. Plugins define it."""
         raise NotImplementedError(f"{type(self).__name__} has no run")
 
     def get_basedir(self, variables: Mapping[str, Any]) -> str:
-        """Give the directory that relative names start from: the role's, else the playbook's."""
+        """Return the directory that relative names start from: the role's, else the playbook's."""
         return str(variables.get("role_path") or (self._loader.get_basedir() if self._loader else os.curdir))
 
     def find_file_in_search_path(
@@ -280,7 +280,7 @@ class LookupBase(AnsiblePlugin):
         needle: Any,
         ignore_missing: Any = False,  # noqa: FBT002
     ) -> str | None:
-        """Give the path of a file, searched as tasks do. A missing one is warned about, unless `ignore_missing`."""
+        """Return the path of a file, searched as tasks do. A missing one is warned about, unless `ignore_missing`."""
         name = str(needle) if needle is None else os.fsdecode(needle)
         if self._call is not None:
             path = self._call.find_file(subdir, name)

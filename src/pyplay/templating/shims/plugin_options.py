@@ -24,7 +24,7 @@ def _list(value: Any) -> list[Any]:
 
 
 def unquoted(text: str) -> str:
-    """Give `text` without the quotes around it."""
+    """Return `text` without the quotes around it."""
     return text[1:-1] if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" else text
 
 
@@ -71,7 +71,7 @@ class PluginOptions:
         self._parsed: configparser.ConfigParser | None = None
 
     def names(self) -> Iterable[str]:
-        """Give the names of all options."""
+        """Return the names of all options."""
         return dict.fromkeys([*(name for name in self.definitions if not name.startswith("_")), *self.direct])
 
     def use(self, direct: Mapping[str, Any], variables: Any) -> None:
@@ -87,7 +87,7 @@ class PluginOptions:
                 raise AnsibleRequiredOptionError(f"the option {name} is required")
 
     def deprecations(self) -> Iterator[str]:
-        """Give what the documentation says of deprecated options that are set, wherever that was done."""
+        """Yield what the documentation says of deprecated options that are set, wherever that was done."""
         for name, definition in self.definitions.items():
             note: Any = definition.get("deprecated")
             if isinstance(note, dict) and self._found(name, definition, self.variables)[1] != "default":
@@ -101,7 +101,10 @@ class PluginOptions:
         return {aliases.get(name, name): value for name, value in direct.items()}
 
     def get(self, name: str, hostvars: Any = None) -> tuple[Any, str]:
-        """Give an option's value and where it came from. Raises KeyError if unknown, AnsibleError for wrong values."""
+        """Return an option's value and where it came from.
+
+        Raises KeyError if unknown, AnsibleError for wrong values.
+        """
         definition: Mapping[str, Any] | None = self.definitions.get(name)
         if definition is None:
             return self.direct[name], "Direct"
@@ -144,7 +147,7 @@ class PluginOptions:
 
 
 def read_ini(path: str | None) -> configparser.ConfigParser | None:
-    """Give the contents of the configuration file at `path`, None if it cannot be read."""
+    """Return the contents of the configuration file at `path`, None if it cannot be read."""
     parser = configparser.ConfigParser(interpolation=None)
     try:
         parser.read(path or (), "utf-8")

@@ -22,32 +22,32 @@ next = builtins.next  # noqa: A001  # the name that plugins import
 
 
 def iteritems(d: Any) -> Iterator[tuple[Any, Any]]:
-    """Give the items of a mapping."""
+    """Return the items of a mapping."""
     return iter(d.items())
 
 
 def iterkeys(d: Any) -> Iterator[Any]:
-    """Give the keys of a mapping."""
+    """Return the keys of a mapping."""
     return iter(d.keys())
 
 
 def itervalues(d: Any) -> Iterator[Any]:
-    """Give the values of a mapping."""
+    """Return the values of a mapping."""
     return iter(d.values())
 
 
 def u(text: str) -> str:
-    """Give text."""
+    """Return text."""
     return text
 
 
 def b(text: str) -> bytes:
-    """Give bytes."""
+    """Return bytes."""
     return text.encode("latin-1")
 
 
 def ensure_text(value: Any, encoding: str = "utf-8", errors: str = "strict") -> str:
-    """Give bytes or text as text."""
+    """Return bytes or text as text."""
     return value.decode(encoding, errors) if isinstance(value, bytes) else value
 
 
@@ -55,7 +55,7 @@ ensure_str = ensure_text
 
 
 def ensure_binary(value: Any, encoding: str = "utf-8", errors: str = "strict") -> bytes:
-    """Give bytes or text as bytes."""
+    """Return bytes or text as bytes."""
     return value.encode(encoding, errors) if isinstance(value, str) else value
 
 
@@ -70,7 +70,7 @@ def raise_from(value: BaseException, cause: BaseException | None) -> None:
 
 
 def add_metaclass(metaclass: type) -> Callable[[type], type]:
-    """Give a class decorator that applies a metaclass."""
+    """Return a class decorator that applies a metaclass."""
 
     def decorate(cls: type) -> type:
         body = {key: value for key, value in vars(cls).items() if key not in {"__dict__", "__weakref__"}}
@@ -80,17 +80,17 @@ def add_metaclass(metaclass: type) -> Callable[[type], type]:
 
 
 def with_metaclass(metaclass: type, *bases: type) -> type:
-    """Give a base class with a metaclass."""
+    """Return a base class with a metaclass."""
     return metaclass("temporary_class", bases or (object,), {})
 
 
 def python_2_unicode_compatible(cls: type) -> type:
-    """Give the class."""
+    """Return the class."""
     return cls
 
 
 def moves() -> dict[str, Any]:
-    """Give the contents of `six.moves`."""
+    """Return the contents of `six.moves`."""
     import configparser  # noqa: PLC0415
     import http.client  # noqa: PLC0415
     import http.cookiejar  # noqa: PLC0415
@@ -107,5 +107,5 @@ def moves() -> dict[str, Any]:
 
 
 def is_iterable(value: object) -> bool:
-    """Tell whether a value has items."""
+    """Whether a value has items."""
     return isinstance(value, Iterable)

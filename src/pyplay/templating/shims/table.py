@@ -44,7 +44,7 @@ class FilterModule:
     """All filters of ours, as the filter plugins of core offer them."""
 
     def filters(self) -> dict[str, Any]:
-        """Give the filters by name."""
+        """Return the filters by name."""
         return dict(FILTERS)
 
 
@@ -54,7 +54,7 @@ class TestModule:
     __test__ = False
 
     def tests(self) -> dict[str, Any]:
-        """Give the tests by name."""
+        """Return the tests by name."""
         return dict(TESTS)
 
 
@@ -109,7 +109,7 @@ def contents_table(
     config: PluginConfig | None = None,
     finder: loaders.Finder | None = None,
 ) -> dict[str, Contents]:
-    """Give, by name of module, the functions that make its contents."""
+    """Return, by name of module, the functions that make its contents."""
     Display = display_class(on_warning or (lambda _: None), verbosity)  # noqa: N806  # a class
 
     def just(**contents: Any) -> Contents:

@@ -17,7 +17,7 @@ def _errors(errors: str | None) -> str:
 
 
 def to_bytes(obj: Any, encoding: str = "utf-8", errors: str | None = None, nonstring: str = "simplerepr") -> Any:
-    """Give text as bytes. `nonstring`: what else becomes of other values: simplerepr, passthru, empty or strict."""
+    """Return text as bytes. `nonstring`: what else becomes of other values: simplerepr, passthru, empty or strict."""
     if isinstance(obj, bytes):
         return obj
     if isinstance(obj, str):
@@ -27,7 +27,7 @@ def to_bytes(obj: Any, encoding: str = "utf-8", errors: str | None = None, nonst
 
 
 def to_text(obj: Any, encoding: str = "utf-8", errors: str | None = None, nonstring: str = "simplerepr") -> Any:
-    """Give bytes as text. `nonstring`: what becomes of other values: simplerepr, passthru, empty or strict."""
+    """Return bytes as text. `nonstring`: what becomes of other values: simplerepr, passthru, empty or strict."""
     if isinstance(obj, str):
         return obj
     if isinstance(obj, (bytes, bytearray)):
@@ -49,12 +49,12 @@ def _nonstring(obj: Any, nonstring: str) -> Any:
 
 
 def jsonify(data: Any, **options: Any) -> str:
-    """Give a value as JSON."""
+    """Return a value as JSON."""
     return to_json(data, **{name: value for name, value in options.items() if name in {"indent", "sort_keys"}})
 
 
 def container_to_text(d: Any, encoding: str = "utf-8", errors: str = "surrogate_or_strict") -> Any:
-    """Give a value with all bytes in it as text."""
+    """Return a value with all bytes in it as text."""
     if isinstance(d, bytes):
         return to_text(d, encoding, errors)
     if isinstance(d, Mapping):
@@ -65,7 +65,7 @@ def container_to_text(d: Any, encoding: str = "utf-8", errors: str = "surrogate_
 
 
 def container_to_bytes(d: Any, encoding: str = "utf-8", errors: str = "surrogate_or_strict") -> Any:
-    """Give a value with all text in it as bytes."""
+    """Return a value with all text in it as bytes."""
     if isinstance(d, str):
         return to_bytes(d, encoding, errors)
     if isinstance(d, Mapping):
@@ -76,5 +76,5 @@ def container_to_bytes(d: Any, encoding: str = "utf-8", errors: str = "surrogate
 
 
 def json_loads(text: str) -> Any:
-    """Give the data of a JSON text."""
+    """Return the data of a JSON text."""
     return json.loads(text)

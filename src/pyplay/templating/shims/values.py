@@ -38,17 +38,17 @@ def boolean(value: Any, strict: bool = True) -> bool:  # noqa: FBT001, FBT002  #
 
 
 def is_string(seq: object) -> bool:
-    """Tell whether a value is text or bytes."""
+    """Whether a value is text or bytes."""
     return isinstance(seq, (str, bytes))
 
 
 def is_iterable(seq: object, include_strings: bool = False) -> bool:  # noqa: FBT001, FBT002
-    """Tell whether a value has items; text only if `include_strings`."""
+    """Whether a value has items; text only if `include_strings`."""
     return isinstance(seq, Iterable) and (include_strings or not isinstance(seq, (str, bytes)))
 
 
 def is_sequence(seq: object, include_strings: bool = False) -> bool:  # noqa: FBT001, FBT002
-    """Tell whether a value is a list or tuple; text only if `include_strings`."""
+    """Whether a value is a list or tuple; text only if `include_strings`."""
     return isinstance(seq, Sequence) and (include_strings or not isinstance(seq, (str, bytes)))
 
 
@@ -67,37 +67,37 @@ class ImmutableDict(dict[Any, Any]):
         return hash(frozenset(self.items()))
 
     def union(self, overriding: Mapping[Any, Any]) -> ImmutableDict:
-        """Give this overlaid with another mapping."""
+        """Return this overlaid with another mapping."""
         return ImmutableDict({**self, **overriding})
 
     def difference(self, subtractive: Iterable[Any]) -> ImmutableDict:
-        """Give this without some keys."""
+        """Return this without some keys."""
         gone = frozenset(subtractive)
         return ImmutableDict({key: value for key, value in self.items() if key not in gone})
 
 
 def merge_hash(x: Any, y: Any, recursive: bool = True, list_merge: str = "replace") -> dict[str, Any]:  # noqa: FBT001, FBT002
-    """Give one mapping overlaid with another."""
+    """Return one mapping overlaid with another."""
     return merge(x, y, recursive=recursive, list_merge=list_merge)
 
 
 def combine_vars(a: Any, b: Any, merge: bool | None = None) -> dict[str, Any]:  # noqa: FBT001
-    """Give variables overlaid with others."""
+    """Return variables overlaid with others."""
     return merge_hash(a, b, recursive=bool(merge))
 
 
 def isidentifier(ident: object) -> bool:
-    """Tell whether a text may name a variable."""
+    """Whether a text may name a variable."""
     return isinstance(ident, str) and ident.isascii() and ident.isidentifier() and not keyword.iskeyword(ident)
 
 
 def dict_merge(base: Mapping[str, Any], other: Mapping[str, Any]) -> dict[str, Any]:
-    """Give one mapping overlaid with another, mappings inside too."""
+    """Return one mapping overlaid with another, mappings inside too."""
     return merge(base, other, recursive=True)
 
 
 def recursive_diff(dict1: Mapping[Any, Any], dict2: Mapping[Any, Any]) -> tuple[dict[Any, Any], dict[Any, Any]] | None:
-    """Give what is only in each of two mappings, or differs; None if they are equal."""
+    """Return what is only in each of two mappings, or differs; None if they are equal."""
     left = {key: value for key, value in dict1.items() if key not in dict2}
     right = {key: value for key, value in dict2.items() if key not in dict1}
     for key in dict1.keys() & dict2.keys():
@@ -112,12 +112,12 @@ def recursive_diff(dict1: Mapping[Any, Any], dict2: Mapping[Any, Any]) -> tuple[
 
 
 def secure_hash_s(data: Any, hash_func: Any = hashlib.sha1) -> str:
-    """Give the digest of a text."""
+    """Return the digest of a text."""
     return hash_func(data.encode("utf-8", "surrogateescape") if isinstance(data, str) else data).hexdigest()
 
 
 def secure_hash(filename: Any, hash_func: Any = hashlib.sha1) -> str | None:
-    """Give the digest of a file, None if there is none."""
+    """Return the digest of a file, None if there is none."""
     if not os.path.isfile(filename):  # noqa: PTH113
         return None
     with open(filename, "rb") as stream:  # noqa: PTH123
@@ -125,17 +125,17 @@ def secure_hash(filename: Any, hash_func: Any = hashlib.sha1) -> str | None:
 
 
 def md5s(data: Any) -> str:
-    """Give the MD5 digest of a text."""
+    """Return the MD5 digest of a text."""
     return secure_hash_s(data, hashlib.md5)
 
 
 def md5(filename: Any) -> str | None:
-    """Give the MD5 digest of a file."""
+    """Return the MD5 digest of a file."""
     return secure_hash(filename, hashlib.md5)
 
 
 def unfrackpath(path: Any, follow: bool = True, basedir: Any = None) -> str:  # noqa: FBT001, FBT002
-    """Give a path absolute, with ~ and variables replaced, links followed."""
+    """Return a path absolute, with ~ and variables replaced, links followed."""
     text = os.path.expanduser(os.path.expandvars(os.fsdecode(path)))  # noqa: PTH111
     if not os.path.isabs(text):  # noqa: PTH117
         text = os.path.join(str(basedir or os.getcwd()), text)  # noqa: PTH109, PTH118
@@ -148,7 +148,7 @@ def makedirs_safe(path: Any, mode: int | None = None) -> None:
 
 
 def get_bin_path(arg: str, opt_dirs: Sequence[str] | None = None, required: Any = None) -> str:
-    """Give the path of a program. Raises ValueError if there is none."""
+    """Return the path of a program. Raises ValueError if there is none."""
     del required
     path = os.pathsep.join([*(opt_dirs or ()), os.environ.get("PATH", ""), "/sbin", "/usr/sbin", "/usr/local/sbin"])
     program = shutil.which(arg, path=path)
@@ -158,7 +158,7 @@ def get_bin_path(arg: str, opt_dirs: Sequence[str] | None = None, required: Any 
 
 
 def missing_required_lib(library: str, reason: str | None = None, url: str | None = None) -> str:
-    """Give what to say when a Python library is missing."""
+    """Return what to say when a Python library is missing."""
     why = f" {reason}" if reason else ""
     where = f" See {url}." if url else ""
     return f"the Python library {library} is missing on the controller; it is needed{why}.{where}"
@@ -201,12 +201,12 @@ def trust_as_template(value: Any) -> Any:
 
 
 def is_trusted_as_template(value: Any) -> bool:
-    """Tell whether a text may be a template."""
+    """Whether a text may be a template."""
     return isinstance(value, Trusted)
 
 
 def wrap_var(value: Any) -> Any:
-    """Give a value whose texts are no templates."""
+    """Return a value whose texts are no templates."""
     if isinstance(value, str):
         return str(value)
     if isinstance(value, MutableMapping):
@@ -217,13 +217,13 @@ def wrap_var(value: Any) -> Any:
 
 
 def listify_lookup_plugin_terms(terms: Any, templar: Any = None, *_: Any, **__: Any) -> list[Any]:
-    """Give terms rendered, as a list."""
+    """Return terms rendered, as a list."""
     value = templar.template(terms) if templar is not None else terms
     return list(value) if isinstance(value, (list, tuple)) else [value]  # type: ignore[arg-type]
 
 
 def run_cmd(cmd: str | Sequence[str], live: bool = False, readsize: int = 10) -> tuple[int, bytes, bytes]:  # noqa: FBT001, FBT002
-    """Run a command here; gives its status, output and errors."""
+    """Run a command here; returns its status, output and errors."""
     del live, readsize
     done = subprocess.run(shlex.split(cmd) if isinstance(cmd, str) else list(cmd), capture_output=True, check=False)
     return done.returncode, done.stdout, done.stderr

@@ -25,42 +25,42 @@ def _path_or_number(value: Any) -> str | int:
 
 @reads_disk
 def exists(value: Any) -> bool:
-    """Tell whether a path leads to something; a link to nothing does not."""
+    """Whether a path leads to something; a link to nothing does not."""
     return os.path.exists(_path_or_number(value))
 
 
 @reads_disk
 def link_exists(value: Any) -> bool:
-    """Tell whether there is something at a path, be it a link to nothing."""
+    """Whether there is something at a path, be it a link to nothing."""
     return os.path.lexists(_path(value))
 
 
 @reads_disk
 def is_file(value: Any) -> bool:
-    """Tell whether a path leads to a regular file."""
+    """Whether a path leads to a regular file."""
     return os.path.isfile(_path_or_number(value))
 
 
 @reads_disk
 def is_directory(value: Any) -> bool:
-    """Tell whether a path leads to a directory."""
+    """Whether a path leads to a directory."""
     return os.path.isdir(_path_or_number(value))
 
 
 @reads_disk
 def is_link(value: Any) -> bool:
-    """Tell whether a path is a symbolic link."""
+    """Whether a path is a symbolic link."""
     return os.path.islink(_path(value))
 
 
 @reads_disk
 def is_mount(value: Any) -> bool:
-    """Tell whether a path is a mount point."""
+    """Whether a path is a mount point."""
     return os.path.ismount(_path(value))
 
 
 def is_absolute(value: Any) -> bool:
-    """Tell whether a path is absolute; the disk is not looked at."""
+    """Whether a path is absolute; the disk is not looked at."""
     if not isinstance(value, (str, os.PathLike)):
         raise FilterError(f"needs a path, not {type_name(value)}: {shown(value)}")
     return os.path.isabs(_path(value))
@@ -68,7 +68,7 @@ def is_absolute(value: Any) -> bool:
 
 @reads_disk
 def same_file(value: Any, other: Any) -> bool:
-    """Tell whether two paths lead to the same file or directory."""
+    """Whether two paths lead to the same file or directory."""
     try:
         return os.path.samefile(_path(value), _path(other))
     except OSError as error:

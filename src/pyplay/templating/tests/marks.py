@@ -26,7 +26,7 @@ KINDS: dict[str, tuple[type, ...]] = {
 
 @lazy
 def tagged_with(value: Any, name: str) -> bool:
-    """Tell whether a value is marked: TrustedAsTemplate (a user's text), Origin (its place is known), VaultedValue."""
+    """Whether a value is marked: TrustedAsTemplate (a user's text), Origin (its place is known), VaultedValue."""
     if isinstance(value, Undefined):
         raise_undefined(value)
     kinds = KINDS.get(str(name))
@@ -37,5 +37,5 @@ def tagged_with(value: Any, name: str) -> bool:
 
 @lazy
 def tagged(value: Any) -> bool:
-    """Tell whether a value has any mark."""
+    """Whether a value has any mark."""
     return any(tagged_with(value, name) for name in KINDS)

@@ -11,12 +11,12 @@ from pyplay.templating.filters.plain import as_list, freeze, type_name
 
 
 def subset(value: Any, other: Any) -> bool:
-    """Tell whether every item of a list is in the other one."""
+    """Whether every item of a list is in the other one."""
     return _as_set(value) <= _as_set(other)
 
 
 def superset(value: Any, other: Any) -> bool:
-    """Tell whether a list has every item of the other one."""
+    """Whether a list has every item of the other one."""
     return _as_set(value) >= _as_set(other)
 
 
@@ -25,7 +25,7 @@ def _as_set(value: Any) -> set[Any]:
 
 
 def contains(value: Any, item: Any) -> bool:
-    """Tell whether a list, mapping or text has `item`: for use with select and reject."""
+    """Whether a list, mapping or text has `item`: for use with select and reject."""
     if not hasattr(value, "__contains__"):
         raise FilterError(f"needs a list, mapping or text, not {type_name(value)}")
     try:
@@ -35,12 +35,12 @@ def contains(value: Any, item: Any) -> bool:
 
 
 def all_true(value: Any) -> bool:
-    """Tell whether all items of a list are true; of an empty one they are."""
+    """Whether all items of a list are true; of an empty one they are."""
     return all(_items(value))
 
 
 def any_true(value: Any) -> bool:
-    """Tell whether any item of a list is true."""
+    """Whether any item of a list is true."""
     return any(_items(value))
 
 
@@ -51,5 +51,5 @@ def _items(value: Any) -> Iterable[Any]:
 
 
 def is_nan(value: Any) -> bool:
-    """Tell whether a value is the number that is no number."""
+    """Whether a value is the number that is no number."""
     return isinstance(value, float) and math.isnan(value)

@@ -9,12 +9,12 @@ from pyplay.templating.filters.regex import compile_pattern
 
 
 def match(value: Any, pattern: Any = "", ignorecase: Any = False, multiline: Any = False) -> bool:  # noqa: FBT002
-    """Tell whether a text starts with what `pattern` matches."""
+    """Whether a text starts with what `pattern` matches."""
     return regex(value, pattern, ignorecase, multiline, "match")
 
 
 def search(value: Any, pattern: Any = "", ignorecase: Any = False, multiline: Any = False) -> bool:  # noqa: FBT002
-    """Tell whether `pattern` matches anywhere in a text."""
+    """Whether `pattern` matches anywhere in a text."""
     return regex(value, pattern, ignorecase, multiline, "search")
 
 
@@ -25,7 +25,7 @@ def regex(
     multiline: Any = False,  # noqa: FBT002
     match_type: str = "search",
 ) -> bool:
-    """Tell whether `pattern` matches a text: somewhere (search), at its start (match), or all of it (fullmatch)."""
+    """Whether `pattern` matches a text: somewhere (search), at its start (match), or all of it (fullmatch)."""
     if match_type not in ("search", "match", "fullmatch"):
         raise FilterError(f"unknown match_type {match_type!r}", help="search, match or fullmatch")
     compiled = compile_pattern(pattern, ignorecase=ignorecase, multiline=multiline)

@@ -20,17 +20,17 @@ def _result(value: Any) -> Mapping[str, Any]:
 
 
 def failed(result: Any) -> bool:
-    """Tell whether the task failed."""
+    """Whether the task failed."""
     return bool(_result(result).get("failed", False))
 
 
 def succeeded(result: Any) -> bool:
-    """Tell whether the task did not fail; a skipped one did not."""
+    """Whether the task did not fail; a skipped one did not."""
     return not failed(result)
 
 
 def changed(result: Any) -> bool:
-    """Tell whether the task, or any item of its loop, changed something."""
+    """Whether the task, or any item of its loop, changed something."""
     values = _result(result)
     if "changed" in values:
         return bool(values["changed"])
@@ -41,30 +41,30 @@ def changed(result: Any) -> bool:
 
 
 def skipped(result: Any) -> bool:
-    """Tell whether the task was skipped."""
+    """Whether the task was skipped."""
     return bool(_result(result).get("skipped", False))
 
 
 def unreachable(result: Any) -> bool:
-    """Tell whether the host could not be reached."""
+    """Whether the host could not be reached."""
     return bool(_result(result).get("unreachable", False))
 
 
 def reachable(result: Any) -> bool:
-    """Tell whether the host could be reached."""
+    """Whether the host could be reached."""
     return not unreachable(result)
 
 
 def timedout(result: Any) -> bool:
-    """Tell whether the task ended because its time was over."""
+    """Whether the task ended because its time was over."""
     return bool(_result(result).get("timedout", False))
 
 
 def started(result: Any) -> bool:
-    """Tell whether an async task was started; one that is not async was."""
+    """Whether an async task was started; one that is not async was."""
     return bool(_result(result).get("started", True))
 
 
 def finished(result: Any) -> bool:
-    """Tell whether an async task has finished; one that is not async has."""
+    """Whether an async task has finished; one that is not async has."""
     return bool(_result(result).get("finished", True))

@@ -31,16 +31,16 @@ def _split(value: Any, schemes: Any) -> SplitResult | None:
 
 
 def uri(value: Any, schemes: Sequence[str] | None = None) -> bool:
-    """Tell whether a text can be a URI, absolute or relative; with `schemes`, one of these schemes."""
+    """Whether a text can be a URI, absolute or relative; with `schemes`, one of these schemes."""
     return _split(value, schemes) is not None
 
 
 def url(value: Any, schemes: Sequence[str] | None = None) -> bool:
-    """Tell whether a text is a URL: scheme and host, or a `file:` path; with `schemes`, one of these schemes."""
+    """Whether a text is a URL: scheme and host, or a `file:` path; with `schemes`, one of these schemes."""
     parts = _split(value, schemes)
     return bool(parts and parts.scheme and (parts.netloc or (parts.scheme == "file" and parts.path)))
 
 
 def urn(value: Any) -> bool:
-    """Tell whether a text is a URN, `urn:namespace:name`."""
+    """Whether a text is a URN, `urn:namespace:name`."""
     return _split(value, ["urn"]) is not None

@@ -13,7 +13,7 @@ from pyplay.templating.sealed import Opened, Sealed
 
 @lazy
 def vault_encrypted(value: Any) -> bool:
-    """Tell whether a value stands encrypted (`!vault`) in the file that it comes from."""
+    """Whether a value stands encrypted (`!vault`) in the file that it comes from."""
     from jinja2 import Undefined  # noqa: PLC0415
 
     if isinstance(value, Undefined):
@@ -23,7 +23,7 @@ def vault_encrypted(value: Any) -> bool:
 
 @reads_disk
 def vaulted_file(value: Any) -> bool:
-    """Tell whether a file of the controller is encrypted as a whole."""
+    """Whether a file of the controller is encrypted as a whole."""
     try:
         with open(str(value), "rb") as stream:  # noqa: PTH123
             return stream.read(len(HEADER)) == HEADER.encode()

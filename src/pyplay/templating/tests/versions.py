@@ -27,7 +27,7 @@ OPERATORS: Mapping[str, Callable[[Any, Any], bool]] = {
 def version(
     value: Any, version: Any, operator: str = "eq", strict: Any = None, version_type: str | None = None
 ) -> bool:
-    """Tell whether a version stands in the relation `operator` (==, <, ge, …) to `version`.
+    """Whether a version stands in the relation `operator` (==, <, ge, …) to `version`.
 
     `version_type`: loose (the default: numbers and words, compared one by one), strict (1.2.3a4), semver (or semantic;
     semver.org), pep440 (Python's). `strict` is the older word for version_type='strict'.
@@ -56,7 +56,7 @@ _LOOSE_PART = re.compile(r"\d+|[a-z]+|[^\da-z.]+")
 
 
 def parse_loose(text: str) -> list[int | str]:
-    """Give the numbers and words of a version, to be compared one by one."""
+    """Return the numbers and words of a version, to be compared one by one."""
     return [int(part) if part.isdigit() else part for part in _LOOSE_PART.findall(text)]
 
 
@@ -64,7 +64,7 @@ _STRICT = late_pattern(r"(\d+)\.(\d+)(?:\.(\d+))?(?:([ab])(\d+))?", re.ASCII)
 
 
 def parse_strict(text: str) -> tuple[Any, ...]:
-    """Give `1.2`, `1.2.3` or `1.2.3a4` in comparable form; a release is newer than its a and b versions."""
+    """Return `1.2`, `1.2.3` or `1.2.3a4` in comparable form; a release is newer than its a and b versions."""
     match = _STRICT.fullmatch(text)
     if match is None:
         raise FilterError(
@@ -83,7 +83,7 @@ _SEMVER = late_pattern(
 
 
 def parse_semver(text: str) -> tuple[Any, ...]:
-    """Give a semantic version in comparable form; build data does not count. Source: semver.org 2.0.0, §9 to §11."""
+    """Return a semantic version in comparable form; build data does not count. Source: semver.org 2.0.0, §9 to §11."""
     match = _SEMVER.fullmatch(text)
     if match is None:
         raise FilterError(f"{shown(text)} is no semantic version", help="it looks like 1.2.3 or 1.2.3-rc.1")
@@ -126,7 +126,7 @@ _FIRST, _LAST = _Extreme(-1), _Extreme(1)
 
 
 def parse_pep440(text: str) -> tuple[Any, ...]:
-    """Give a Python version in comparable form. Source: PEP 440, "Summary of permitted suffixes"."""
+    """Return a Python version in comparable form. Source: PEP 440, "Summary of permitted suffixes"."""
     match = _PEP440.fullmatch(text.strip().lower())
     if match is None:
         raise FilterError(

@@ -16,7 +16,7 @@ _SHARED_BY_LOOP = ("ansible_loop_var", "ansible_index_var", "ansible_loop")
 
 
 def skipped(false_condition: Any) -> dict[str, Any]:
-    """Give the result of a task (or item) whose `when` did not hold."""
+    """Return the result of a task (or item) whose `when` did not hold."""
     shown = str(false_condition) if isinstance(false_condition, str) else false_condition
     return {
         "changed": False,
@@ -28,12 +28,12 @@ def skipped(false_condition: Any) -> dict[str, Any]:
 
 
 def failure(msg: str, **more: Any) -> dict[str, Any]:
-    """Give the result of a task that failed before or outside its module."""
+    """Return the result of a task that failed before or outside its module."""
     return {"failed": True, "changed": False, "msg": msg, "exception": NO_TRACEBACK, **more}
 
 
 def unreachable(msg: str) -> dict[str, Any]:
-    """Give the result of a task whose host could not be reached."""
+    """Return the result of a task whose host could not be reached."""
     return {"unreachable": True, "failed": False, "changed": False, "msg": msg, "exception": NO_TRACEBACK}
 
 
@@ -77,12 +77,12 @@ def judge_wrongly(result: dict[str, Any], keyword: str, problem: str) -> None:
 
 
 def public(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Give the part of a result that `register` stores: without the keys for the reporter."""
+    """Return the part of a result that `register` stores: without the keys for the reporter."""
     return {key: value for key, value in result.items() if not key.startswith("_ansible_")}
 
 
 def empty_loop() -> dict[str, Any]:
-    """Give the result of a loop without items."""
+    """Return the result of a loop without items."""
     reason = "No items in the list"
     return {
         "changed": False,
@@ -95,7 +95,7 @@ def empty_loop() -> dict[str, Any]:
 
 
 def combined(results: Sequence[dict[str, Any]]) -> dict[str, Any]:
-    """Give the result of a whole loop from those of its items, in order."""
+    """Return the result of a whole loop from those of its items, in order."""
     whole: dict[str, Any] = {
         "results": [public(result) for result in results],
         "changed": any(result.get("changed") for result in results),

@@ -28,7 +28,7 @@ class Terminal(Protocol):
 
     @property
     def interactive(self) -> bool:
-        """Tell whether somebody can answer."""
+        """Whether somebody can answer."""
         ...
 
     def show(self, text: str) -> None:
@@ -63,7 +63,7 @@ class ControllerTerminal:
 
     @property
     def interactive(self) -> bool:
-        """Tell whether standard input is a terminal of which this process is in the foreground."""
+        """Whether standard input is a terminal of which this process is in the foreground."""
         try:
             return os.isatty(0) and os.tcgetpgrp(0) == os.getpgrp()
         except OSError:
@@ -131,7 +131,7 @@ def _question(text: str) -> str:
 
 
 def _key(end: float | None) -> str | None:
-    """Give the next character typed, None when `end` (monotonic) has passed or the input has ended."""
+    """Return the next character typed, None when `end` (monotonic) has passed or the input has ended."""
     left = None if end is None else max(0.0, end - time.monotonic())
     ready, _, _ = select.select([0], [], [], left)
     if not ready:

@@ -23,7 +23,7 @@ KEYWORD = "Error processing keyword '{}':"
 
 
 def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
-    """Give a keyword's value rendered. Raises AuthorError, its message led by the keyword."""
+    """Return a keyword's value rendered. Raises AuthorError, its message led by the keyword."""
     try:
         return templar.resolve(raw)
     except AuthorError as error:
@@ -52,7 +52,7 @@ def number(value: Any, keyword: str, origin: Origin | None = None) -> float:
 
 
 def author_failure(error: AuthorError) -> dict[str, Any]:
-    """Give the result of a task whose author's fault came up on a host; `_ansible_origin` is where it stands."""
+    """Return the result of a task whose author's fault came up on a host; `_ansible_origin` is where it stands."""
     origins = [d.origin.shown for d in error.diagnostics if d.origin is not None and d.origin.shown]
     place = {"_ansible_origin": origins[0]} if origins else {}
     told = "; ".join(explain_diagnostic(_without_told_once(d)) for d in error.diagnostics)
@@ -64,12 +64,12 @@ def _without_told_once(diagnostic: Diagnostic) -> Diagnostic:
 
 
 def explain(error: AuthorError) -> str:
-    """Give an author's fault as one line: what is wrong, where, and the mend where one is known."""
+    """Return an author's fault as one line: what is wrong, where, and the mend where one is known."""
     return "; ".join(explain_diagnostic(d) for d in error.diagnostics)
 
 
 def explain_diagnostic(diagnostic: Diagnostic) -> str:
-    """Give `message (file:line:column); help` of one diagnostic."""
+    """Return `message (file:line:column); help` of one diagnostic."""
     text = diagnostic.message
     if diagnostic.origin is not None and diagnostic.origin.shown:
         text += f" ({diagnostic.origin})"

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def may_become_unknowingly(task: Task, options: RunOptions, settings: Settings) -> bool:
-    """Tell whether keyword, option or setting name a become method that is perhaps none. Costs next to nothing."""
+    """Whether keyword, option or setting name a become method that is perhaps none. Costs next to nothing."""
     named = first(task.become_method, options.become_method, settings.become_method)
     return named is not None and _bare_method(str(named)) not in BECOME_METHODS
 
@@ -29,7 +29,7 @@ def _bare_method(name: str) -> str:
 
 
 def read_become(words: OptionWords, kind: str) -> BecomeOptions | None:
-    """Give as whom to run over a connection of this kind, None for the user that logged in."""
+    """Return as whom to run over a connection of this kind, None for the user that logged in."""
     read, task, options, settings = words.variable, words.task, words.options, words.settings
     wanted = first(read("ansible_become"), words.keyword(task.become), options.become or None, settings.become)
     if not truth(wanted, "become"):
@@ -74,13 +74,13 @@ def _prompts(words: OptionWords, method: str) -> tuple[str, ...]:
 
 
 def _timeout(words: OptionWords, kind: str) -> float | None:
-    """Give how long becoming may take on the controller; as core, what is less than a second counts for nothing."""
+    """Return how long becoming may take on the controller; as core, what is less than a second counts for nothing."""
     value = words.variable("ansible_local_become_success_timeout") if kind == "local" else None
     seconds = 0.0 if value is None else number(value, "ansible_local_become_success_timeout")
     return seconds if seconds >= 1 else None
 
 
 def _of_method(words: OptionWords, method: str, name: str) -> Any:
-    """Give the setting `name` of a become method: its own (those of sudo and su), else that of all methods."""
+    """Return the setting `name` of a become method: its own (those of sudo and su), else that of all methods."""
     own = getattr(words.settings, f"{method}_{name}", None) if method in ("sudo", "su") else None
     return own or getattr(words.settings, f"become_{name}")

@@ -91,7 +91,7 @@ class OptionReader:
         self.reads_more = False  # variables beside those of `option_words.NAMES` were read, or might be
 
     def destination(self) -> Destination:
-        """Give where the task runs.
+        """Return where the task runs.
 
         Raises OptionsError for what cannot be honoured, BecomeError for an unknown method, and what rendering raises.
         """
@@ -111,13 +111,13 @@ class OptionReader:
         )
 
     def _is_login_user(self, connection: ConnectionOptions, become: BecomeOptions) -> bool:
-        """Tell whether there is nobody to become. Source: the setting BECOME_ALLOW_SAME_USER, off by default."""
+        """Whether there is nobody to become. Source: the setting BECOME_ALLOW_SAME_USER, off by default."""
         if self._settings.become_allow_same_user:
             return False
         return login_user(connection) == become.user
 
     def connection(self) -> ConnectionOptions:
-        """Give the options of the connection."""
+        """Return the options of the connection."""
         kind = self._kind()
         shell = str(self.words.variable("ansible_shell_executable") or self._settings.executable or PLAIN_SHELL)
         if kind == "local":
@@ -172,26 +172,26 @@ class OptionReader:
         )
 
     def _inside(self, kind: str, shell: str) -> ConnectionOptions:
-        """Give the options of a connection through an engine."""
+        """Return the options of a connection through an engine."""
         from pyplay.workers.hosts.engine_options import read_engine  # noqa: PLC0415  # few hosts are reached that way
 
         return read_engine(self.words, kind, self._engines, shell=shell, user=self._user(), timeout=self._timeout())
 
     def interpreter(self, kind: str = "ssh") -> str | None:
-        """Give the Python to use over a connection of this `kind`, None: search for one."""
+        """Return the Python to use over a connection of this `kind`, None: search for one."""
         word = self._interpreter_word()
         check_program(_INTERPRETER, self.words.templar.scope.get(_INTERPRETER), word, kind, self._host)
         return None if word in _AUTO else word
 
     def _interpreter_word(self) -> str:
-        """Give what names the interpreter; `omit` asks for a search whatever the settings say, as in ansible-core."""
+        """Return what names the interpreter; `omit` asks for a search whatever the settings say, as in ansible-core."""
         named = self.words.variable(_INTERPRETER)
         if named is None and _INTERPRETER not in self.words.defined:
             named = self._settings.interpreter_python
         return str(named or "auto").strip()
 
     def candidates(self) -> tuple[str, ...]:
-        """Give the Pythons to search for, in order. Raises OptionsError for what is no program's name."""
+        """Return the Pythons to search for, in order. Raises OptionsError for what is no program's name."""
         value: Any = self.words.variable("ansible_interpreter_python_fallback")
         if value is None:
             return CANDIDATES
@@ -215,7 +215,7 @@ class OptionReader:
         return engine_name(kind, self._host, origin_of(named) or origin_of(self._task.connection))
 
     def _read(self, *names: str) -> Any:
-        """Give a variable of ssh by its names; paramiko's own count for hosts that name it."""
+        """Return a variable of ssh by its names; paramiko's own count for hosts that name it."""
         more = _OF_PARAMIKO.get(names[0], ()) if self._paramiko else ()
         return self.words.variable(*names, *more)
 
@@ -244,7 +244,7 @@ class OptionReader:
 
 
 def login_user(connection: ConnectionOptions) -> str | None:
-    """Give who programs run as without become, None where that is not known."""
+    """Return who programs run as without become, None where that is not known."""
     if connection.kind == "local":
         return pwd.getpwuid(os.geteuid()).pw_name
     if connection.kind in ("ssh", "openssh") or connection.user is not None:

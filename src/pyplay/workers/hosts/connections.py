@@ -31,7 +31,7 @@ class Transport(Protocol):
     """What opens connections: `connection.open.Connector`. Equal options share one as long as it lives."""
 
     async def open(self, options: ConnectionOptions) -> Connection:
-        """Give a live connection. Raises HostUnreachable."""
+        """Return a live connection. Raises HostUnreachable."""
         ...
 
     async def release(self, options: ConnectionOptions) -> None:
@@ -61,14 +61,14 @@ class Connections:
         self._doubted: set[ConnectionOptions] = set()  # a Runner fell silent there
 
     async def connection(self, options: ConnectionOptions, user: str) -> Connection:
-        """Give an open connection, on behalf of the host `user`. Raises HostUnreachable."""
+        """Return an open connection, on behalf of the host `user`. Raises HostUnreachable."""
         kept = await self._kept(options, user)
         if kept is not None:
             return kept
         return await self._paced(lambda: self._opened(options, user))
 
     async def runner(self, destination: Destination, user: str) -> RunnerClient:
-        """Give a live Runner, on behalf of the host `user`. Raises HostUnreachable, BecomeError, RunnerError."""
+        """Return a live Runner, on behalf of the host `user`. Raises HostUnreachable, BecomeError, RunnerError."""
         await self._settled(destination.connection)
         self._users.setdefault(destination.connection, set()).add(user)
         refused = self._refused.get(destination)
@@ -86,7 +86,7 @@ class Connections:
             raise
 
     def to_be_noted(self, host: str, task_id: int, known: Callable[[], bool]) -> bool:
-        """Tell whether the task is to report what was found of `host`: the first since its connections were made.
+        """Whether the task is to report what was found of `host`: the first since its connections were made.
 
         Also the first after it was forgotten: when it is no longer `known`.
         """
@@ -219,14 +219,14 @@ class Connections:
         return await self._start(await self._opened(options, user), destination)
 
     async def _kept(self, options: ConnectionOptions, user: str) -> Connection | None:
-        """Give the connection that is there and alive, and note that `user` uses it."""
+        """Return the connection that is there and alive, and note that `user` uses it."""
         await self._settled(options)
         self._users.setdefault(options, set()).add(user)
         kept = self._connections.get(options)
         return kept if kept is not None and kept.alive else None
 
     async def _opened(self, options: ConnectionOptions, user: str) -> Connection:
-        """Give the connection that is there, or open one."""
+        """Return the connection that is there, or open one."""
         kept = await self._kept(options, user)
         if kept is not None:
             return kept
@@ -253,13 +253,13 @@ class Connections:
 
 
 def _fell_silent(error: Exception) -> bool:
-    """Tell whether the host was there and then gave no answer in time: it, or this machine, may be too busy for it."""
+    """Whether the host was there and then gave no answer in time: it, or this machine, may be too busy for it."""
     cause = error.__cause__
     return isinstance(cause, SlowLogin) or (isinstance(cause, NotStarted) and cause.status is None)
 
 
 async def _unbroken(opening: Awaitable[T], options: ConnectionOptions) -> T:
-    """Give what `opening` gives; that somebody else stopped it means that there is no connection."""
+    """Return what `opening` gives; that somebody else stopped it means that there is no connection."""
     try:
         return await opening
     except asyncio.CancelledError:
@@ -271,7 +271,7 @@ async def _unbroken(opening: Awaitable[T], options: ConnectionOptions) -> T:
 
 
 def _fell_silent_since(starting: asyncio.Task[RunnerClient]) -> bool:
-    """Tell whether a Runner that was started was lost without a word."""
+    """Whether a Runner that was started was lost without a word."""
     return _is_started(starting) and starting.result().silent
 
 
@@ -280,19 +280,19 @@ def _is_started(starting: asyncio.Task[RunnerClient]) -> bool:
 
 
 def _usable(starting: asyncio.Task[RunnerClient]) -> bool:
-    """Tell whether a Runner is being started, or runs."""
+    """Whether a Runner is being started, or runs."""
     if not starting.done():
         return True
     return _is_started(starting) and starting.result().alive
 
 
 def _idle(starting: asyncio.Task[RunnerClient]) -> bool:
-    """Tell whether a Runner is there and has nothing to do."""
+    """Whether a Runner is there and has nothing to do."""
     return starting.done() and not starting.cancelled() and starting.exception() is None and starting.result().idle
 
 
 def _user_of(destination: Destination) -> str:
-    """Give the user as whom a Runner runs, as far as options say."""
+    """Return the user as whom a Runner runs, as far as options say."""
     return destination.connection.user or "" if destination.become is None else destination.become.user
 
 
@@ -310,5 +310,5 @@ async def _shut(starting: asyncio.Task[RunnerClient]) -> None:
 
 
 def _goes_to(options: ConnectionOptions, host: str, users: set[str]) -> bool:
-    """Tell whether a connection is one to `host`; local ones are shared by all who are local."""
+    """Whether a connection is one to `host`; local ones are shared by all who are local."""
     return options.host == host or (options.kind == "local" and host in users)

@@ -32,7 +32,7 @@ class Destinations:
         self._known: dict[Hashable, Destination] = {}
 
     def read(self, reader: OptionReader) -> Destination:
-        """Give what `reader` reads. Raises as it does."""
+        """Return what `reader` reads. Raises as it does."""
         key = _key(reader.words, delegated=reader.delegated)
         destination = None if key is None else self._known.get(key)
         if destination is not None:
@@ -46,7 +46,7 @@ class Destinations:
 
 
 def _key(words: OptionWords, *, delegated: bool) -> Hashable:
-    """Give what decides where a task goes, None if templates do."""
+    """Return what decides where a task goes, None if templates do."""
     templar, names = words.templar, sorted(words.defined)
     keywords = _keywords(words.task)
     values = [templar.scope.get(name) for name in names]

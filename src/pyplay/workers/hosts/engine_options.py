@@ -26,7 +26,7 @@ OTHERS = ("ssh", "openssh", "local")
 
 
 def engine_name(kind: str, host: str, origin: Origin | None) -> str:
-    """Give the name of the engine that `kind` means. Raises OptionsError for a connection that there is not."""
+    """Return the name of the engine that `kind` means. Raises OptionsError for a connection that there is not."""
     engine = ENGINES.get(kind)
     if engine is not None:
         return engine.name
@@ -38,7 +38,7 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
 def read_engine(
     words: OptionWords, kind: str, known: EngineSettings, *, shell: str, user: Any, timeout: float
 ) -> ConnectionOptions:
-    """Give the options of a connection through the engine `kind`.
+    """Return the options of a connection through the engine `kind`.
 
     `shell`, `user` and `timeout` hold where no variable or setting of the engine itself says otherwise.
     Raises OptionsError for settings that do not fit, PlaybookError for such variables.

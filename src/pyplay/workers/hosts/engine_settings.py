@@ -20,7 +20,7 @@ class EngineSettings:
         self._known: dict[str, Mapping[str, Any]] = {}
 
     def of(self, engine: Engine) -> Mapping[str, Any]:
-        """Give the values of options by name, None for those that are not set. Raises OptionsError for bad values."""
+        """Return the values of options by name, None for those that are not set. Raises OptionsError for bad values."""
         values = self._known.get(engine.name)
         if values is None:
             rows = [row for row in engine.options if row.env or row.ini]

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 def host_key_asker(prompter: Prompter) -> Callable[[HostKeyQuestion], Awaitable[bool]] | None:
-    """Give what a connection asks about a key that is not known; None if nobody can answer."""
+    """Return what a connection asks about a key that is not known; None if nobody can answer."""
     if not prompter.interactive:
         return None
 

@@ -46,7 +46,7 @@ class LoginWindow:
     uncounted: int = UNCOUNTED
 
     def has_place(self, under_way: int, late: int) -> bool:
-        """Tell whether one more may begin beside `under_way` hosts, of which so many are `late`."""
+        """Whether one more may begin beside `under_way` hosts, of which so many are `late`."""
         return under_way < MOST and under_way - min(late, self.uncounted) < self.hosts
 
     def learn(self, seconds: float, beside: int, *, answered: bool) -> None:

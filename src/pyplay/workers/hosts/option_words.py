@@ -43,7 +43,7 @@ NAMES = frozenset({
 
 
 def defined_names(scope: Scope, overlay: Mapping[str, Any]) -> set[str]:
-    """Give those of NAMES that are set in `scope`, or in what stands before it.
+    """Return those of NAMES that are set in `scope`, or in what stands before it.
 
     What a scope makes up for templates where nothing is set (`ansible_host` …) does not count.
     """
@@ -66,11 +66,11 @@ class OptionWords:
     defined: set[str]
 
     def keyword(self, raw: Any) -> Any:
-        """Give the rendered value of a keyword, None if the task has none."""
+        """Return the rendered value of a keyword, None if the task has none."""
         return None if raw is None else self.templar.resolve(raw)
 
     def variable(self, *names: str) -> Any:
-        """Give the rendered value of the last of `names` that is defined and not null."""
+        """Return the rendered value of the last of `names` that is defined and not null."""
         for name in reversed(names):
             if name in self.defined or name not in NAMES:
                 value = variable(self.templar, name)
@@ -101,21 +101,21 @@ def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> N
 
 
 def first(*values: Any) -> Any:
-    """Give the first value that is not None."""
+    """Return the first value that is not None."""
     return next((value for value in values if value is not None), None)
 
 
 def text(value: Any) -> str | None:
-    """Give a value as text, None for nothing and for empty text."""
+    """Return a value as text, None for nothing and for empty text."""
     return None if value is None or value == "" else str(value)
 
 
 def texts(value: Any) -> tuple[str, ...]:
-    """Give the members of a list, or of text with commas."""
+    """Return the members of a list, or of text with commas."""
     members = cast("list[Any]", value) if isinstance(value, list) else str(value).split(",")
     return tuple(str(member).strip() for member in members)
 
 
 def secret(value: Any, default: str | None) -> str | None:
-    """Give a password, which may be empty; `default` if there is none."""
+    """Return a password, which may be empty; `default` if there is none."""
     return default if value is None else str(value)

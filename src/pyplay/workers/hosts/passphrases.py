@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 def passphrase_asker(prompter: Prompter) -> Callable[[str, int], Awaitable[str | None]] | None:
-    """Give what a connection asks for the passphrase of a key file, the how-manieth time; None if nobody can answer.
+    """Return what a connection asks for the passphrase of a key file, the how-manieth time; None if nobody can answer.
 
     Each question is put once in a run: the answer holds for every worker and every login.
     """

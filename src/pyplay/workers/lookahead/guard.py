@@ -44,7 +44,7 @@ def refuse_outside(what: str) -> None:
 
 
 def stamp(path: str, began: int) -> list[object]:
-    """Give how a local file looks, of which a call is made that is sent ahead.
+    """Return how a local file looks, of which a call is made that is sent ahead.
 
     Raises NotAhead if it is not there, or has changed since `began` (nanoseconds), and so may change again.
     """
@@ -58,7 +58,7 @@ def stamp(path: str, began: int) -> list[object]:
 
 
 def is_ahead() -> bool:
-    """Tell whether what runs now is evaluated before its turn."""
+    """Whether what runs now is evaluated before its turn."""
     return bool(_AHEAD.get())
 
 
@@ -78,7 +78,7 @@ def counted_ahead() -> Generator[None]:
 
 
 def at_once(run: Coroutine[Any, Any, T]) -> T | None:
-    """Give what `run` comes to without waiting; None, and it is ended, if it waits for something."""
+    """Return what `run` comes to without waiting; None, and it is ended, if it waits for something."""
     try:
         run.send(None)
     except StopIteration as end:
@@ -88,7 +88,7 @@ def at_once(run: Coroutine[Any, Any, T]) -> T | None:
 
 
 def watching(base: Templar, names: Container[str]) -> Templar:
-    """Give `base` for what is evaluated ahead: reading one of `names`, what those before it register, is refused."""
+    """Return `base` for what is evaluated ahead: reading one of `names`, what those before it register, is refused."""
     return type(base)(
         base.environment,
         _WatchedScope(base.scope, names),
@@ -107,18 +107,18 @@ class _WatchedScope:
         self._base, self._names = base, names
 
     def get(self, name: str, /) -> Any:
-        """Give the raw value of `name`, or MISSING."""
+        """Return the raw value of `name`, or MISSING."""
         if name in self._names:
             refuse_ahead()
         return self._base.get(name)
 
     def names(self) -> Iterable[str]:
-        """Give all names: who asks for all reads those, too."""
+        """Return all names: who asks for all reads those, too."""
         refuse_ahead()
         return self._base.names()
 
     def is_injected(self, name: str, /) -> bool:
-        """Tell whether `name` is a fact that stands among the variables."""
+        """Whether `name` is a fact that stands among the variables."""
         return self._base.is_injected(name)
 
     def is_fact(self, name: str, /) -> bool:
@@ -126,5 +126,5 @@ class _WatchedScope:
         return self._base.is_fact(name)
 
     def __getattr__(self, name: str) -> Any:
-        """Give what the scope itself has beside variables."""
+        """Return what the scope itself has beside variables."""
         return getattr(self._base, name)

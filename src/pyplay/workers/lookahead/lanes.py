@@ -165,7 +165,7 @@ class Lane:
             raise NotAhead
 
     def goes(self, way: RunnerSession, *, ahead: bool) -> bool:
-        """Tell whether a call may be sent by `way`: if `ahead`, only by the Runner that those before it went to."""
+        """Whether a call may be sent by `way`: if `ahead`, only by the Runner that those before it went to."""
         if not ahead:
             self._way = way
         return self._way is way
@@ -236,7 +236,7 @@ class _LaneItem(ItemTurn):
         self._of.admit(module, destination)
 
     def goes(self, way: RunnerSession) -> bool:
-        """Tell whether the call may be sent by `way`."""
+        """Whether the call may be sent by `way`."""
         return self._of.goes(way, ahead=self.follows is not None)
 
     async def due(self) -> None:

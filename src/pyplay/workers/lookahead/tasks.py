@@ -82,7 +82,7 @@ class TaskLane:
         self.open = False
 
     def takes(self, way: RunnerSession) -> bool:
-        """Tell whether what is ahead may be sent by `way`."""
+        """Whether what is ahead may be sent by `way`."""
         return self.open and self.way is way
 
     def take(self, task: Task) -> None:
@@ -194,12 +194,12 @@ class TaskTurn(CallTurn, TaskGate):
             self._stamps.append(stamp(path, self.of.began))
 
     def view(self, templar: Templar) -> Templar:
-        """Give `templar`, reading from which is refused where it may depend on those before."""
+        """Return `templar`, reading from which is refused where it may depend on those before."""
         self._scope = templar.scope
         return watching(templar, self._names) if self._ahead else templar
 
     def goes(self, way: RunnerSession) -> bool:
-        """Tell whether the call may be sent by `way`: only after the head's, by the same."""
+        """Whether the call may be sent by `way`: only after the head's, by the same."""
         if not self._ahead:
             self.of.go_by(way, discovers=way.interpreter.discovered and not self._knows_interpreter())
             return True
@@ -263,11 +263,11 @@ class TaskItemTurn(ItemTurn):
         return self._turn.group
 
     def goes(self, way: RunnerSession) -> bool:
-        """Tell whether the call may be sent by `way`."""
+        """Whether the call may be sent by `way`."""
         return self._turn.goes(way) if self.follows is None else self._turn.of.takes(way)
 
     def view(self, templar: Templar) -> Templar:
-        """Give `templar`, reading from which is refused where it may depend on the tasks before."""
+        """Return `templar`, reading from which is refused where it may depend on the tasks before."""
         return self._turn.view(templar)
 
     def begin(self) -> None:
@@ -308,7 +308,7 @@ class TaskLookAhead:
         self._spent = 0.0  # seconds of computing ahead since a result was given
 
     async def run(self, task: Task, ahead: Sequence[Task], held: Collection[int] = ()) -> list[TaskResult]:
-        """Give the result of `task`, whose turn it is, and those of tasks after it that are known by then.
+        """Return the result of `task`, whose turn it is, and those of tasks after it that are known by then.
 
         `ahead` are those that will surely follow if all goes well, as far as the conditions of those in `held`, by id,
         skip them. What has been told of is forgotten here.
@@ -346,7 +346,7 @@ class TaskLookAhead:
             self._launcher = None
 
     async def _adopted(self, task: Task, ahead: Sequence[Task]) -> TaskResult | None:
-        """Give the result of `task` if it went ahead, else None."""
+        """Return the result of `task` if it went ahead, else None."""
         if not self._flying or self._flying[0].task is not task:
             return None
         first = self._flying.popleft()
@@ -425,7 +425,7 @@ class TaskLookAhead:
         return result
 
     def _foresee(self, task: Task, told: Sequence[TaskResult], ahead: Sequence[Task]) -> list[TaskResult]:
-        """Give the results of tasks of `ahead`, behind those `told` of, the first of `task`, as far as they are known.
+        """Return the results that are known of the tasks in `ahead`, after those `told`, which begin with `task`.
 
         All before them is over, but the controller has not heard of it yet: no more is computed than there is
         COMPUTE_SECONDS for.

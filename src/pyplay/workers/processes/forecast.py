@@ -21,18 +21,18 @@ LOCAL_NAMES = frozenset({"localhost", "127.0.0.1", "::1"})
 
 
 def actions_of(inputs: WorkerInputs) -> set[str]:
-    """Give the names of the actions that will probably run."""
+    """Return the names of the actions that will probably run."""
     gathering = {"gather_facts"} if any(map(_gathers, inputs.plays.values())) else set[str]()
     return gathering | {task.resolved_action for task in inputs.tasks.values()}
 
 
 def will_talk(inputs: WorkerInputs) -> bool:
-    """Tell whether something will probably be sent to some host, this machine included."""
+    """Whether something will probably be sent to some host, this machine included."""
     return any(map(_gathers, inputs.plays.values())) or any(map(_talks, inputs.tasks.values()))
 
 
 def will_connect(inputs: WorkerInputs) -> bool:
-    """Tell whether some host will probably be reached over SSH."""
+    """Whether some host will probably be reached over SSH."""
     if _is_no_ssh(inputs.options.connection):
         return False
     away = {number for number, play in inputs.plays.items() if not _stays(play)}
@@ -43,7 +43,7 @@ def will_connect(inputs: WorkerInputs) -> bool:
 
 
 def _stays(play: Play) -> bool:
-    """Tell whether a play is only for the controller's own host."""
+    """Whether a play is only for the controller's own host."""
     several = isinstance(play.hosts, list | tuple)
     return all(host in LOCAL_NAMES for host in (cast("list[Any]", play.hosts) if several else [play.hosts]))
 
@@ -57,7 +57,7 @@ def _gathers(play: Play) -> bool:
 
 
 def _has_remote_host(inventory: Inventory) -> bool:
-    """Tell whether the inventory has a host that is not said to be reached otherwise, by itself or by a group."""
+    """Whether the inventory has a host that is not said to be reached otherwise, by itself or by a group."""
     near = {name for name, group in inventory.groups.items() if _is_near(group.vars)}
     if "all" in near:
         return False
@@ -73,5 +73,5 @@ def _is_near(variables: Mapping[str, Any]) -> bool:
 
 
 def _is_no_ssh(kind: object) -> bool:
-    """Tell whether a connection is named that is surely not ssh: local, or an engine such as docker."""
+    """Whether a connection is named that is surely not ssh: local, or an engine such as docker."""
     return isinstance(kind, str) and kind not in SSH_KINDS and not is_template(kind)

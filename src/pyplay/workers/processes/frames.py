@@ -12,7 +12,7 @@ _LENGTH = struct.Struct(">I")
 
 
 def frame(payload: bytes) -> bytes:
-    """Give `payload` with its length in front."""
+    """Return `payload` with its length in front."""
     return _LENGTH.pack(len(payload)) + payload
 
 
@@ -23,7 +23,7 @@ class FrameReader:
         self._data = bytearray()
 
     def feed(self, data: bytes) -> Iterator[bytes]:
-        """Give the payloads that `data` completes."""
+        """Yield the payloads that `data` completes."""
         self._data += data
         at = 0
         while len(self._data) - at >= _LENGTH.size:

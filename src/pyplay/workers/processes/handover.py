@@ -34,7 +34,7 @@ _sent_values = attrgetter(*_SENT)
 
 
 def hand_over(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
-    """Give the zygote whose workers have `inputs`, and the variables' log at the file descriptor `log`.
+    """Return the zygote whose workers have `inputs`, and the variables' log at the file descriptor `log`.
 
     It is `early` if what is handed over is little enough; else that one is ended.
     """
@@ -68,7 +68,7 @@ class _Bounded(io.BytesIO):
 
 
 def packed(inputs: WorkerInputs) -> bytes | None:
-    """Give `inputs` as bytes, None where it is too much or cannot travel."""
+    """Return `inputs` as bytes, None where it is too much or cannot travel."""
     if len(inputs.tasks) > MOST_TASKS:
         return None
     buffer = _Bounded()

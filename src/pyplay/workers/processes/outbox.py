@@ -62,7 +62,7 @@ class Outbox:
             self._writer.write(frame(self._encoded(messages)))
 
     def _encoded(self, messages: list[Any]) -> bytes:
-        """Give `messages` as bytes; a result that cannot travel is replaced by a failure that says so."""
+        """Return `messages` as bytes; a result that cannot travel is replaced by a failure that says so."""
         try:
             return self._codec.encode(messages)
         except Exception:  # noqa: BLE001  # values come from plugins and may be anything

@@ -120,7 +120,7 @@ class PluginServices:
         return [host.name for host in select(self._inventory(), pattern)]
 
     def _read_bytes(self, path: str) -> bytes:
-        """Give the contents of a file, decrypted if it is vaulted."""
+        """Return the contents of a file, decrypted if it is vaulted."""
         with open(path, "rb") as stream:  # noqa: PTH123  # plain text paths
             data = stream.read()
         if not is_vault_text(data):

@@ -177,7 +177,7 @@ class WorkerPool:
                 self._reap(worker)
 
     def _owner(self, host: str) -> int:
-        """Give the worker that owns `host`, for the whole run: at first sight the one with the fewest hosts."""
+        """Return the worker that owns `host`, for the whole run: at first sight the one with the fewest hosts."""
         index = self._owners.get(host)
         if index is None:
             if len(self._owned) < self._size:

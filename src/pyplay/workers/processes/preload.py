@@ -34,7 +34,7 @@ SHARED = (
 
 
 def early_zygote() -> Zygote:
-    """Give a zygote that loads what workers are made of, and waits for what they work on (`handover`)."""
+    """Return a zygote that loads what workers are made of, and waits for what they work on (`handover`)."""
     load_shared()
     return Zygote(load, _unpack)
 

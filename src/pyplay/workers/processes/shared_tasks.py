@@ -31,7 +31,7 @@ class SharedTasks:
         self._roles = {number: len(play.roles) for number, play in plays.items()}
 
     def announce(self, tasks: tuple[Task, ...]) -> Define:
-        """Give, in the controller, what makes `tasks` known to workers, with the roles that plays got since then."""
+        """Return, in the controller, what makes `tasks` known to workers, with the roles that plays got since then."""
         grown: dict[int, tuple[Role, ...]] = {}
         for number in {task.play_id for task in tasks}:
             roles = self.plays[number].roles if number in self.plays else []

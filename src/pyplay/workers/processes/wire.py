@@ -18,11 +18,11 @@ class Codec(Protocol):
     """Values to bytes and back, keeping trust, origins, vault values and `omit`. See `variables.codec`."""
 
     def encode(self, value: Any) -> bytes:
-        """Give `value` as bytes."""
+        """Return `value` as bytes."""
         ...
 
     def decode(self, data: bytes) -> Any:
-        """Give the value that `data` holds."""
+        """Return the value that `data` holds."""
         ...
 
     def learn(self, things: Iterable[Any]) -> None:

@@ -71,7 +71,7 @@ async def _work(channel: socket.socket, setup: WorkerSetup) -> None:
 
 
 async def _received(reader: asyncio.StreamReader) -> bytes:
-    """Give what the controller sent, nothing once it is gone: one that left answers unread resets the connection."""
+    """Return what the controller sent, nothing once it is gone: one that left answers unread resets the connection."""
     try:
         return await reader.read(_READ)
     except ConnectionError:
@@ -97,7 +97,7 @@ class RemotePrompter:
 
     @property
     def interactive(self) -> bool:
-        """Tell whether the controller has a terminal."""
+        """Whether the controller has a terminal."""
         return self._interactive
 
     async def ask(self, text: str, *, echo: bool, keep: bool = False) -> str | None:

@@ -50,7 +50,7 @@ def unpack(log: int, parcel: int) -> RunWorker:
 
 
 def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
-    """Give what a worker does that has `inputs` and follows the variables' log at the file descriptor `log`.
+    """Return what a worker does that has `inputs` and follows the variables' log at the file descriptor `log`.
 
     What only some runs need is loaded here if this one will probably need it: the actions of its tasks, what ships
     modules, and asyncssh.
@@ -70,7 +70,7 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
 
 
 def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
-    """Give the setup of workers that have `inputs` and follow the log at the file descriptor `log`."""
+    """Return the setup of workers that have `inputs` and follow the log at the file descriptor `log`."""
     options, settings, inventory = inputs.options, inputs.settings, inputs.inventory
     plays, roles, tasks = inputs.plays, inputs.roles, inputs.tasks
     notices, secrets = Notices(), SecretTexts()

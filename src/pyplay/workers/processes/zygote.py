@@ -84,7 +84,7 @@ class Zygote:
         self._expected = self._ask()
 
     def fork(self) -> WorkerHandle:
-        """Fork a worker and give its pid and our end of its socket.
+        """Fork a worker and return its pid and our end of its socket.
 
         Raises WorkerError if the system refuses, or if the zygote is gone.
         """
@@ -144,7 +144,7 @@ class Zygote:
         return self._end
 
     def _answer(self) -> tuple[str, str]:
-        """Give the kind of an answer (`pid`, `errno`, `end`) and what it says."""
+        """Return the kind of an answer (`pid`, `errno`, `end`) and what it says."""
         data = self._socket.recv(_MOST)
         if not data:
             raise ConnectionResetError("the process that forks workers is gone")
@@ -159,7 +159,7 @@ def collect_seldom() -> None:
 
 
 def _pair(kind: socket.SocketKind) -> tuple[socket.socket, socket.socket]:
-    """Give two sockets of a kind that are connected. Raises WorkerError if the system refuses."""
+    """Return two sockets of a kind that are connected. Raises WorkerError if the system refuses."""
     try:
         return socket.socketpair(socket.AF_UNIX, kind)
     except OSError as error:

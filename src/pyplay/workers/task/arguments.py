@@ -25,7 +25,7 @@ VARIABLE = "_variable_params"  # the text of `args: "{{ mapping }}"`
 
 
 def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[str, Any]:
-    """Give the rendered arguments of `task`, without those that rendered to `omit`.
+    """Return the rendered arguments of `task`, without those that rendered to `omit`.
 
     Own arguments win over those of a templated mapping, these over `module_defaults`, in which `names` knows modules.
     Raises PlaybookError and what rendering raises.
@@ -93,5 +93,5 @@ def _spread_raw(args: dict[str, Any], task: Task) -> None:
 
 
 def module_defaults(task: Task, templar: Templar, names: ModuleNames, name: str) -> dict[str, Any]:
-    """Give the rendered module_defaults of the built-in `name`, which an action calls in place of its own module."""
+    """Return the rendered module_defaults of the built-in `name`, which an action calls in place of its own module."""
     return {key: value for key, value in defaults_of(task, templar, name, names).items() if value is not OMIT}

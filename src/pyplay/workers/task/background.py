@@ -37,7 +37,7 @@ class Background:
     directory: str | None = None
 
     def job(self) -> AsyncJob:
-        """Give the task's next job, of a name that no other has."""
+        """Return the task's next job, of a name that no other has."""
         import secrets  # noqa: PLC0415  # what talks to hosts is loaded where some task does
 
         from pyplay.shipping.client import AsyncJob  # noqa: PLC0415
@@ -46,7 +46,7 @@ class Background:
 
 
 def background_of(templar: Templar, task: Task, settings: Settings) -> Background | None:
-    """Give how `task` runs in the background, None if it does not."""
+    """Return how `task` runs in the background, None if it does not."""
     if task.async_seconds is None:
         return None
     rendered = resolve_keyword(templar, task.async_seconds, "async")

@@ -33,7 +33,7 @@ class Variables(Protocol):
     """The part of `variables.manager.VariableManager` that running tasks needs."""
 
     def templar(self, host: str, play: Play, task: Task | None) -> Templar:
-        """Give a templar that sees what `task` on `host` sees."""
+        """Return a templar that sees what `task` on `host` sees."""
         ...
 
 
@@ -41,7 +41,7 @@ class RemoteFactory(Protocol):
     """Makes the Remote of one task call."""
 
     def __call__(self, request: RemoteRequest) -> Remote:
-        """Give a Remote; connections are made when it is first used."""
+        """Return a Remote; connections are made when it is first used."""
         ...
 
 
@@ -93,7 +93,7 @@ class TaskContext:
     unsure: dict[Task, bool] = field(default_factory=dict["Task", bool])  # what `is_unsure` found
 
     def is_unsure(self, task: Task) -> bool:
-        """Tell whether values of the keywords of `task` must be looked at for each host; found out once."""
+        """Whether values of the keywords of `task` must be looked at for each host; found out once."""
         unsure = self.unsure.get(task)
         if unsure is None:
             unsure = self.unsure[task] = is_unsure(task)

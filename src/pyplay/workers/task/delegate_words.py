@@ -24,14 +24,14 @@ _ELSE_OPTIONS = frozenset((*_PAIRS[2], *_PAIRS[3]))
 
 
 def delegated_vars(delegate: str) -> dict[str, Any]:
-    """Give `ansible_delegated_vars`: all that is known of the delegate, little where the inventory has no such host."""
+    """Return `ansible_delegated_vars`: all that is known of the delegate, little if it is not in the inventory."""
     name = json.dumps(delegate)
     little = f"{{'inventory_hostname': {name}, 'ansible_host': {name}}}"
     return {delegate: Trusted(f"{{{{ hostvars[{name}] | default({little}) }}}}")}
 
 
 def delegate_words(delegate: str, here: Collection[str], there: Collection[str], transport: str) -> dict[str, Any]:
-    """Give the connection's variables of `delegate` that the task is to see.
+    """Return the connection's variables of `delegate` that the task is to see.
 
     `here` and `there` are the names of those that are set for the task's host and for the delegate; `transport` is
     how the delegate is reached where nothing is.

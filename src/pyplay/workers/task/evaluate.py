@@ -106,14 +106,14 @@ class Evaluator:
         self._executor: ThreadPoolExecutor | None = None
 
     async def run(self, function: Callable[..., T], *args: Any) -> T:
-        """Give `function(*args)`; must be free of effects up to its first blocking lookup."""
+        """Return `function(*args)`; must be free of effects up to its first blocking lookup."""
         try:
             return without_blocking(function, *args)
         except BlockingLookup:
             return await self.in_thread(function, *args)
 
     async def in_thread(self, function: Callable[..., T], *args: Any) -> T:
-        """Give `function(*args)`, run in a thread. When cancelled, the thread is left to end by itself."""
+        """Return `function(*args)`, run in a thread. When cancelled, the thread is left to end by itself."""
         if self._executor is None:
             from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # few runs ask for it
 

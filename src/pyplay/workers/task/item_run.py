@@ -75,7 +75,7 @@ class ItemOutcome:
 
 
 def joined(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
-    """Give what several outcomes say together of what is shown and notified; the last delegate is the one shown."""
+    """Return what several outcomes say together of what is shown and notified; the last delegate is the one shown."""
     delegated = next((each for each in reversed(outcomes) if each.delegate), None)
     return ItemOutcome(
         {},
@@ -148,7 +148,7 @@ class ItemRun:
         return self._outcome
 
     def templar(self) -> Templar:
-        """Give a templar that sees the item and what was registered and set so far."""
+        """Return a templar that sees the item and what was registered and set so far."""
         overlay = self._overlay()
         if self._outcome.delegate:
             if self._delegate_words is None:
@@ -157,7 +157,7 @@ class ItemRun:
         return self._base.with_vars(overlay) if overlay else self._base
 
     def _words_of(self, delegate: str, overlay: Mapping[str, Any]) -> dict[str, Any]:
-        """Give the connection's variables that the delegate brings, read once per item."""
+        """Return the connection's variables that the delegate brings, read once per item."""
         context = self._context
         there = context.variables.templar(delegate, self._play, self._task).scope
         names = defined_names(there, {})
@@ -172,7 +172,7 @@ class ItemRun:
         )
 
     def _overlay(self) -> dict[str, Any]:
-        """Give what is seen before all else: what earlier items left, the item's variables, the delegate's."""
+        """Return what is seen before all else: what earlier items left, the item's variables, the delegate's."""
         overlay = {**self._loop_state.overlay, **self._item_vars}
         if self._outcome.delegate:
             overlay["ansible_delegated_vars"] = delegated_vars(self._outcome.delegate)
@@ -218,7 +218,7 @@ class ItemRun:
         return result
 
     async def _hide(self, templar: Templar) -> AuthorError | None:
-        """Read no_log. Gives what is wrong with it, which a skipped item need not know; the result is hidden then."""
+        """Read no_log. Returns what is wrong with it, which a skipped item need not know; the result is hidden then."""
         raw, default = self._task.no_log, self._context.settings.no_log
         try:
             if "no_log" in self._task.outer:
@@ -266,7 +266,7 @@ class ItemRun:
             await self._context.sleep(await self._context.evaluator.run(delay_of, self.templar(), self._task))
 
     async def _judge(self, result: dict[str, Any]) -> bool:
-        """Let changed_when, failed_when and until speak; tell whether the item is done. Changes `result` in place."""
+        """Let changed_when, failed_when and until speak; return whether the item is done. Changes `result` in place."""
         task, evaluate = self._task, self._context.evaluator.run
         if not (task.changed_when or task.failed_when or task.until):
             return not result["failed"]
@@ -283,7 +283,7 @@ class ItemRun:
         return await evaluate(first_false, self.templar(), task.until, "until") is None
 
     def _verdict(self, result: dict[str, Any], conditions: Sequence[Any], keyword: str) -> bool:
-        """Set `changed` or `failed` of `result`; tell whether the conditions could be evaluated."""
+        """Set `changed` or `failed` of `result`; return whether the conditions could be evaluated."""
         try:
             holds = first_false(self.templar(), conditions, keyword) is None
         except AuthorError as error:
@@ -305,7 +305,7 @@ class ItemRun:
             self._loop_state.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
     async def _once(self) -> tuple[dict[str, Any], bool]:
-        """Run the action once. Gives a complete result, and whether it is final whatever `until` says."""
+        """Run the action once. Returns a complete result, and whether it is final whatever `until` says."""
         limit = await self._limit()
         if limit is None:
             return await self._answered()
@@ -321,13 +321,13 @@ class ItemRun:
             ), True
 
     async def _limit(self) -> float | None:
-        """Give the seconds that the action may take, None for no bound."""
+        """Return the seconds that the action may take, None for no bound."""
         if self._task.timeout is None:
             return self._context.settings.task_timeout or None
         return await self._context.evaluator.run(timeout_of, self.templar(), self._task)
 
     async def _answered(self) -> tuple[dict[str, Any], bool]:
-        """Give what `_once` does, however long it takes."""
+        """Return what `_once` does, however long it takes."""
         try:
             return await self._call(), False
         except ActionFailed as error:
@@ -346,7 +346,7 @@ class ItemRun:
         return self._outcome.delegate or self._host
 
     def _lost(self, error: HostUnreachable) -> dict[str, Any]:
-        """Give the result of a lost connection.
+        """Return the result of a lost connection.
 
         A delegate that is not there fails the task, not the host it is for, unless `ignore_unreachable` covers it, or
         `failed_when` lets nothing fail.
@@ -436,7 +436,7 @@ class ItemRun:
             self._outcome.private = True
 
     def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:
-        """Give whether changes are only told, whether they are shown, and how it runs in the background."""
+        """Return whether changes are only told, whether they are shown, and how it runs in the background."""
         task, options, settings = self._task, self._context.options, self._context.settings
         check_mode = flag(templar, task.check_mode, "check_mode", options.check)
         diff = flag(templar, task.diff, "diff", options.diff or settings.diff_always)
@@ -492,7 +492,7 @@ def _asks_for_text(conditions: Sequence[Any]) -> Any:
 
 
 def _keeps_invocation(templar: Templar, settings: Settings) -> bool:
-    """Tell whether results are to hold the module's arguments: a setting, which a variable may override per host."""
+    """Whether results are to hold the module's arguments: a setting, which a variable may override per host."""
     named = variable(templar, "ansible_inject_invocation")
     return settings.inject_invocation if named is None else flag(templar, named, "ansible_inject_invocation")
 

@@ -42,7 +42,7 @@ class Refused:
 
 
 def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> bool:  # noqa: FBT001, FBT002  # goes through Evaluator.run
-    """Give a boolean keyword, `default` where it is not set or rendered to `omit`."""
+    """Return a boolean keyword, `default` where it is not set or rendered to `omit`."""
     if raw is None:
         return default
     value = resolve_keyword(templar, raw, keyword)
@@ -50,7 +50,7 @@ def flag(templar: Templar, raw: Any, keyword: str, default: bool = False) -> boo
 
 
 def is_unsure(task: Task) -> bool:
-    """Tell whether `check_values` has something to look at in `task`."""
+    """Whether `check_values` has something to look at in `task`."""
     values = (getattr(task, row.field) for row in _CHECKED)
     if task.debugger is not None or any(not isinstance(value, (bool, int, float, NoneType)) for value in values):
         return True
@@ -105,7 +105,7 @@ def check_debugger(task: Task) -> None:
 
 
 def lenient_flag(templar: Templar, raw: Any, keyword: str) -> bool:
-    """Give a boolean keyword that is read once the work is done; what cannot be rendered counts as not set."""
+    """Return a boolean keyword that is read once the work is done; what cannot be rendered counts as not set."""
     if raw is None:
         return False
     try:
@@ -115,7 +115,10 @@ def lenient_flag(templar: Templar, raw: Any, keyword: str) -> bool:
 
 
 def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Refused | None:
-    """Give the first of `conditions` that does not hold, None if all do. Faults are told with `keyword` before them."""
+    """Return the first of `conditions` that does not hold, None if all do.
+
+    Faults are told with `keyword` before them.
+    """
     for condition in conditions:
         try:
             verdict = templar.check(condition)
@@ -127,7 +130,7 @@ def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Re
 
 
 def attempts_of(templar: Templar, task: Task) -> int:
-    """Give how often the action may run: once, and as often again as `retries` says."""
+    """Return how often the action may run: once, and as often again as `retries` says."""
     if task.retries is None:
         return _DEFAULT_RETRIES + 1 if task.until else 1
     value = resolve_keyword(templar, task.retries, "retries")
@@ -137,13 +140,13 @@ def attempts_of(templar: Templar, task: Task) -> int:
 
 
 def delay_of(templar: Templar, task: Task) -> float:
-    """Give the seconds to wait between attempts."""
+    """Return the seconds to wait between attempts."""
     value = resolve_keyword(templar, task.delay, "delay")
     return _DEFAULT_DELAY if value is None or value is OMIT else max(0.0, number(value, "delay"))
 
 
 def timeout_of(templar: Templar, task: Task) -> float | None:
-    """Give the seconds the action may take, None for no bound. Raises PlaybookError for what is out of range."""
+    """Return the seconds the action may take, None for no bound. Raises PlaybookError for what is out of range."""
     value = resolve_keyword(templar, task.timeout, "timeout") if task.timeout is not None else None
     if value is None or value is OMIT:
         return None
@@ -157,7 +160,7 @@ def timeout_of(templar: Templar, task: Task) -> float | None:
 
 
 def delegate_of(templar: Templar, task: Task) -> str | None:
-    """Give the name of the host that does the task's work. Raises PlaybookError for what names none."""
+    """Return the name of the host that does the task's work. Raises PlaybookError for what names none."""
     raw = inherited_if_omitted(templar, task.delegate_to, task.outer.get("delegate_to", ()))
     value = resolve_keyword(templar, raw, "delegate_to")
     if value is None or value is OMIT:
@@ -168,7 +171,7 @@ def delegate_of(templar: Templar, task: Task) -> str | None:
 
 
 def address_of(templar: Templar, delegate: str | None, host: str) -> str | None:
-    """Give the `ansible_host` of a delegate for the lines of results, None where there is none to be shown."""
+    """Return the `ansible_host` of a delegate for the lines of results, None where there is none to be shown."""
     if delegate is None or delegate == host:
         return None
     text = Trusted("{{ hostvars[%s].ansible_host | default('') }}" % json.dumps(delegate))  # noqa: UP031  # braces
@@ -212,7 +215,7 @@ def notifications_of(templar: Templar, task: Task) -> tuple[str, ...]:
 
 
 def environment_of(templar: Templar, task: Task) -> dict[str, str]:
-    """Give the environment of the task's module: outer levels first, inner ones win."""
+    """Return the environment of the task's module: outer levels first, inner ones win."""
     variables: dict[str, str] = {}
     for level in task.environment:
         value = _level(templar, level, task)

@@ -42,7 +42,7 @@ class Loop:
     warnings: list[str] = field(default_factory=list[str])
 
     def variables(self) -> Iterator[dict[str, Any]]:
-        """Give for each item the variables it sees: the item, its index, `ansible_loop`."""
+        """Yield for each item the variables it sees: the item, its index, `ansible_loop`."""
         for index, item in enumerate(self.items):
             variables: dict[str, Any] = {self.loop_var: item, "ansible_loop_var": self.loop_var}
             if self.index_var:
@@ -73,12 +73,12 @@ class Loop:
 
 
 def has_loop(task: Task) -> bool:
-    """Tell whether `task` has `loop` or `with_X`."""
+    """Whether `task` has `loop` or `with_X`."""
     return task.loop_with is not None or task.loop is not None
 
 
 def evaluate_loop(task: Task, templar: Templar) -> Loop:
-    """Give the loop of `task`. Raises PlaybookError and what rendering raises."""
+    """Return the loop of `task`. Raises PlaybookError and what rendering raises."""
     warnings: list[str] = []
     items_of = _loop_items if task.loop_with is None else _lookup_items
     items = [_with_rendered_keys(item, templar) for item in items_of(task, templar, warnings)]
@@ -163,7 +163,7 @@ def _passes_over(lookup: str) -> bool:
 
 
 def _read(raw: Any, value: Any) -> Any:
-    """Give what the text of a template spells, as ansible-core up to 2.18 took it; anything else as it is."""
+    """Return what the text of a template spells, as ansible-core up to 2.18 took it; anything else as it is."""
     if isinstance(value, str) and isinstance(raw, str) and has_template(raw):
         parsed = _spelled(value)
         return value if parsed is None else parsed
@@ -185,7 +185,7 @@ def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
 
 
 def _spelled(text: str) -> list[Any] | dict[Any, Any] | None:
-    """Give the list or mapping that `text` spells as a literal of Python or JSON, None if it spells none."""
+    """Return the list or mapping that `text` spells as a literal of Python or JSON, None if it spells none."""
     text = text.strip()
     if text[:1] not in ("[", "{"):
         return None

@@ -33,11 +33,11 @@ class ModuleNames(Protocol):
     """What knows modules by all their names. See `shipping.search.ModuleSearch`."""
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> _Name:
-        """Give the full name of a module. Raises PlaybookError if there is none."""
+        """Return the full name of a module. Raises PlaybookError if there is none."""
         ...
 
     def in_group(self, name: str, group: str) -> bool:
-        """Tell whether the module of a full name is in an action group. Raises PlaybookError if there is none."""
+        """Whether the module of a full name is in an action group. Raises PlaybookError if there is none."""
         ...
 
 
@@ -49,7 +49,7 @@ class BuiltinNames:
     """Knows the built-in modules alone."""
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> _Name:
-        """Give the full name of a built-in module; others as they are."""
+        """Return the full name of a built-in module; others as they are."""
         del roles, collections
         return _Named(resolve_action(name))
 
@@ -89,7 +89,7 @@ def defaults_of(
 
 
 def _mapping(value: Any, what: str, raw: Any, task: Task) -> Mapping[str, Any]:
-    """Give `value`, which a level or entry rendered to. Raises PlaybookError if it is no mapping."""
+    """Return `value`, which a level or entry rendered to. Raises PlaybookError if it is no mapping."""
     if isinstance(value, Mapping):
         return value  # pyright: ignore[reportUnknownVariableType]  # names and options
     message = f"module_defaults needs a mapping of {what}, not {value!r}"

@@ -85,7 +85,7 @@ class TaskRemote:
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
     ) -> dict[str, Any]:
-        """Run module `name` and give its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
+        """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         task = self._request.task
         module = self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
         if main and module.half and find_action(task.resolved_action) is None:
@@ -191,12 +191,12 @@ class TaskRemote:
         self._destination = None
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
-        """Give how the host is reached and as whom the task runs there, None for the user that logs in."""
+        """Return how the host is reached and as whom the task runs there, None for the user that logs in."""
         where = await self._prepare()
         return where.connection, where.become
 
     async def is_local(self) -> bool:
-        """Tell whether the task runs on the controller's own host."""
+        """Whether the task runs on the controller's own host."""
         return (await self._prepare()).connection.kind == "local"
 
     def _check_lost(self) -> None:
@@ -216,7 +216,7 @@ class TaskRemote:
         return self._destination
 
     def _interpreters(self, module: BuiltModule, kind: str) -> dict[str, str] | None:
-        """Give what `ansible_ruby_interpreter` and the like say of the program that runs the module."""
+        """Return what `ansible_ruby_interpreter` and the like say of the program that runs the module."""
         request = self._request
         there = self._context.variables.templar(request.target, request.play, request.task)
         name, seen = f"ansible_{module.runs_with}_interpreter", there.with_vars(request.overlay)
@@ -241,7 +241,7 @@ class TaskRemote:
         return context.destinations.read(reader), environment_of(request.templar, request.task)
 
     def _internal(self, module: BuiltModule, destination: Destination, *, check_mode: bool | None) -> dict[str, Any]:
-        """Give the arguments that every module gets beside its own; foreign modules need all of them."""
+        """Return the arguments that every module gets beside its own; foreign modules need all of them."""
         request, settings = self._request, self._context.settings
         return {
             "_ansible_check_mode": request.check_mode if check_mode is None else check_mode,
@@ -284,13 +284,13 @@ class TaskRemote:
 
 
 def _role_paths(task: Task) -> tuple[str, ...]:
-    """Give the directories of the task's role and those that brought it, nearest first."""
+    """Return the directories of the task's role and those that brought it, nearest first."""
     role = task.role
     return () if role is None else (role.path, *(parent.path for parent in role.parents))
 
 
 def named_shell(destination: Destination) -> str | None:
-    """Give the shell for raw lines, None where it is the login shell of the SSH user."""
+    """Return the shell for raw lines, None where it is the login shell of the SSH user."""
     shell = destination.connection.shell_executable
     logs_in = destination.connection.kind in LOGIN_KINDS and destination.become is None
     return None if logs_in and shell == PLAIN_SHELL else shell
@@ -306,7 +306,7 @@ def _quoted(text: str) -> str:
 
 
 def _since(errors: bytes, marker: str) -> bytes:
-    """Give what was written to standard error since the line began: all of it where no marker tells."""
+    """Return what was written to standard error since the line began: all of it where no marker tells."""
     before, told, after = errors.partition(f"{_ON_ERROR}{marker}\n".encode())
     return after if told else before
 
@@ -323,7 +323,7 @@ async def _all(read: Callable[[int], Awaitable[bytes]], first: bytes) -> bytes:
 
 
 def _for_json(value: Any) -> Any:
-    """Give `value` with what JSON does not know replaced: dates as ISO text, sets and tuples as lists."""
+    """Return `value` with what JSON does not know replaced: dates as ISO text, sets and tuples as lists."""
     if isinstance(value, dict):
         return {str(key): _for_json(member) for key, member in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # any
     if isinstance(value, (list, tuple, set, frozenset)):

@@ -16,7 +16,7 @@ class _JsonWords(ast.NodeTransformer):
 
 
 def literal(text: str) -> list[Any] | dict[Any, Any] | None:
-    """Give the list or mapping that `text` spells as a literal of Python or JSON, None if it spells none."""
+    """Return the list or mapping that `text` spells as a literal of Python or JSON, None if it spells none."""
     try:
         value = ast.literal_eval(_JsonWords().visit(ast.parse(text, mode="eval")))
     except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError):

@@ -84,7 +84,7 @@ class TaskRun:
         return self._loop_state
 
     def skipped(self) -> TaskResult | None:
-        """Give the result of a task without loop that its `when` skips; None where it runs, or `run` must see.
+        """Return the result of a task without loop that its `when` skips; None where it runs, or `run` must see.
 
         Nothing is awaited, and nothing made that only a task needs which runs: most of what a skipped task would cost.
         """
@@ -144,7 +144,7 @@ class TaskRun:
         return await self._items(loop), None
 
     async def _loop(self) -> Loop | None:
-        """Give the loop; None if it cannot be evaluated and the task is skipped whatever its items are."""
+        """Return the loop; None if it cannot be evaluated and the task is skipped whatever its items are."""
         evaluate = self._context.evaluator.run
         try:
             return await evaluate(evaluate_loop, self._task, self._base)
@@ -158,7 +158,7 @@ class TaskRun:
             return None
 
     async def _refused(self) -> dict[str, Any] | None:
-        """Give the result of a task that its `when` skips without looking at an item, else None."""
+        """Return the result of a task that its `when` skips without looking at an item, else None."""
         try:
             refused = await self._context.evaluator.run(first_false, self._base, self._task.when, "when")
         except AuthorError:
@@ -272,7 +272,7 @@ class TaskRun:
         return item if label is OMIT else label
 
     async def _breaks(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
-        """Tell whether `break_when` ends the loop after this item."""
+        """Whether `break_when` ends the loop after this item."""
         control = self._task.loop_control
         if control is None or not control.break_when:
             return False
@@ -353,18 +353,18 @@ class TaskRun:
         return replace(finished, stats=stats, add_hosts=hosts, add_groups=groups, ignored=ignored)
 
     def _action(self) -> str:
-        """Give the full name of the module that ran, which a task may name by a template."""
+        """Return the full name of the module that ran, which a task may name by a template."""
         return self._outcomes[-1].action if self._outcomes else self._task.resolved_action
 
     def _ignored(self, *, unreachable: bool) -> bool:
-        """Tell whether the failure is covered: of a loop, one item that ignores covers all, as in ansible-core."""
+        """Whether the failure is covered: of a loop, one item that ignores covers all, as in ansible-core."""
         keyword = "ignore_unreachable" if unreachable else "ignore_errors"
         if self._outcomes:
             return any(getattr(ended, keyword) for ended in self._outcomes)
         return self._read(getattr(self._task, keyword), keyword)
 
     def _private_anyway(self) -> bool:
-        """Tell whether `no_log` is set where no item came to read it. One that cannot be rendered hides the result."""
+        """Whether `no_log` is set where no item came to read it. One that cannot be rendered hides the result."""
         if self._outcomes:
             return False
         try:
@@ -389,7 +389,7 @@ class TaskRun:
 
 
 def _is_plain(task: Task) -> bool:
-    """Tell whether nothing but `when`, no_log and the name is to be evaluated of a task that is skipped."""
+    """Whether nothing but `when`, no_log and the name is to be evaluated of a task that is skipped."""
     name = task.register
     if (
         has_loop(task)
@@ -402,7 +402,7 @@ def _is_plain(task: Task) -> bool:
 
 
 def _with_item(result: Mapping[str, Any], item_vars: Mapping[str, Any], loop: Loop) -> dict[str, Any]:
-    """Give an item's result with the loop's variables, but for those that have the name of something it says itself."""
+    """Return an item's result with the loop's variables, except those that would hide one of its own keys."""
     hidden = [] if loop.extended else ["ansible_loop"]
     if item_vars[loop.loop_var] is None:  # as in ansible-core, an item that is null is not told
         hidden.append(loop.loop_var)

@@ -29,7 +29,7 @@ class FileAttributes:
     """What modules do with files; `params`, `check_mode`, `fail_json` are AnsibleModule's."""
 
     def _apply(self, path, wanted, changed, diff, expand=True):
-        """Give `path` these attributes; tells whether something changed, then or before, and fills `diff`."""
+        """Return `path` these attributes; tells whether something changed, then or before, and fills `diff`."""
         path = to_native(path)
         if expand:
             path = os.path.expanduser(os.path.expandvars(path))
@@ -46,7 +46,7 @@ class FileAttributes:
         return bool(changes) or changed
 
     def load_file_common_arguments(self, params, path=None):
-        """Give the attributes that a task asks for, for set_fs_attributes_if_different; {} without a path."""
+        """Return the attributes that a task asks for, for set_fs_attributes_if_different; {} without a path."""
         if path is None:
             path = params.get("path", params.get("dest"))
             if path is None:
@@ -67,7 +67,7 @@ class FileAttributes:
         return dict(arguments, path=path, secontext=secontext)
 
     def set_fs_attributes_if_different(self, file_args, changed, diff=None, expand=True):
-        """Give a file all attributes of `file_args`; tells whether something changed, then or before (`changed`)."""
+        """Return a file all attributes of `file_args`; tells whether something changed, then or before (`changed`)."""
         wanted = files.Wanted(
             file_args.get("owner"),
             file_args.get("group"),
@@ -81,30 +81,30 @@ class FileAttributes:
     set_directory_attributes_if_different = set_fs_attributes_if_different
 
     def set_owner_if_different(self, path, owner, changed, diff=None, expand=True):
-        """Give a file this owner."""
+        """Return a file this owner."""
         return changed if owner is None else self._apply(path, files.Wanted(owner=owner), changed, diff, expand)
 
     def set_group_if_different(self, path, group, changed, diff=None, expand=True):
-        """Give a file this group."""
+        """Return a file this group."""
         return changed if group is None else self._apply(path, files.Wanted(group=group), changed, diff, expand)
 
     def set_mode_if_different(self, path, mode, changed, diff=None, expand=True):
-        """Give a file this mode."""
+        """Return a file this mode."""
         return changed if mode is None else self._apply(path, files.Wanted(mode=mode), changed, diff, expand)
 
     def set_attributes_if_different(self, path, attributes, changed, diff=None, expand=True):
-        """Give a file these flags."""
+        """Return a file these flags."""
         if attributes is None:
             return changed
         return self._apply(path, files.Wanted(attributes=attributes), changed, diff, expand)
 
     def set_context_if_different(self, path, context, changed, diff=None):
-        """Give a file this SELinux context."""
+        """Return a file this SELinux context."""
         wanted = files.Wanted(context=tuple((list(context) + [None] * 4)[:4]))
         return self._apply(path, wanted, changed, diff, expand=False)
 
     def set_default_selinux_context(self, path, changed):
-        """Give a file the SELinux context that the policy has for it."""
+        """Return a file the SELinux context that the policy has for it."""
         if not self.selinux_enabled():
             return changed
         return self.set_context_if_different(path, self.selinux_default_context(path), changed)
@@ -112,11 +112,11 @@ class FileAttributes:
     # -- what files have ----------------------------------------------------------------------------------------
 
     def selinux_enabled(self):
-        """Tell whether the kernel labels files."""
+        """Whether the kernel labels files."""
         return files.selinux_enabled()
 
     def selinux_mls_enabled(self):
-        """Tell whether labels have a level."""
+        """Whether labels have a level."""
         try:
             with open("/sys/fs/selinux/mls") as stream:
                 return stream.read(1) == "1"
@@ -124,22 +124,22 @@ class FileAttributes:
             return False
 
     def selinux_initial_context(self):
-        """Give the parts of a context, none of them known."""
+        """Return the parts of a context, none of them known."""
         return [None] * (4 if self.selinux_mls_enabled() else 3)
 
     def selinux_default_context(self, path, mode=0):  # the signature in use
-        """Give the parts of the context that the policy has for a path."""
+        """Return the parts of the context that the policy has for a path."""
         return (files.default_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
 
     def _no_context(self):
         return self.selinux_initial_context()
 
     def selinux_context(self, path):
-        """Give the parts of a file's context."""
+        """Return the parts of a file's context."""
         return (files.read_context(to_native(path)) if files.selinux_enabled() else None) or self._no_context()
 
     def is_special_selinux_path(self, path):
-        """Give (whether the path is on a file system whose files have no labels of their own, the label to use)."""
+        """Return (whether the path is on a file system whose files have no labels of their own, the label to use)."""
         mount = self.find_mount_point(path)
         try:
             with open("/proc/mounts") as stream:
@@ -151,19 +151,19 @@ class FileAttributes:
         return False, None
 
     def user_and_group(self, path, expand=True):
-        """Give the numbers of a file's owner and group."""
+        """Return the numbers of a file's owner and group."""
         status = os.lstat(os.path.expanduser(os.path.expandvars(path)) if expand else path)
         return status.st_uid, status.st_gid
 
     def find_mount_point(self, path):
-        """Give the mount point above a path."""
+        """Return the mount point above a path."""
         path = os.path.realpath(to_native(os.path.expanduser(os.path.expandvars(path))))
         while not os.path.ismount(path):
             path = os.path.dirname(path)
         return path
 
     def get_file_attributes(self, path, include_version=True):
-        """Give {attr_flags, attributes, version} of a file; {} where its file system has no flags."""
+        """Return {attr_flags, attributes, version} of a file; {} where its file system has no flags."""
         value = flags.read_flags(to_native(path))
         if value is None:
             return {}
@@ -184,7 +184,7 @@ class FileAttributes:
     # -- contents -----------------------------------------------------------------------------------------------
 
     def digest_from_file(self, filename, algorithm):
-        """Give a file's digest, None where there is no such file; `algorithm` is a name or an object of hashlib."""
+        """Return a file's digest, None where there is no such file; `algorithm` is a name or an object of hashlib."""
         filename = to_native(filename)
         if not os.path.exists(filename):
             return None
@@ -201,15 +201,15 @@ class FileAttributes:
             return self.fail_json(msg="there is no digest %r on this host, for %s" % (algorithm, filename))
 
     def md5(self, filename):
-        """Give a file's MD5."""
+        """Return a file's MD5."""
         return self.digest_from_file(filename, "md5")
 
     def sha1(self, filename):
-        """Give a file's SHA-1."""
+        """Return a file's SHA-1."""
         return self.digest_from_file(filename, "sha1")
 
     def sha256(self, filename):
-        """Give a file's SHA-256."""
+        """Return a file's SHA-256."""
         return self.digest_from_file(filename, "sha256")
 
     def append_to_file(self, filename, str):  # noqa: A002  # the signature in use
@@ -219,7 +219,7 @@ class FileAttributes:
             stream.write(str)
 
     def backup_local(self, fn):
-        """Copy a file beside itself; gives the copy's path, "" where there is no file."""
+        """Copy a file beside itself; returns the copy's path, "" where there is no file."""
         fn = to_native(fn)
         try:
             return files.backup(fn)
@@ -277,7 +277,7 @@ class FileAttributes:
         os.unlink(src)
 
     def _symbolic_mode_to_octal(self, path_stat, symbolic_mode):
-        """Give the permission bits that a symbolic mode makes of a file's. Raises ValueError."""
+        """Return the permission bits that a symbolic mode makes of a file's. Raises ValueError."""
         try:
             return parse_mode(symbolic_mode, path_stat.st_mode, stat.S_ISDIR(path_stat.st_mode))
         except ModeError as error:

@@ -22,22 +22,22 @@ def _with(base, spec):
 
 
 def rate_limit_argument_spec(spec=None):
-    """Give the options of rate limits, with those of `spec`."""
+    """Return the options of rate limits, with those of `spec`."""
     return _with(RATE, spec)
 
 
 def retry_argument_spec(spec=None):
-    """Give the options of retries, with those of `spec`."""
+    """Return the options of retries, with those of `spec`."""
     return _with(RETRY, spec)
 
 
 def basic_auth_argument_spec(spec=None):
-    """Give the options of logging in with a password, with those of `spec`."""
+    """Return the options of logging in with a password, with those of `spec`."""
     return _with(AUTH, spec)
 
 
 def rate_limit(rate=None, rate_limit=None):
-    """Give a decorator: at most `rate` calls in `rate_limit` seconds."""
+    """Return a decorator: at most `rate` calls in `rate_limit` seconds."""
     pause = float(rate_limit) / float(rate) if rate and rate_limit else 0.0
 
     def decorate(function):
@@ -57,7 +57,7 @@ def rate_limit(rate=None, rate_limit=None):
 
 
 def retry(retries=None, retry_pause=1):
-    """Give a decorator: called again where the answer is false or an exception, up to `retries` times."""
+    """Return a decorator: called again where the answer is false or an exception, up to `retries` times."""
 
     def decorate(function):
         @functools.wraps(function)
@@ -80,7 +80,7 @@ def retry(retries=None, retry_pause=1):
 
 
 def generate_jittered_backoff(retries=10, delay_base=3, delay_threshold=60):
-    """Give seconds to wait before each of some tries: random, up to a bound that doubles."""
+    """Yield seconds to wait before each of some tries: random, up to a bound that doubles."""
     for attempt in range(retries):
         yield random.randint(0, min(delay_threshold, delay_base * 2**attempt))
 
@@ -91,7 +91,7 @@ def retry_never(exception_or_result):  # a condition's signature
 
 
 def retry_with_delays_and_condition(backoff_iterator, should_retry_error=None):
-    """Give a decorator: called again after each of these delays, while `should_retry_error` says so."""
+    """Return a decorator: called again after each of these delays, while `should_retry_error` says so."""
     condition = should_retry_error or retry_never
     delays = list(backoff_iterator)
 

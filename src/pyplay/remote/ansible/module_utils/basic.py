@@ -144,7 +144,7 @@ _given = []
 
 
 def load_arguments():
-    """Give the arguments of this call; they are read once, from the file that is named or from standard input."""
+    """Return the arguments of this call; they are read once, from the file that is named or from standard input."""
     if not _given:
         try:
             _given.append(read_arguments(sys.argv[1:2]))
@@ -162,7 +162,7 @@ _NO_LIBRARY = re.compile(r"Failed to import the required Python library \(([^)]+
 
 
 def missing_required_lib(library, reason=None, url=None):
-    """Give the sentence that says that the host's Python lacks a library."""
+    """Return the sentence that says that the host's Python lacks a library."""
     where = "Failed to import the required Python library (%s) on %s's Python %s."
     words = [where % (library, platform.node(), sys.executable)]
     words.append(" It is needed %s." % reason if reason else "")
@@ -171,18 +171,18 @@ def missing_required_lib(library, reason=None, url=None):
 
 
 def get_platform():
-    """Give the name of the system, as `platform` knows it."""
+    """Return the name of the system, as `platform` knows it."""
     return platform.system()
 
 
 def load_platform_subclass(cls, *args, **kwargs):  # an older signature has them
-    """Give an object of the class below `cls` that is for this platform."""
+    """Return an object of the class below `cls` that is for this platform."""
     subclass = get_platform_subclass(cls)
     return object.__new__(subclass)
 
 
 def heuristic_log_sanitize(data, no_log_values=None):
-    """Give text without the passwords of URLs (`user:password@`) and without these secrets."""
+    """Return text without the passwords of URLs (`user:password@`) and without these secrets."""
     text = re.sub(r"(://[^/\s:@]*:)[^/\s@]+(@)", r"\g<1>%s\2" % MASK, to_text(data))
     return remove_values(text, no_log_values) if no_log_values else text
 
@@ -311,7 +311,7 @@ class AnsibleModule(FileAttributes):
             self.fail_json(msg=to_native(error))
 
     def boolean(self, arg):
-        """Give a truth value; fails for what is none."""
+        """Return a truth value; fails for what is none."""
         if arg is None:
             return arg
         try:
@@ -333,7 +333,7 @@ class AnsibleModule(FileAttributes):
         return self._tmpdir
 
     def get_bin_path(self, arg, required=False, opt_dirs=None):
-        """Give the path of a program, None where the host has none of that name; fails where it is `required`."""
+        """Return the path of a program, None where the host has none of that name; fails where it is `required`."""
         try:
             return get_bin_path(arg, opt_dirs)
         except ValueError as error:
@@ -345,26 +345,26 @@ class AnsibleModule(FileAttributes):
 
     @staticmethod
     def human_to_bytes(number, isbits=False):
-        """Give what people write as an amount of bytes."""
+        """Return what people write as an amount of bytes."""
         return human_to_bytes(number, isbits=isbits)
 
     def check_file_absent_if_check_mode(self, file_path):
-        """Tell whether this is check mode and a file is not there: it would be by now without check mode."""
+        """Whether this is check mode and a file is not there: it would be by now without check mode."""
         return self.check_mode and not os.path.exists(file_path)
 
     def jsonify(self, data):
-        """Give JSON text."""
+        """Return JSON text."""
         try:
             return jsonify(data)
         except (TypeError, UnicodeError) as error:
             return self.fail_json(msg=to_text(error))
 
     def from_json(self, data):
-        """Give what JSON text says. Raises ValueError."""
+        """Return what JSON text says. Raises ValueError."""
         return json.loads(data)
 
     def get_buffer_size(self, fd):  # an older interface
-        """Give how much is read at once."""
+        """Return how much is read at once."""
         return 9000
 
     # -- what is told -------------------------------------------------------------------------------------------
@@ -585,7 +585,7 @@ class AnsibleModule(FileAttributes):
         return {to_native(name): to_native(value) for name, value in environment.items()}
 
     def _clean_args(self, args):
-        """Give a command for people to read: passwords that follow --password and the like are hidden."""
+        """Return a command for people to read: passwords that follow --password and the like are hidden."""
         if isinstance(args, (str, bytes)):
             words = shlex.split(to_native(args))
         else:
@@ -631,7 +631,7 @@ def _prompt(regex):
 
 
 def _command_words(args, shell, executable, expand):
-    """Give what to run: words, or for the shell a text, or words that name another shell than /bin/sh."""
+    """Return what to run: words, or for the shell a text, or words that name another shell than /bin/sh."""
     if shell:
         line = to_native(args) if isinstance(args, (str, bytes)) else " ".join(shlex.quote(to_native(w)) for w in args)
         return line if executable in (None, "/bin/sh") else [executable, "-c", line]

@@ -41,13 +41,13 @@ def _receive(s, size):
 
 
 def recv_data(s):
-    """Give the bytes that were sent by `send_data`, None where the other end is gone."""
+    """Return the bytes that were sent by `send_data`, None where the other end is gone."""
     head = _receive(s, 8)
     return None if head is None else _receive(s, struct.unpack("!Q", head)[0])
 
 
 def request_builder(method_, *args, **kwargs):
-    """Give a call as JSON-RPC 2.0."""
+    """Return a call as JSON-RPC 2.0."""
     return {"jsonrpc": "2.0", "method": method_, "id": str(uuid.uuid4()), "params": (args, kwargs)}
 
 
@@ -93,7 +93,7 @@ class Connection:
         return answer
 
     def __rpc__(self, name, *args, **kwargs):
-        """Call a method of the other end and give its answer. Raises ConnectionError."""
+        """Call a method of the other end and return its answer. Raises ConnectionError."""
         answer = self._exec_jsonrpc(name, *args, **kwargs)
         if "error" in answer:
             error = answer["error"]
@@ -103,7 +103,7 @@ class Connection:
         return json.loads(result) if answer.get("result_type") == "json" else result
 
     def send(self, data):
-        """Send text and give the answer. Raises ConnectionError."""
+        """Send text and return the answer. Raises ConnectionError."""
         with socket.socket(socket.AF_UNIX, socket.SOCK_STREAM) as stream:
             try:
                 stream.connect(self.socket_path)

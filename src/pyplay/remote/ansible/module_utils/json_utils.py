@@ -4,7 +4,7 @@ import json  # noqa: F401  # importers expect it here
 
 
 def _filter_non_json_lines(data, objects_only=False):
-    """Give (the JSON in output, warnings): lines before it and after it are left out. Raises ValueError for none."""
+    """Return (the JSON in output, warnings): lines before it and after it are left out. Raises ValueError for none."""
     lines = data.splitlines()
     starts = ("{",) if objects_only else ("{", "[")
     first = next((index for index, line in enumerate(lines) if line.strip().startswith(starts)), None)

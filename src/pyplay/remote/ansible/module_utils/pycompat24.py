@@ -7,5 +7,5 @@ __all__ = ["get_exception", "literal_eval"]
 
 
 def get_exception():
-    """Give the exception that is being handled."""
+    """Return the exception that is being handled."""
     return sys.exc_info()[1]

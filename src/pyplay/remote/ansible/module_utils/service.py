@@ -11,7 +11,7 @@ from .common.text.converters import to_text
 
 
 def sysv_is_enabled(name, runlevel=None):
-    """Tell whether an init script is started, in some runlevel or in this one."""
+    """Whether an init script is started, in some runlevel or in this one."""
     level = runlevel or "?"
     return any(os.path.exists(path) for path in glob.glob("/etc/rc%s.d/S??%s" % (level, name))) or bool(
         glob.glob("/etc/rc.d/rc%s.d/S??%s" % (level, name))
@@ -19,17 +19,17 @@ def sysv_is_enabled(name, runlevel=None):
 
 
 def get_sysv_script(name):
-    """Give the path of an init script."""
+    """Return the path of an init script."""
     return name if name.startswith("/") else "/etc/init.d/%s" % name
 
 
 def sysv_exists(name):
-    """Tell whether there is an init script of this name."""
+    """Whether there is an init script of this name."""
     return os.path.exists(get_sysv_script(name))
 
 
 def get_ps(module, pattern):
-    """Tell whether a process is there whose line in `ps` holds this text."""
+    """Whether a process is there whose line in `ps` holds this text."""
     flags = "-ef" if os.uname().sysname == "SunOS" else "auxww"
     rc, out, _err = module.run_command([module.get_bin_path("ps", required=True), flags])
     return rc == 0 and any(pattern in line for line in out.splitlines())
@@ -42,7 +42,7 @@ def fail_if_missing(module, found, service, msg=""):
 
 
 def fork_process():
-    """Fork; the child is in a session of its own and speaks to nobody. Gives the child's number, 0 in the child."""
+    """Fork; the child is in a session of its own and speaks to nobody. Returns the child's number, 0 in the child."""
     pid = os.fork()
     if pid == 0:
         null = os.open(os.devnull, os.O_RDWR)
@@ -53,7 +53,7 @@ def fork_process():
 
 
 def daemonize(module, cmd):
-    """Run a command as a daemon; gives its (rc, stdout, stderr)."""
+    """Run a command as a daemon; returns its (rc, stdout, stderr)."""
     words = shlex.split(to_text(cmd)) if isinstance(cmd, (str, bytes)) else [to_text(word) for word in cmd]
     near, far = os.pipe()
     pid = fork_process()
@@ -90,12 +90,12 @@ def _daemon(words, far):
 
 
 def check_ps(module, pattern):
-    """Tell whether a process is there whose line in `ps` holds this text."""
+    """Whether a process is there whose line in `ps` holds this text."""
     return get_ps(module, pattern)
 
 
 def is_systemd_managed(module):
-    """Tell whether systemd is this host's init."""
+    """Whether systemd is this host's init."""
     if module.get_bin_path("systemctl"):
         for path in ("/run/systemd/system/", "/dev/.run/systemd/", "/dev/.systemd/"):
             if os.path.exists(path):

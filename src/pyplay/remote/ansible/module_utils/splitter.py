@@ -2,17 +2,17 @@
 
 
 def is_quoted(data):
-    """Tell whether text begins and ends with the same quote."""
+    """Whether text begins and ends with the same quote."""
     return len(data) > 1 and data[0] == data[-1] and data[0] in ("'", '"') and data[-2] != "\\"
 
 
 def unquote(data):
-    """Give text without the quotes around it."""
+    """Return text without the quotes around it."""
     return data[1:-1] if is_quoted(data) else data
 
 
 def split_args(args):
-    """Give the words of a line: quotes and Jinja's braces hold blanks together and stay. Raises Exception."""
+    """Return the words of a line: quotes and Jinja's braces hold blanks together and stay. Raises Exception."""
     words, word, quote, depth = [], "", "", 0
     index = 0
     while index < len(args):

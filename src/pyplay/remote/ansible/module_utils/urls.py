@@ -65,12 +65,12 @@ class ParseResultDottedDict(dict):
         self.__dict__ = self
 
     def as_list(self):
-        """Give the six parts in their order."""
+        """Return the six parts in their order."""
         return [self.get(name) for name in ("scheme", "netloc", "path", "params", "query", "fragment")]
 
 
 def generic_urlparse(parts):
-    """Give the parts that `urlparse` found, with user name, password, host name and port."""
+    """Return the parts that `urlparse` found, with user name, password, host name and port."""
     parsed = ParseResultDottedDict(parts._asdict())
     for name in ("username", "password", "hostname", "port"):
         parsed[name] = getattr(parts, name)
@@ -137,7 +137,7 @@ class Request:
     def open(
         self, method, url, data=None, headers=None, last_mod_time=None, use_gssapi=False, cookies=None, **overrides
     ):
-        """Give the answer, a stream with `headers` and `code`.
+        """Return the answer, a stream with `headers` and `code`.
 
         Raises urllib's HTTPError and URLError, SSLValidationError, ConnectionError, ValueError.
         """
@@ -207,7 +207,7 @@ class Request:
 
 
 def _answer(request):
-    """Give the answer to a request; what went wrong is raised as importers expect it."""
+    """Return the answer to a request; what went wrong is raised as importers expect it."""
     try:
         answer = ours.open_url(request)
     except ours.RequestFailed as failed:
@@ -248,11 +248,11 @@ class _Unpacked:
         return iter(self._stream)
 
     def read(self, size=-1):
-        """Give content."""
+        """Return content."""
         return self._stream.read(size)
 
     def readline(self, size=-1):
-        """Give a line."""
+        """Return a line."""
         return self._stream.readline(size)
 
     def close(self):
@@ -261,12 +261,12 @@ class _Unpacked:
 
 
 def open_url(url, data=None, headers=None, method=None, **kwargs):
-    """Give the answer to one request; see Request.open."""
+    """Return the answer to one request; see Request.open."""
     return Request().open(method or ("POST" if data else "GET"), url, data=data, headers=headers, **kwargs)
 
 
 def prepare_multipart(fields):
-    """Give (content type, content) of a form. Raises TypeError for fields that are none, ValueError."""
+    """Return (content type, content) of a form. Raises TypeError for fields that are none, ValueError."""
     if not isinstance(fields, dict):
         raise TypeError("the fields of a form are a mapping, not %r" % type(fields))
     for name, field in fields.items():
@@ -276,13 +276,13 @@ def prepare_multipart(fields):
 
 
 def basic_auth_header(username, password):
-    """Give the value of an Authorization header."""
+    """Return the value of an Authorization header."""
     pair = "%s:%s" % ("" if username is None else username, "" if password is None else password)
     return b"Basic " + base64.b64encode(to_bytes(pair))
 
 
 def url_argument_spec():
-    """Give the options of modules that fetch."""
+    """Return the options of modules that fetch."""
     return {
         "url": {"type": "str"},
         "force": {"type": "bool", "default": False},
@@ -418,7 +418,7 @@ def fetch_file(
     decompress=True,
     ciphers=None,
 ):
-    """Fetch into a file that is removed when the module ends; gives its path."""
+    """Fetch into a file that is removed when the module ends; returns its path."""
     stem, suffix = _suffixed_name(url)
     file = tempfile.NamedTemporaryFile(dir=module.tmpdir, prefix=stem, suffix=suffix, delete=False)  # noqa: SIM115  # below
     module.add_cleanup_file(file.name)
@@ -435,7 +435,7 @@ def fetch_file(
 
 
 def get_response_filename(response):
-    """Give the name that an answer has for its content: the header's, else the URL's; None for neither."""
+    """Return the name that an answer has for its content: the header's, else the URL's; None for neither."""
     header = response.headers.get("Content-Disposition")
     if header:
         message = email.message.Message()
@@ -447,7 +447,7 @@ def get_response_filename(response):
 
 
 def parse_content_type(response):
-    """Give (type, main type, sub-type, character set) of an answer."""
+    """Return (type, main type, sub-type, character set) of an answer."""
     message = response.headers
     kind = message.get_content_type()
     main, _, sub = kind.partition("/")
@@ -455,7 +455,7 @@ def parse_content_type(response):
 
 
 def rfc2822_date_string(timetuple, zone="-0000"):
-    """Give a time as mail and HTTP write it."""
+    """Return a time as mail and HTTP write it."""
     return "%s %s" % (email.utils.format_datetime(_moment(timetuple)).rsplit(" ", 1)[0], zone)
 
 
@@ -466,13 +466,13 @@ def _moment(timetuple):
 
 
 def extract_pem_certs(data):
-    """Give the certificates in text, each with its first and last line."""
+    """Return the certificates in text, each with its first and last line."""
     pattern = r"-----BEGIN CERTIFICATE-----.*?-----END CERTIFICATE-----"
     return (match.group() for match in re.finditer(pattern, to_text(data), re.DOTALL))
 
 
 def make_context(cafile=None, cadata=None, capath=None, ciphers=None, validate_certs=True, **files):
-    """Give a TLS context."""
+    """Return a TLS context."""
     context = ssl.create_default_context(cafile=cafile, cadata=cadata, capath=capath)
     if not validate_certs:
         context.check_hostname = False

@@ -53,7 +53,7 @@ class YumDnf(metaclass=ABCMeta):
         """Tell whether who locked the database still runs."""
 
     def listify_comma_sep_strings_in_list(self, some_list):
-        """Give the items of a list, those with commas split."""
+        """Return the items of a list, those with commas split."""
         return [word.strip() for item in some_list for word in str(item).split(",") if word.strip()]
 
     @abstractmethod

@@ -25,7 +25,7 @@ def _linux(collect: object) -> object:
 
 
 def _by_kernel(collect: object, name: str) -> object:
-    """Give what calls `collect` on Linux, the function `name` of another kernel's own file elsewhere."""
+    """Return what calls `collect` on Linux, the function `name` of another kernel's own file elsewhere."""
 
     def choose(root: Root, request: Request) -> dict:  # noqa: ARG001  # as above
         if root.uname().sysname != "FreeBSD":
@@ -146,7 +146,7 @@ class UnknownSubsetError(ValueError):
 
 
 def chosen(subset: list) -> list:
-    """Give the names of the collectors to run for gather_subset, in the table's order.
+    """Return the names of the collectors to run for gather_subset, in the table's order.
 
     The minimal set is always gathered and `all` or names add to it; `!name` takes away what is not named itself as
     well; `!all` takes away everything but the minimal set. Raises UnknownSubsetError for an unknown name without `!`.
@@ -179,7 +179,7 @@ def chosen(subset: list) -> list:
 
 
 def collect(request: Request, root: object = None) -> dict:
-    """Gather what is asked for; gives the facts with their `ansible_` names.
+    """Gather what is asked for; returns the facts with their `ansible_` names.
 
     A collector that fails is a warning, not the end of the others.
     """
@@ -203,7 +203,7 @@ def collect(request: Request, root: object = None) -> dict:
 
 
 def matching(facts: dict, patterns: list) -> dict:
-    """Give the facts whose name fits one of `patterns` (with or without ansible_); all without patterns."""
+    """Return the facts whose name fits one of `patterns` (with or without ansible_); all without patterns."""
     patterns = [pattern for pattern in patterns if pattern]
     if not patterns or "*" in patterns:
         return facts

@@ -63,12 +63,12 @@ _UNNAMED = ("lsb-release", "os-release", "system-release")  # /etc/*-release tha
 
 
 def os_release(root: Root) -> dict:
-    """Give the host's os-release as a mapping."""
+    """Return the host's os-release as a mapping."""
     return assignments(root.text("/etc/os-release") or root.text("/usr/lib/os-release") or "")
 
 
 def collect(root: Root) -> dict:
-    """Give distribution, its version, release name and family."""
+    """Return distribution, its version, release name and family."""
     kernel = root.uname()
     if kernel.sysname != "Linux":
         return _other_system(root, kernel)
@@ -88,7 +88,7 @@ def collect(root: Root) -> dict:
 
 
 def _other_system(root: Root, kernel: object) -> dict:
-    """Give the facts of what is not Linux. FreeBSD: a version as 14.1, a release as 14.1-RELEASE-p5."""
+    """Return the facts of what is not Linux. FreeBSD: a version as 14.1, a release as 14.1-RELEASE-p5."""
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     name, release = kernel.sysname, kernel.release
@@ -118,7 +118,7 @@ def _without_os_release(root: Root) -> dict:
 
 
 def _name(root: Root, release: dict) -> tuple:
-    """Give distribution and family."""
+    """Return distribution and family."""
     kind, name = release.get("ID", ""), release.get("NAME", release.get("ID", ""))
     if root.exists("/etc/arch-release") and kind not in _DEBIANS:
         return KNOWN["arch"]
@@ -157,7 +157,7 @@ def _version(root: Root, release: dict, name: str) -> str:
 
 
 def _codename(root: Root, release: dict, name: str) -> str:
-    """Give the release's name: what os-release says, else what stands in brackets in it or in a release file."""
+    """Return the release's name: what os-release says, else what stands in brackets in it or in a release file."""
     if name in ("SLES", "SLED", "SLES_SAP", "SLE Micro"):
         return release.get("VERSION_ID", "").partition(".")[2] or "0"
     if name == "openSUSE Leap":
@@ -186,7 +186,7 @@ def _codename(root: Root, release: dict, name: str) -> str:
 
 
 def _file(root: Root, release: dict, name: str) -> dict:
-    """Give which file told the name."""
+    """Return which file told the name."""
     kind = release.get("ID", "")
     variety, path = _FILES.get(kind, ("NA", "/etc/os-release"))
     if name == "Archlinux" and root.exists("/etc/arch-release"):
@@ -247,7 +247,7 @@ _OF_FAMILY = {"Suse": "zypper", "Archlinux": "pacman", "Alpine": "apk", "Gentoo"
 
 
 def package_manager(root: Root) -> dict:
-    """Give the package manager that playbooks should use, `unknown` where none is known."""
+    """Return the package manager that playbooks should use, `unknown` where none is known."""
     managers = [name for path, name in _MANAGERS if root.exists(path)]
     family = collect(root)["os_family"]
     if family == "RedHat" and root.exists("/run/ostree-booted"):

@@ -25,7 +25,7 @@ _DMI = (
 
 
 def collect(root: Root) -> dict:
-    """Give what the firmware says; NA where it says nothing, or the program is missing or may not ask."""
+    """Return what the firmware says; NA where it says nothing, or the program is missing or may not ask."""
     asks = root.program("dmidecode")
     facts = {}
     for fact, word in _DMI:

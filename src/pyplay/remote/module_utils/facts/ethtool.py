@@ -6,7 +6,7 @@ from pyplay.remote.module_utils.facts.root import Root
 
 
 def collect(root: Root, name: str) -> dict:
-    """Give features, timestamping, hw_timestamp_filters and phc_index of an interface."""
+    """Return features, timestamping, hw_timestamp_filters and phc_index of an interface."""
     facts = {}
     text = root.run(["ethtool", "-k", name])
     if text is not None:

@@ -23,12 +23,12 @@ _SLICE = re.compile(r"((?:ada|da|vtbd|nda|nvd|mmcsd|xbd|aacd|mfid)\d+)(?:[ps]\d+
 
 
 def sysctl(root: Root, name: str) -> str:
-    """Give one of the kernel's variables, "" where it has none of that name."""
+    """Return one of the kernel's variables, "" where it has none of that name."""
     return (root.run(["sysctl", "-n", name]) or "").strip()
 
 
 def hardware(root: Root, timeout: float) -> dict:
-    """Give processor, memory, firmware, disks, the file systems of /etc/fstab and uptime."""
+    """Return processor, memory, firmware, disks, the file systems of /etc/fstab and uptime."""
     facts = _processor(root)
     facts.update(_memory(root))
     facts.update(dmidecode.collect(root))
@@ -88,7 +88,7 @@ def _mount(root: Root, words: list, timeout: float) -> dict:
 
 
 def virtual(root: Root) -> dict:
-    """Give what the host runs in."""
+    """Return what the host runs in."""
     guest = _GUESTS.get(sysctl(root, "kern.vm_guest"))
     technologies = (["jails"] if sysctl(root, "security.jail.jailed") == "1" else []) + ([guest] if guest else [])
     return {
@@ -100,7 +100,7 @@ def virtual(root: Root) -> dict:
 
 
 def network(root: Root) -> dict:
-    """Give interfaces, addresses and default routes."""
+    """Return interfaces, addresses and default routes."""
     interfaces = _interfaces(root.run(["ifconfig", "-a"]) or "")
     facts = {"interfaces": list(interfaces), "all_ipv4_addresses": [], "all_ipv6_addresses": []}
     for name, interface in interfaces.items():

@@ -36,7 +36,7 @@ _DMI = (
 
 
 def dmi(root: Root) -> dict:
-    """Give what the firmware says of the machine; NA where it says nothing or this user may not read it."""
+    """Return what the firmware says of the machine; NA where it says nothing or this user may not read it."""
     if not root.exists("/sys/devices/virtual/dmi/id/product_name"):
         from pyplay.remote.module_utils.facts import dmidecode  # noqa: PLC0415  # rarely needed
 
@@ -53,7 +53,7 @@ def dmi(root: Root) -> dict:
 
 
 def processor(root: Root) -> dict:
-    """Give the processors: one index, vendor and model each, and how many sockets, cores and threads there are."""
+    """Return the processors: one index, vendor and model each, and how many sockets, cores and threads there are."""
     listed, sockets, cores, siblings = [], {}, {}, {}
     socket, count = "0", 0
     flags = None
@@ -96,7 +96,7 @@ def processor(root: Root) -> dict:
 
 
 def memory(root: Root) -> dict:
-    """Give sizes of memory and swap in MiB."""
+    """Return sizes of memory and swap in MiB."""
     sizes = {}
     for line in root.lines("/proc/meminfo"):
         name, _, rest = line.partition(":")
@@ -133,6 +133,6 @@ def memory(root: Root) -> dict:
 
 
 def uptime(root: Root) -> dict:
-    """Give for how many seconds the host has been up."""
+    """Return for how many seconds the host has been up."""
     text = root.text("/proc/uptime", "")
     return {"uptime_seconds": int(float(text.split()[0]))} if text else {}

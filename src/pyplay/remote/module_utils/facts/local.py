@@ -6,7 +6,7 @@ from pyplay.remote.module_utils.facts.root import Root
 
 
 def collect(root: Root, directory: str, warn: object) -> dict:
-    """Give {file's name: content} for the `*.fact` files of `directory`; `warn(text)` is told of broken ones."""
+    """Return {file's name: content} for the `*.fact` files of `directory`; `warn(text)` is told of broken ones."""
     facts = {}
     if not directory:
         return {"local": facts}
@@ -56,7 +56,7 @@ def parse(text: str) -> object:
 
 
 def _value(parser: object, section: str, key: str) -> str:
-    """Give a value with what %(name)s stands for put in; as it is written where % means nothing of the kind."""
+    """Return a value with what %(name)s stands for put in; as it is written where % means nothing of the kind."""
     import configparser  # noqa: PLC0415  # as above
 
     try:
@@ -66,13 +66,13 @@ def _value(parser: object, section: str, key: str) -> str:
 
 
 def facter(root: Root) -> dict:
-    """Give Puppet's facts, where facter is installed."""
+    """Return Puppet's facts, where facter is installed."""
     text = root.run(["facter", "--json", "--puppet"]) or root.run(["facter", "--json"])
     return _prefixed("facter_", text)
 
 
 def ohai(root: Root) -> dict:
-    """Give Chef's facts, where ohai is installed."""
+    """Return Chef's facts, where ohai is installed."""
     return _prefixed("ohai_", root.run(["ohai"]))
 
 

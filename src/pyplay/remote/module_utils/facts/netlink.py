@@ -37,7 +37,7 @@ class Netlink:
         self.socket.close()
 
     def ask(self, kind: int, body: bytes, dump: bool = True) -> list:
-        """Send one request and give the bodies of the answers. Raises OSError where the kernel refuses."""
+        """Send one request and return the bodies of the answers. Raises OSError where the kernel refuses."""
         self.sequence += 1
         flags = _REQUEST | (_DUMP if dump else 0)
         self.socket.send(struct.pack("=LHHLL", 16 + len(body), kind, flags, self.sequence, 0) + body)
@@ -60,7 +60,7 @@ class Netlink:
                 return answers
 
     def addresses(self) -> list:
-        """Give every address: (index, family, prefix, flags, scope, attributes)."""
+        """Return every address: (index, family, prefix, flags, scope, attributes)."""
         rows = []
         for body in self.ask(GETADDR, struct.pack("=BBBBi", 0, 0, 0, 0, 0)):
             family, prefix, flags, scope, index = struct.unpack_from("=BBBBI", body)
@@ -68,7 +68,7 @@ class Netlink:
         return rows
 
     def local_routes(self, family: int) -> list:
-        """Give the destinations that are this host itself: (address bytes, prefix length)."""
+        """Return the destinations that are this host itself: (address bytes, prefix length)."""
         rows = []
         for body in self.ask(GETROUTE, struct.pack("=BBBBBBBBI", family, 0, 0, 0, TABLE_LOCAL, 0, 0, TYPE_LOCAL, 0)):
             prefix, table, kind = body[1], body[4], body[7]
@@ -80,7 +80,7 @@ class Netlink:
         return rows
 
     def route_to(self, family: int, destination: bytes) -> dict:
-        """Give how a packet to `destination` would leave: attributes of the route (4 oif, 5 gateway, 7 source)."""
+        """Return how a packet to `destination` would leave: attributes of the route (4 oif, 5 gateway, 7 source)."""
         body = struct.pack("=BBBBBBBBI", family, len(destination) * 8, 0, 0, 0, 0, 0, 0, 0)
         body += struct.pack("=HH", 4 + len(destination), 1) + destination
         answers = self.ask(GETROUTE, body, dump=False)

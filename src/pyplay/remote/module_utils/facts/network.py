@@ -14,7 +14,7 @@ _OUTSIDE_6 = _socket.inet_pton(_socket.AF_INET6, "2404:6800:400a:800::1012")
 
 
 def collect(root: Root) -> dict:
-    """Give the network facts, one for each interface included."""
+    """Return the network facts, one for each interface included."""
     interfaces = {name: _interface(root, name) for name in _interface_names(root)}
     if root.program("ethtool"):
         from pyplay.remote.module_utils.facts import ethtool  # noqa: PLC0415  # rarely installed
@@ -106,7 +106,10 @@ def _spell(data: bytes) -> str:
 
 
 def _addresses(netlink: Netlink, interfaces: dict, indices: dict, facts: dict) -> dict:
-    """Note the addresses of all interfaces; gives them by address, those of IPv4 with the `alias` they stand under."""
+    """Note the addresses of all interfaces.
+
+    Returns them by address, those of IPv4 with the `alias` they stand under.
+    """
     known = {}
     for index, family, prefix, flags, scope, attributes in netlink.addresses():
         name = indices.get(str(index))

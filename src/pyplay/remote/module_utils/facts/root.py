@@ -21,15 +21,15 @@ class Root:
         self._kernel = kernel
 
     def uname(self) -> object:
-        """Give names of kernel, host and machine, as os.uname does."""
+        """Return names of kernel, host and machine, as os.uname does."""
         return self._kernel or os.uname()
 
     def path(self, path: str) -> str:
-        """Give where the absolute `path` really is."""
+        """Return where the absolute `path` really is."""
         return self.prefix + path
 
     def text(self, path: str, default: object = None) -> object:
-        """Give a file's text without blanks at its ends, `default` where it cannot be read or is empty."""
+        """Return a file's text without blanks at its ends, `default` where it cannot be read or is empty."""
         try:
             number = os.open(self.prefix + path, os.O_RDONLY)  # a file object would cost more than what is read
         except OSError:
@@ -47,33 +47,33 @@ class Root:
         return b"".join(pieces).decode("utf-8", "replace").strip() or default
 
     def lines(self, path: str) -> list:
-        """Give the lines of a file, none where it cannot be read."""
+        """Return the lines of a file, none where it cannot be read."""
         return self.text(path, "").splitlines()
 
     def exists(self, path: str) -> bool:
-        """Tell whether something is at `path`."""
+        """Whether something is at `path`."""
         return os.path.exists(self.prefix + path)
 
     def names(self, path: str) -> list:
-        """Give the sorted names in a directory, none where it cannot be read."""
+        """Return the sorted names in a directory, none where it cannot be read."""
         try:
             return sorted(os.listdir(self.prefix + path))
         except OSError:
             return []
 
     def leads_to(self, path: str) -> str:
-        """Give the last name of what a link leads to, "" where it is no link."""
+        """Return the last name of what a link leads to, "" where it is no link."""
         return os.path.basename(self.link(path))
 
     def link(self, path: str) -> str:
-        """Give what a link holds, "" where it is no link."""
+        """Return what a link holds, "" where it is no link."""
         try:
             return os.readlink(self.prefix + path)
         except OSError:
             return ""
 
     def program(self, name: str) -> object:
-        """Give the path of a program, None where it is not there. A recorded host has those whose output it knows."""
+        """Return the path of a program, None where it is not there. A recorded host has those whose output it knows."""
         if not self.live:
             return name if any(line.split(" ")[0] == name for line in self.commands) else None
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # few facts need a program
@@ -81,7 +81,7 @@ class Root:
         return process.find(name)
 
     def run(self, argv: list) -> object:
-        """Give what a program prints, None where it is not there, fails, or takes more than ten seconds."""
+        """Return what a program prints, None where it is not there, fails, or takes more than ten seconds."""
         if not self.live:
             return self.commands.get(" ".join(argv))
         program = self.program(argv[0])

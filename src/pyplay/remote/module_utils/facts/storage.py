@@ -10,7 +10,7 @@ _REMOTE = ("nfs", "cifs", "smb", "fuse", "ceph", "gluster", "9p", "afs", "beegfs
 
 
 def human(size: float) -> str:
-    """Give a size in bytes as 1.50 GB."""
+    """Return a size in bytes as 1.50 GB."""
     for unit in ("YB", "ZB", "EB", "PB", "TB", "GB", "MB", "KB"):
         limit = 1 << (10 * (1 + ("KB", "MB", "GB", "TB", "PB", "EB", "ZB", "YB").index(unit)))
         if size >= limit:
@@ -19,7 +19,7 @@ def human(size: float) -> str:
 
 
 def device_links(root: Root) -> dict:
-    """Give for every device the names that udev gave it, and who is built upon it."""
+    """Return for every device the names that udev gave it, and who is built upon it."""
     links = {kind: _named(root, directory) for kind, directory in _LINKS}
     links["masters"] = {}
     for device in root.names("/sys/block"):
@@ -29,7 +29,7 @@ def device_links(root: Root) -> dict:
 
 
 def _named(root: Root, directory: str) -> dict:
-    """Give for every device its names in a directory of udev's."""
+    """Return for every device its names in a directory of udev's."""
     names = {}
     for name in root.names("/dev/disk/" + directory):
         target = root.leads_to("/dev/disk/%s/%s" % (directory, name))
@@ -43,7 +43,7 @@ def _of(links: dict, device: str) -> dict:
 
 
 def devices(root: Root) -> dict:
-    """Give the block devices with their partitions."""
+    """Return the block devices with their partitions."""
     if not root.exists("/sys/block"):
         return {"devices": {}}
     links = device_links(root)
@@ -58,7 +58,7 @@ def devices(root: Root) -> dict:
 
 
 def _pci_names(root: Root) -> dict:
-    """Give what lspci calls each slot, where it is installed."""
+    """Return what lspci calls each slot, where it is installed."""
     names = {}
     for line in (root.run(["lspci", "-D"]) or "").splitlines():
         slot, _, text = line.partition(" ")
@@ -114,7 +114,7 @@ def _device(root: Root, name: str, base: str, links: dict, pci: dict) -> dict:
 
 
 def _is_slot(text: str) -> bool:
-    """Tell whether a text is a place on the PCI bus, as 0000:00:1f.2."""
+    """Whether a text is a place on the PCI bus, as 0000:00:1f.2."""
     return len(text) == 12 and text[4] + text[7] + text[10] == "::." and not text.strip("0123456789abcdef:.")
 
 
@@ -128,7 +128,7 @@ def _vpd_serial(root: Root, base: str) -> str:
 
 
 def _holders(root: Root, base: str) -> list:
-    """Give the names of mapped devices upon a disk or partition."""
+    """Return the names of mapped devices upon a disk or partition."""
     names = [name for name in root.names(base + "/holders") if name.startswith("dm-")]
     return [root.text("/sys/block/%s/dm/name" % name) or name for name in names]
 
@@ -148,7 +148,7 @@ def _partition(root: Root, name: str, base: str, links: dict) -> dict:
 
 
 def lvm(root: Root) -> dict:
-    """Give volume groups, logical and physical volumes; N/A without the tools or the right to ask."""
+    """Return volume groups, logical and physical volumes; N/A without the tools or the right to ask."""
     if (root.live and os.geteuid() != 0) or not root.program("vgs"):
         return {"lvm": "N/A"}
     how = ["--noheadings", "--nosuffix", "--units", "g", "--separator", ","]
@@ -177,7 +177,7 @@ def decode_octal(text: str) -> str:
 
 
 def read_mounts(root: Root) -> list:
-    """Give the rows of the mount table: device, mount point, type, options, dump, passno."""
+    """Return the rows of the mount table: device, mount point, type, options, dump, passno."""
     rows = []
     for line in root.lines("/proc/self/mounts") or root.lines("/proc/mounts") or root.lines("/etc/mtab"):
         words = line.split(" ")
@@ -187,7 +187,7 @@ def read_mounts(root: Root) -> list:
 
 
 def bind_mounts(root: Root) -> set:
-    """Give the mount points that show a part of a file system (its root is not /)."""
+    """Return the mount points that show a part of a file system (its root is not /)."""
     points = set()
     for line in root.lines("/proc/self/mountinfo"):
         words = line.split(" ")
@@ -197,7 +197,7 @@ def bind_mounts(root: Root) -> set:
 
 
 def mounts(root: Root, timeout: float) -> dict:
-    """Give the mounted file systems that have a device or a server behind them.
+    """Return the mounted file systems that have a device or a server behind them.
 
     A network file system may never answer: it is given `timeout` seconds.
     """

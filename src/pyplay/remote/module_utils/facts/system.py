@@ -11,7 +11,7 @@ from pyplay.remote.module_utils.facts.root import Root, assignments
 
 
 def platform(root: Root) -> dict:  # every collector takes the root
-    """Give names of machine, kernel and host."""
+    """Return names of machine, kernel and host."""
     name = root.uname()
     fqdn = _full_name()
     bits = struct.calcsize("P") * 8
@@ -39,7 +39,7 @@ def platform(root: Root) -> dict:  # every collector takes the root
 
 
 def _full_name() -> str:
-    """Give what `socket.getfqdn` gives: the first name with a dot that this host's own one leads to, else that."""
+    """Return what `socket.getfqdn` gives: the first name with a dot that this host's own one leads to, else that."""
     import _socket  # noqa: PLC0415  # see `netlink`
 
     name = _socket.gethostname()
@@ -51,7 +51,7 @@ def _full_name() -> str:
 
 
 def user(root: Root) -> dict:  # noqa: ARG001
-    """Give who runs this."""
+    """Return who runs this."""
     uid = os.getuid()
     try:
         entry = pwd.getpwuid(uid)
@@ -72,12 +72,12 @@ def user(root: Root) -> dict:  # noqa: ARG001
 
 
 def environment(root: Root) -> dict:  # noqa: ARG001
-    """Give the environment variables."""
+    """Return the environment variables."""
     return {"env": dict(os.environ)}
 
 
 def date_time(root: Root) -> dict:  # noqa: ARG001
-    """Give the host's time in the forms that playbooks use."""
+    """Return the host's time in the forms that playbooks use."""
     now = time.time()
     local, utc = time.localtime(now), time.gmtime(now)
     micro = "%06d" % int((now - int(now)) * 1000000)
@@ -109,7 +109,7 @@ def date_time(root: Root) -> dict:  # noqa: ARG001
 
 
 def cmdline(root: Root) -> dict:
-    """Give what the kernel was started with: the last value of each word, and all of them."""
+    """Return what the kernel was started with: the last value of each word, and all of them."""
     text = root.text("/proc/cmdline", "")
     words = text.split()
     if '"' in text:  # it may hold blanks together
@@ -129,7 +129,7 @@ def cmdline(root: Root) -> dict:
 
 
 def python(root: Root) -> dict:  # noqa: ARG001
-    """Give which Python runs the modules."""
+    """Return which Python runs the modules."""
     version = sys.version_info
     return {
         "python": {
@@ -149,7 +149,7 @@ def python(root: Root) -> dict:  # noqa: ARG001
 
 
 def lsb(root: Root) -> dict:
-    """Give what lsb_release tells; read from its files, the program is only run where they do not say."""
+    """Return what lsb_release tells; read from its files, the program is only run where they do not say."""
     facts = {}
     has_program = bool(root.program("lsb_release"))
     values = assignments(root.text("/etc/lsb-release", ""))
@@ -183,7 +183,7 @@ def lsb(root: Root) -> dict:
 
 
 def service_manager(root: Root) -> dict:
-    """Give what starts services: systemd, openrc, sysvinit, or the name of process 1."""
+    """Return what starts services: systemd, openrc, sysvinit, or the name of process 1."""
     kernel = root.uname().sysname
     if kernel != "Linux":
         known = {"Darwin": "launchd", "SunOS": "smf", "AIX": "src"}
@@ -212,7 +212,7 @@ def service_manager(root: Root) -> dict:
 
 
 def systemd(root: Root) -> dict:
-    """Give systemd's version and features, where it runs."""
+    """Return systemd's version and features, where it runs."""
     if not root.exists("/run/systemd/system"):
         return {}
     lines = (root.run(["systemctl", "--version"]) or "").splitlines()
@@ -222,12 +222,12 @@ def systemd(root: Root) -> dict:
 
 
 def _first_number(text: str) -> int:
-    """Give the first number in a text, in which there must be one."""
+    """Return the first number in a text, in which there must be one."""
     return int("".join(letter if letter.isdecimal() else " " for letter in text).split(None, 1)[0])
 
 
 def selinux(root: Root) -> dict:
-    """Give state and policy of SELinux."""
+    """Return state and policy of SELinux."""
     facts = {"status": "disabled"}
     enforce = root.text("/sys/fs/selinux/enforce")
     if enforce is not None:
@@ -244,12 +244,12 @@ def selinux(root: Root) -> dict:
 
 
 def apparmor(root: Root) -> dict:
-    """Tell whether AppArmor is on."""
+    """Whether AppArmor is on."""
     return {"apparmor": {"status": "enabled" if root.exists("/sys/kernel/security/apparmor") else "disabled"}}
 
 
 def capabilities(root: Root) -> dict:
-    """Give the capabilities of this process, as capsh prints them."""
+    """Return the capabilities of this process, as capsh prints them."""
     text = root.run(["capsh", "--print"])
     if text is None:
         return {"system_capabilities_enforced": "N/A", "system_capabilities": "N/A"}
@@ -263,12 +263,12 @@ def capabilities(root: Root) -> dict:
 
 
 def fips(root: Root) -> dict:
-    """Tell whether the kernel runs in FIPS mode."""
+    """Whether the kernel runs in FIPS mode."""
     return {"fips": root.text("/proc/sys/crypto/fips_enabled") == "1"}
 
 
 def dns(root: Root) -> dict:
-    """Give what /etc/resolv.conf says."""
+    """Return what /etc/resolv.conf says."""
     facts = {}
     for line in root.lines("/etc/resolv.conf"):
         words = line.split()
@@ -288,7 +288,7 @@ def dns(root: Root) -> dict:
 
 
 def load_average(root: Root) -> dict:
-    """Give the three load averages."""
+    """Return the three load averages."""
     if root.live:
         one, five, fifteen = os.getloadavg()
     else:
@@ -297,7 +297,7 @@ def load_average(root: Root) -> dict:
 
 
 def chroot(root: Root) -> dict:
-    """Tell whether the process sees another root than process 1 does."""
+    """Whether the process sees another root than process 1 does."""
     if os.environ.get("debian_chroot"):  # noqa: SIM112  # its real name
         return {"is_chroot": True}
     mine = os.stat("/")
@@ -314,7 +314,7 @@ def chroot(root: Root) -> dict:
 
 
 def ssh_keys(root: Root) -> dict:
-    """Give the public host keys of the SSH server."""
+    """Return the public host keys of the SSH server."""
     facts = {}
     for kind in ("dsa", "rsa", "ecdsa", "ed25519"):
         for directory in ("/etc/ssh", "/etc/openssh", "/etc"):
@@ -327,7 +327,7 @@ def ssh_keys(root: Root) -> dict:
 
 
 def iscsi(root: Root) -> dict:
-    """Give the name of the iSCSI initiator."""
+    """Return the name of the iSCSI initiator."""
     for line in root.lines("/etc/iscsi/initiatorname.iscsi"):
         if line.startswith("InitiatorName="):
             return {"iscsi_iqn": line.partition("=")[2].strip()}
@@ -335,11 +335,11 @@ def iscsi(root: Root) -> dict:
 
 
 def fibre(root: Root) -> dict:
-    """Give the names of fibre channel ports."""
+    """Return the names of fibre channel ports."""
     ports = [root.text("/sys/class/fc_host/%s/port_name" % name) for name in root.names("/sys/class/fc_host")]
     return {"fibre_channel_wwn": [name.replace("0x", "", 1) for name in ports if name is not None]}
 
 
 def nvme(root: Root) -> dict:
-    """Give the name of the host in NVMe over fabrics."""
+    """Return the name of the host in NVMe over fabrics."""
     return {"hostnqn": next((line for line in root.lines("/etc/nvme/hostnqn") if line.startswith("nqn.")), "")}

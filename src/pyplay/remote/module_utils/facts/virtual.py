@@ -62,7 +62,7 @@ class Found:
 
 
 def collect(root: Root) -> dict:
-    """Give the virtualization facts."""
+    """Return the virtualization facts."""
     evidence = Found()
     _container(root, evidence)
     _xen(root, evidence)
@@ -102,7 +102,7 @@ def _container(root: Root, evidence: Found) -> None:
 
 
 def _is_docker_scope(name: str) -> bool:
-    """Tell whether a group is a container of docker under systemd: docker-HEX.scope."""
+    """Whether a group is a container of docker under systemd: docker-HEX.scope."""
     number = name.partition(".scope")[0][len("docker-") :]
     return name.startswith("docker-") and ".scope" in name and bool(number) and not number.strip("0123456789abcdef")
 

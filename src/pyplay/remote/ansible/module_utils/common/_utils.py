@@ -2,7 +2,7 @@
 
 
 def get_all_subclasses(cls):
-    """Give all classes below `cls`, at any depth."""
+    """Return all classes below `cls`, at any depth."""
     subclasses = set()
     waiting = [cls]
     while waiting:

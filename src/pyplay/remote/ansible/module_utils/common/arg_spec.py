@@ -61,7 +61,7 @@ class ArgumentSpecValidator:
         }
 
     def validate(self, parameters, *args, **kwargs):  # the signature in use
-        """Give the ValidationResult of these arguments, which are left as they are."""
+        """Return the ValidationResult of these arguments, which are left as they are."""
         result = ValidationResult(parameters)
         notes = {
             "warnings": result._warnings,
@@ -84,7 +84,10 @@ class ArgumentSpecValidator:
 
 
 def _unknown(supported, module_name):
-    """Give the sentence on what is given and no option; `supported` has for each the options and aliases there are."""
+    """Return the sentence on what is given and no option.
+
+    `supported` has for each the options and aliases there are.
+    """
     import difflib  # noqa: PLC0415  # only on the way to a failure
 
     spelled, near, known = [], [], set()
@@ -102,7 +105,7 @@ class ModuleArgumentSpecValidator(ArgumentSpecValidator):
     """As above; what is to be warned of goes to the warnings of the module in this process."""
 
     def validate(self, parameters, *args, **kwargs):
-        """Give the ValidationResult of these arguments."""
+        """Return the ValidationResult of these arguments."""
         result = ArgumentSpecValidator.validate(self, parameters, *args, **kwargs)
         for entry in result._deprecations:
             deprecate(

@@ -53,22 +53,22 @@ class ImmutableDict(Hashable, Mapping):
         return "ImmutableDict(%r)" % (self._store,)
 
     def union(self, overriding_mapping):
-        """Give one that has these items, too; they win."""
+        """Return one that has these items, too; they win."""
         return ImmutableDict(self._store, **overriding_mapping)
 
     def difference(self, subtractive_iterable):
-        """Give one without these keys."""
+        """Return one without these keys."""
         gone = frozenset(subtractive_iterable)
         return ImmutableDict((key, value) for key, value in self._store.items() if key not in gone)
 
 
 def is_string(seq):
-    """Tell whether this is text or bytes."""
+    """Whether this is text or bytes."""
     return isinstance(seq, (str, bytes))
 
 
 def is_iterable(seq, include_strings=False):
-    """Tell whether this has items; text and bytes count only with `include_strings`."""
+    """Whether this has items; text and bytes count only with `include_strings`."""
     if not include_strings and is_string(seq):
         return False
     try:
@@ -79,14 +79,14 @@ def is_iterable(seq, include_strings=False):
 
 
 def is_sequence(seq, include_strings=False):
-    """Tell whether this is a list or the like; text and bytes count only with `include_strings`."""
+    """Whether this is a list or the like; text and bytes count only with `include_strings`."""
     if not include_strings and is_string(seq):
         return False
     return isinstance(seq, Sequence)
 
 
 def count(seq):
-    """Give how often each item is there."""
+    """Return how often each item is there."""
     if not is_iterable(seq):
         raise TypeError("%r has no items to be counted" % (seq,))
     counts = {}

@@ -6,7 +6,7 @@ from copy import deepcopy
 
 
 def camel_dict_to_snake_dict(camel_dict, reversible=False, ignore_list=()):
-    """Give a mapping with its keys and those in it in snake_case. What its keys in `ignore_list` hold stays as it is.
+    """Return a mapping with its keys and those in it in snake_case. What its keys in `ignore_list` hold stays as it is.
 
     HTTPEndpoint becomes http_endpoint; with `reversible` h_t_t_p_endpoint, from which it can be made again.
     """
@@ -23,7 +23,7 @@ def camel_dict_to_snake_dict(camel_dict, reversible=False, ignore_list=()):
 
 
 def snake_dict_to_camel_dict(snake_dict, capitalize_first=False):
-    """Give a mapping with its keys, and those in it, in dromedaryCase, or with `capitalize_first` in CamelCase."""
+    """Return a mapping with its keys, and those in it, in dromedaryCase, or with `capitalize_first` in CamelCase."""
 
     def convert(value):
         if isinstance(value, dict):
@@ -36,14 +36,14 @@ def snake_dict_to_camel_dict(snake_dict, capitalize_first=False):
 
 
 def _snake_to_camel(snake, capitalize_first=False):
-    """Give a word in dromedaryCase, or with `capitalize_first` in CamelCase."""
+    """Return a word in dromedaryCase, or with `capitalize_first` in CamelCase."""
     first, *rest = snake.split("_")
     head = first.capitalize() or "_" if capitalize_first else first
     return head + "".join(word.capitalize() or "_" for word in rest)
 
 
 def _camel_to_snake(name, reversible=False):
-    """Give a word in snake_case. Without `reversible` a run of capitals is one word, a plural's s included (ARNs)."""
+    """Return a word in snake_case. Without `reversible` a run of capitals is one word, a plural's s included (ARNs)."""
     if reversible:
         snake = re.sub(r"([A-Z])", r"_\1", name).lower()
         return snake[1:] if snake.startswith("_") and not name.startswith("_") else snake
@@ -54,7 +54,7 @@ def _camel_to_snake(name, reversible=False):
 
 
 def dict_merge(a, b):
-    """Give `a` with `b` merged into it, mappings within as well; `b` wins."""
+    """Return `a` with `b` merged into it, mappings within as well; `b` wins."""
     if not isinstance(b, dict):
         return b
     result = deepcopy(a)
@@ -67,7 +67,7 @@ def dict_merge(a, b):
 
 
 def recursive_diff(dict1, dict2):
-    """Give what differs as (only or other in the first, only or other in the second); None where nothing does."""
+    """Return what differs as (only or other in the first, only or other in the second); None where nothing does."""
     if not all(isinstance(side, MutableMapping) for side in (dict1, dict2)):
         raise TypeError("only mappings can be compared, not %r and %r" % (dict1, dict2))
     left = {key: value for key, value in dict1.items() if key not in dict2}

@@ -85,7 +85,7 @@ PASS_BOOLS = ("check_mode", "debug", "diff", "keep_remote_files", "ignore_unknow
 
 
 def env_fallback(*args, **kwargs):  # the signature of a fallback
-    """Give the first of these environment variables that is set. Raises AnsibleFallbackNotFound."""
+    """Return the first of these environment variables that is set. Raises AnsibleFallbackNotFound."""
     for name in args:
         if name in os.environ:
             return os.environ[name]
@@ -93,7 +93,7 @@ def env_fallback(*args, **kwargs):  # the signature of a fallback
 
 
 def set_fallbacks(argument_spec, parameters):
-    """Fill options that are not given from their `fallback`; gives the secrets among the values."""
+    """Fill options that are not given from their `fallback`; returns the secrets among the values."""
     secrets = set()
     for name, option in argument_spec.items():
         fallback = option.get("fallback")
@@ -116,7 +116,7 @@ def set_fallbacks(argument_spec, parameters):
 
 
 def _set_defaults(argument_spec, parameters, set_default=True):
-    """Fill options that are not given with their defaults, None only where `set_default`; gives the secrets."""
+    """Fill options that are not given with their defaults, None only where `set_default`; returns the secrets."""
     secrets = set()
     for name, option in argument_spec.items():
         default = option.get("default")
@@ -128,7 +128,7 @@ def _set_defaults(argument_spec, parameters, set_default=True):
 
 
 def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprecations=None):
-    """Give {alias: name}; what was given under an alias is put under the name. Raises TypeError, ValueError.
+    """Return {alias: name}; what was given under an alias is put under the name. Raises TypeError, ValueError.
 
     (option, alias) is added to `alias_warnings` where both are given, deprecated aliases to `alias_deprecations`.
     """
@@ -155,7 +155,7 @@ def _handle_aliases(argument_spec, parameters, alias_warnings=None, alias_deprec
 
 
 def _list_no_log_values(argument_spec, params):
-    """Give the texts of all no_log options, in sub-options too. Raises TypeError where those are no mapping."""
+    """Return the texts of all no_log options, in sub-options too. Raises TypeError where those are no mapping."""
     secrets = set()
     for name, option in argument_spec.items():
         value = params.get(name)
@@ -175,13 +175,13 @@ list_no_log_values = _list_no_log_values
 
 
 def remove_values(value, no_log_strings):
-    """Give a copy of a value in which none of the secrets can be read, keys of mappings apart."""
+    """Return a copy of a value in which none of the secrets can be read, keys of mappings apart."""
     secrets = no_log.longest_first(no_log_strings)
     return no_log.hide(value, secrets) if secrets else value
 
 
 def sanitize_keys(obj, no_log_strings, ignore_keys=frozenset()):
-    """Give a copy of a value in whose mappings' keys none of the secrets can be read, `ignore_keys` apart."""
+    """Return a copy of a value in whose mappings' keys none of the secrets can be read, `ignore_keys` apart."""
     secrets = no_log.longest_first(no_log_strings)
 
     def key_of(key):
@@ -204,7 +204,7 @@ def sanitize_keys(obj, no_log_strings, ignore_keys=frozenset()):
 
 
 def _get_type_validator(wanted):
-    """Give (function that checks and converts, name of the type); None instead of one for an unknown type."""
+    """Return (function that checks and converts, name of the type); None instead of one for an unknown type."""
     if callable(wanted):
         return wanted, getattr(wanted, "__name__", str(wanted))
     name = wanted or "str"
@@ -212,7 +212,7 @@ def _get_type_validator(wanted):
 
 
 def get_unsupported_parameters(argument_spec, parameters, options_context=None, store_supported=None):
-    """Give what is given and no option; names are tuples with those of the options around.
+    """Return what is given and no option; names are tuples with those of the options around.
 
     `store_supported` is filled: unsupported name → (names of options, aliases) where it was given.
     """
@@ -236,13 +236,13 @@ def _where(name, context):
 
 
 def _not_of_type(what, value, kind, error):
-    """Give the sentence of a value that cannot be taken as type `kind`."""
+    """Return the sentence of a value that cannot be taken as type `kind`."""
     sentence = "%s is of type %s and we were unable to convert to %s: %s"
     return sentence % (what, type(value).__name__, kind, error)
 
 
 def _validate_elements(wanted_type, parameter, values, options_context=None, errors=None):
-    """Give the items of a list as the type; faults go into `errors`."""
+    """Return the items of a list as the type; faults go into `errors`."""
     validator, name = _get_type_validator(wanted_type)
     result = []
     for value in values if isinstance(values, list) else [values]:

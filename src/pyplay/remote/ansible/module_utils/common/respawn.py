@@ -12,7 +12,7 @@ _MARK = "PYPLAY_RESPAWNED"
 
 
 def has_respawned():
-    """Tell whether this is the module's second start."""
+    """Whether this is the module's second start."""
     return os.environ.get(_MARK) == "1"
 
 
@@ -36,7 +36,7 @@ def respawn_module(interpreter_path):
 
 
 def _program():
-    """Give the module as an open file that Python can run: in memory where the kernel has files there."""
+    """Return the module as an open file that Python can run: in memory where the kernel has files there."""
     main = sys.modules["__main__"]
     parts = getattr(main.__loader__, "parts", None)
     if parts is None:  # started by hand, from a file
@@ -53,7 +53,7 @@ def _program():
 
 
 def probe_interpreters_for_module(interpreter_paths, module_name):
-    """Give the first of these interpreters that can import a module, None if none can."""
+    """Return the first of these interpreters that can import a module, None if none can."""
     for path in interpreter_paths:
         if not os.path.exists(path):
             continue

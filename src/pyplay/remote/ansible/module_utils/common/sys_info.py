@@ -12,7 +12,7 @@ _NAMES = {"Amzn": "Amazon", "Rhel": "Redhat", "Ol": "OracleLinux"}
 
 
 def get_distribution():
-    """Give the name of the distribution, capitalized (Debian, Redhat, Amazon, OtherLinux); other systems' names."""
+    """Return the name of the distribution, capitalized (Debian, Redhat, Amazon, OtherLinux); other systems' names."""
     system = platform.system()
     name = distro.id().capitalize()
     if system == "Linux":
@@ -21,7 +21,7 @@ def get_distribution():
 
 
 def get_distribution_version():
-    """Give the version of the distribution as text: with its minor part on CentOS and Debian."""
+    """Return the version of the distribution as text: with its minor part on CentOS and Debian."""
     best = distro.id() in ("centos", "debian")
     version = distro.version(best=False)
     if not best:
@@ -31,7 +31,7 @@ def get_distribution_version():
 
 
 def get_distribution_codename():
-    """Give the code name of the distribution, None where it has none."""
+    """Return the code name of the distribution, None where it has none."""
     if platform.system() != "Linux":
         return None
     release = distro.os_release_info()
@@ -40,7 +40,7 @@ def get_distribution_codename():
 
 
 def get_platform_subclass(cls):
-    """Give the class below `cls` that is for this distribution, else for this platform, else `cls` itself."""
+    """Return the class below `cls` that is for this distribution, else for this platform, else `cls` itself."""
     system, name = platform.system(), get_distribution()
     chosen = None
     if name is not None:

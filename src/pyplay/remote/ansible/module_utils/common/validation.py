@@ -17,12 +17,12 @@ def _inside(options_context):
 
 
 def count_terms(terms, parameters):
-    """Give how many of `terms` (a name or several) are given."""
+    """Return how many of `terms` (a name or several) are given."""
     return len(set(rules.names_of(terms)).intersection(parameters))
 
 
 def safe_eval(value, locals=None, include_exceptions=False):  # noqa: A002  # the signature that importers use
-    """Give what a literal of Python says, the text itself where it is none; with an exception if asked for."""
+    """Return what a literal of Python says, the text itself where it is none; with an exception if asked for."""
     import ast  # noqa: PLC0415  # rarely needed on hosts
 
     result, error = value, None
@@ -102,7 +102,7 @@ def _with(convert, value):
 
 
 def check_type_str(value, allow_conversion=True, param=None, prefix=""):  # the signature in use
-    """Give text."""
+    """Return text."""
     if isinstance(value, str):
         return value
     if value is None and allow_conversion:
@@ -113,17 +113,17 @@ def check_type_str(value, allow_conversion=True, param=None, prefix=""):  # the 
 
 
 def check_type_list(value):
-    """Give a list: text is split at commas, a number becomes its only item."""
+    """Return a list: text is split at commas, a number becomes its only item."""
     return [str(value)] if isinstance(value, bool) else _with(options.to_list, value)
 
 
 def check_type_dict(value):
-    """Give a dictionary: text may be JSON, or key=value words."""
+    """Return a dictionary: text may be JSON, or key=value words."""
     return _with(options.to_dict, value)
 
 
 def check_type_bool(value):
-    """Give a truth value."""
+    """Return a truth value."""
     if isinstance(value, bool):
         return value
     if isinstance(value, (str, bytes, int, float)):
@@ -132,31 +132,31 @@ def check_type_bool(value):
 
 
 def check_type_int(value):
-    """Give a whole number."""
+    """Return a whole number."""
     if isinstance(value, bool):
         return value
     return _with(options.to_int, value)
 
 
 def check_type_float(value):
-    """Give a number."""
+    """Return a number."""
     if isinstance(value, (bytes, bool)):
         value = to_text(value) if isinstance(value, bytes) else int(value)
     return _with(options.to_float, value)
 
 
 def check_type_path(value):
-    """Give a path with ~ and $VARIABLES replaced."""
+    """Return a path with ~ and $VARIABLES replaced."""
     return options.to_path(check_type_str(value))
 
 
 def check_type_raw(value):
-    """Give the value as it is."""
+    """Return the value as it is."""
     return value
 
 
 def check_type_bytes(value):
-    """Give an amount of bytes."""
+    """Return an amount of bytes."""
     try:
         return human_to_bytes(value)
     except ValueError as error:
@@ -164,7 +164,7 @@ def check_type_bytes(value):
 
 
 def check_type_bits(value):
-    """Give an amount of bits."""
+    """Return an amount of bits."""
     try:
         return human_to_bytes(value, isbits=True)
     except ValueError as error:
@@ -172,5 +172,5 @@ def check_type_bits(value):
 
 
 def check_type_jsonarg(value):
-    """Give JSON text; text is taken as it is, without blanks around it."""
+    """Return JSON text; text is taken as it is, without blanks around it."""
     return _with(options.to_json, value)

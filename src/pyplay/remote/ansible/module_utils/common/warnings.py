@@ -26,12 +26,12 @@ def error_as_warning(msg, exception, **_about):
 
 
 def get_warning_messages():
-    """Give the warnings so far."""
+    """Return the warnings so far."""
     return tuple(_warnings)
 
 
 def get_deprecation_messages():
-    """Give what was said to go away so far."""
+    """Return what was said to go away so far."""
     return tuple(_deprecations.values())
 
 

@@ -7,10 +7,10 @@ HAS_TZINFO = True
 
 
 def utcnow():
-    """Give now."""
+    """Return now."""
     return dt.datetime.now(UTC)
 
 
 def utcfromtimestamp(timestamp):
-    """Give the time that a number of seconds since 1970 means."""
+    """Return the time that a number of seconds since 1970 means."""
     return dt.datetime.fromtimestamp(timestamp, UTC)

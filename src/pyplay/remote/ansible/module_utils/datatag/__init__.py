@@ -2,10 +2,10 @@
 
 
 def deprecate_value(value, msg, version=None, date=None, collection_name=None, deprecator=None, help_text=None):
-    """Give the value."""
+    """Return the value."""
     return value
 
 
 def deprecator_from_collection_name(collection_name):
-    """Give who says that something goes away."""
+    """Return who says that something goes away."""
     return collection_name

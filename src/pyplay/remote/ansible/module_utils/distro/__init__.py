@@ -9,7 +9,7 @@ _IDS = {"ol": "oracle", "opensuse-leap": "opensuse", "rhel": "rhel"}
 
 
 def os_release_info():
-    """Give what os-release says, its names in lower case."""
+    """Return what os-release says, its names in lower case."""
     for path in _FILES:
         try:
             with open(path, encoding="utf-8", errors="surrogateescape") as stream:
@@ -38,17 +38,17 @@ def _parse(text):
 
 
 def os_release_attr(attribute):
-    """Give one entry of os-release, "" where it is not there."""
+    """Return one entry of os-release, "" where it is not there."""
     return os_release_info().get(attribute, "")
 
 
 def lsb_release_info():
-    """Give nothing: the program lsb_release is not asked."""
+    """Return nothing: the program lsb_release is not asked."""
     return {}
 
 
 def distro_release_info():
-    """Give what the distribution's own release file says: its name and version."""
+    """Return what the distribution's own release file says: its name and version."""
     try:
         with open("/etc/redhat-release", encoding="utf-8", errors="surrogateescape") as stream:
             match = re.match(r"(.*?)\s+(?:release\s+)?([\d.]+)", stream.readline())
@@ -58,7 +58,7 @@ def distro_release_info():
 
 
 def id():  # noqa: A001  # the name that importers use
-    """Give the short name: debian, rhel, fedora …; "" where it is unknown."""
+    """Return the short name: debian, rhel, fedora …; "" where it is unknown."""
     if os.uname().sysname.endswith("BSD"):
         return os.uname().sysname.lower()
     name = os_release_info().get("id", "").lower().replace(" ", "_")
@@ -66,13 +66,13 @@ def id():  # noqa: A001  # the name that importers use
 
 
 def name(pretty=False):
-    """Give the long name, with its version where `pretty`."""
+    """Return the long name, with its version where `pretty`."""
     info = os_release_info()
     return info.get("pretty_name", "") if pretty else info.get("name", "")
 
 
 def version(pretty=False, best=False):
-    """Give the version, the longest that is known with `best`, with the code name where `pretty`."""
+    """Return the version, the longest that is known with `best`, with the code name where `pretty`."""
     info = os_release_info()
     versions = [info.get("version_id", ""), distro_release_info().get("version_id", "")]
     if info.get("id") == "debian":
@@ -91,38 +91,38 @@ def _debian_version():
 
 
 def version_parts(best=False):
-    """Give (major, minor, build) as text."""
+    """Return (major, minor, build) as text."""
     parts = (version(best=best).split(".") + ["", "", ""])[:3]
     return tuple(parts)
 
 
 def major_version(best=False):
-    """Give the first part of the version."""
+    """Return the first part of the version."""
     return version_parts(best)[0]
 
 
 def minor_version(best=False):
-    """Give the second part of the version."""
+    """Return the second part of the version."""
     return version_parts(best)[1]
 
 
 def build_number(best=False):
-    """Give the third part of the version."""
+    """Return the third part of the version."""
     return version_parts(best)[2]
 
 
 def like():
-    """Give the distributions that this one is like, as words."""
+    """Return the distributions that this one is like, as words."""
     return os_release_info().get("id_like", "")
 
 
 def codename():
-    """Give the code name, "" where it has none."""
+    """Return the code name, "" where it has none."""
     return os_release_info().get("codename", "")
 
 
 def info(pretty=False, best=False):
-    """Give all of it."""
+    """Return all of it."""
     major, minor, build = version_parts(best)
     return {
         "id": id(),
@@ -134,5 +134,5 @@ def info(pretty=False, best=False):
 
 
 def linux_distribution(full_distribution_name=True):
-    """Give (name, version, code name)."""
+    """Return (name, version, code name)."""
     return (name() if full_distribution_name else id(), version(), codename())

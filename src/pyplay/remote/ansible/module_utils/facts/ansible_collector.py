@@ -12,7 +12,7 @@ class AnsibleFactCollector(BaseFactCollector):
         self.filter_spec = filter_spec
 
     def collect(self, module=None, collected_facts=None):
-        """Give all facts."""
+        """Return all facts."""
         gathered = {}
         for collector in self.collectors:
             gathered.update(collector.collect_with_namespace(module=module, collected_facts=gathered))
@@ -27,7 +27,7 @@ def get_ansible_collector(
     gather_timeout=None,
     minimal_gather_subset=None,
 ):
-    """Give a collector for these subsets."""
+    """Return a collector for these subsets."""
     collectors = []
     for kind in all_collector_classes:
         collector = kind(namespace=namespace)

@@ -20,16 +20,16 @@ class BaseFactCollector:
 
     @classmethod
     def platform_match(cls, platform_info):
-        """Give this class where it is for the platform, else None."""
+        """Return this class where it is for the platform, else None."""
         return cls if platform_info.get("system") == cls._platform or cls._platform == "Generic" else None
 
     def collect_with_namespace(self, module=None, collected_facts=None):
-        """Give the facts under the names that the namespace gives them."""
+        """Return the facts under the names that the namespace gives them."""
         gathered = self.collect(module=module, collected_facts=collected_facts)
         if self.namespace is None:
             return gathered
         return {self.namespace.transform(name): value for name, value in gathered.items()}
 
     def collect(self, module=None, collected_facts=None):
-        """Give the facts."""
+        """Return the facts."""
         return {}

@@ -6,12 +6,12 @@ from pyplay.remote.module_utils.facts import collect
 
 
 def get_all_facts(module):
-    """Give the facts of the subsets that the module's option `gather_subset` names, without ansible_ before them."""
+    """Return the facts of the subsets that the module's option `gather_subset` names, without ansible_ before them."""
     return ansible_facts(module, module.params.get("gather_subset"))
 
 
 def ansible_facts(module, gather_subset=None):
-    """Give facts without ansible_ before their names; by default all but those of facter and ohai."""
+    """Return facts without ansible_ before their names; by default all but those of facter and ohai."""
     subset = gather_subset or module.params.get("gather_subset") or ["all", "!facter", "!ohai"]
     timeout = module.params.get("gather_timeout") or 10
     path = module.params.get("fact_path") or "/etc/ansible/facts.d"

@@ -11,7 +11,7 @@ class AllFactsCollector(BaseFactCollector):
     subset = None
 
     def collect(self, module=None, collected_facts=None):
-        """Give the facts."""
+        """Return the facts."""
         return ansible_facts(module, self.subset) if module is not None else {}
 
 

@@ -8,7 +8,7 @@ class FactNamespace:
         self.namespace_name = namespace_name
 
     def transform(self, name):
-        """Give the name of a fact."""
+        """Return the name of a fact."""
         return name
 
     def _underscore(self, name):
@@ -23,5 +23,5 @@ class PrefixFactNamespace(FactNamespace):
         self.prefix = prefix
 
     def transform(self, name):
-        """Give the name of a fact."""
+        """Return the name of a fact."""
         return "%s%s" % (self.prefix, self._underscore(name))

@@ -7,7 +7,7 @@ from ..common.process import get_bin_path
 
 
 def get_all_pkg_managers():
-    """Give an object of each known manager by its name in lower case."""
+    """Return an object of each known manager by its name in lower case."""
     kinds = (CLIMgr, LibMgr, RespawningLibMgr)
     return {kind.__name__.lower(): kind() for kind in get_all_subclasses(PkgMgr) if kind not in kinds}
 
@@ -28,7 +28,7 @@ class PkgMgr(metaclass=ABCMeta):
         """Give {name, version, …} of one of these."""
 
     def get_packages(self):
-        """Give the packages by name, a list for each since there may be several versions."""
+        """Return the packages by name, a list for each since there may be several versions."""
         by_name = {}
         for package in self.list_installed():
             about = self.get_package_details(package)
@@ -64,7 +64,7 @@ class RespawningLibMgr(LibMgr):
     INTERPRETERS = []
 
     def is_available(self, handle_exceptions=True):
-        """Tell whether the library is there, here or, with one of the programs, in another Python."""
+        """Whether the library is there, here or, with one of the programs, in another Python."""
         if LibMgr.is_available(self):
             return True
         from ..common.respawn import has_respawned, probe_interpreters_for_module, respawn_module  # noqa: PLC0415

@@ -12,7 +12,7 @@ class TimeoutError(Exception):  # noqa: A001  # the name that importers use
 
 
 def timeout(seconds=None, error_message="the time is over"):
-    """Give a decorator: a function that takes longer raises TimeoutError."""
+    """Return a decorator: a function that takes longer raises TimeoutError."""
 
     def decorate(function):
         @functools.wraps(function)

@@ -7,7 +7,7 @@ from pyplay.remote.module_utils.usage import usage
 
 
 def get_file_content(path, default=None, strip=True):
-    """Give a file's text, `default` where it cannot be read or is empty."""
+    """Return a file's text, `default` where it cannot be read or is empty."""
     if not os.path.exists(path) or not os.access(path, os.R_OK):
         return default
     try:
@@ -21,7 +21,7 @@ def get_file_content(path, default=None, strip=True):
 
 
 def get_file_lines(path, strip=True, line_sep=None):
-    """Give a file's lines, none where it cannot be read."""
+    """Return a file's lines, none where it cannot be read."""
     text = get_file_content(path, strip=strip)
     if not text:
         return []
@@ -31,5 +31,5 @@ def get_file_lines(path, strip=True, line_sep=None):
 
 
 def get_mount_size(mountpoint):
-    """Give sizes and free room of what is mounted at a place; {} where it cannot be asked."""
+    """Return sizes and free room of what is mounted at a place; {} where it cannot be asked."""
     return usage(mountpoint)

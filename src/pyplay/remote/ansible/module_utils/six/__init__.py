@@ -39,22 +39,22 @@ wraps = functools.wraps
 
 
 def iteritems(d, **kw):
-    """Give an iterator over the items of a mapping."""
+    """Return an iterator over the items of a mapping."""
     return iter(d.items(**kw))
 
 
 def iterkeys(d, **kw):
-    """Give an iterator over the keys of a mapping."""
+    """Return an iterator over the keys of a mapping."""
     return iter(d.keys(**kw))
 
 
 def itervalues(d, **kw):
-    """Give an iterator over the values of a mapping."""
+    """Return an iterator over the values of a mapping."""
     return iter(d.values(**kw))
 
 
 def iterlists(d, **kw):
-    """Give an iterator over the lists of a multi-valued mapping."""
+    """Return an iterator over the lists of a multi-valued mapping."""
     return iter(d.lists(**kw))
 
 
@@ -64,17 +64,17 @@ viewitems = operator.methodcaller("items")
 
 
 def b(s):
-    """Give a literal as bytes."""
+    """Return a literal as bytes."""
     return s.encode("latin-1")
 
 
 def u(s):
-    """Give a literal as text."""
+    """Return a literal as text."""
     return s
 
 
 def ensure_binary(s, encoding="utf-8", errors="strict"):
-    """Give text or bytes as bytes. Raises TypeError for all else."""
+    """Return text or bytes as bytes. Raises TypeError for all else."""
     if isinstance(s, str):
         return s.encode(encoding, errors)
     if isinstance(s, bytes):
@@ -83,7 +83,7 @@ def ensure_binary(s, encoding="utf-8", errors="strict"):
 
 
 def ensure_text(s, encoding="utf-8", errors="strict"):
-    """Give text or bytes as text. Raises TypeError for all else."""
+    """Return text or bytes as text. Raises TypeError for all else."""
     if isinstance(s, bytes):
         return s.decode(encoding, errors)
     if isinstance(s, str):
@@ -107,17 +107,17 @@ def raise_from(value, from_value):
 
 
 def get_unbound_function(unbound):
-    """Give the function of an unbound method."""
+    """Return the function of an unbound method."""
     return unbound
 
 
 def create_unbound_method(func, cls):  # the signature of six
-    """Give the unbound method of a function."""
+    """Return the unbound method of a function."""
     return func
 
 
 def add_metaclass(metaclass):
-    """Give a decorator that makes a class anew with a metaclass."""
+    """Return a decorator that makes a class anew with a metaclass."""
 
     def wrapper(cls):
         body = {name: value for name, value in vars(cls).items() if name not in ("__dict__", "__weakref__")}
@@ -130,7 +130,7 @@ def add_metaclass(metaclass):
 
 
 def with_metaclass(meta, *bases):
-    """Give a base for classes that shall have a metaclass."""
+    """Return a base for classes that shall have a metaclass."""
 
     class Passing(type):
         def __new__(cls, name, _bases, body):
@@ -144,7 +144,7 @@ def with_metaclass(meta, *bases):
 
 
 def python_2_unicode_compatible(klass):
-    """Give the class, which needs no change."""
+    """Return the class, which needs no change."""
     return klass
 
 

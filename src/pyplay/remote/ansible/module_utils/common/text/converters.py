@@ -17,7 +17,7 @@ def _handler(errors):
 
 
 def _other(value, nonstring):
-    """Give what stands for a value that is neither text nor bytes: text, or the value itself for `passthru`."""
+    """Return what stands for a value that is neither text nor bytes: text, or the value itself for `passthru`."""
     if nonstring == "simplerepr":
         try:
             return str(value)
@@ -33,7 +33,7 @@ def _other(value, nonstring):
 
 
 def to_bytes(obj, encoding="utf-8", errors=None, nonstring="simplerepr"):
-    """Give `obj` as bytes."""
+    """Return `obj` as bytes."""
     if isinstance(obj, bytes):
         return obj
     if not isinstance(obj, str):
@@ -49,7 +49,7 @@ def to_bytes(obj, encoding="utf-8", errors=None, nonstring="simplerepr"):
 
 
 def to_text(obj, encoding="utf-8", errors=None, nonstring="simplerepr"):
-    """Give `obj` as text."""
+    """Return `obj` as text."""
     if isinstance(obj, str):
         return obj
     if isinstance(obj, (bytes, bytearray)):
@@ -61,12 +61,12 @@ to_native = to_text
 
 
 def container_to_bytes(d, encoding="utf-8", errors="surrogate_or_strict"):
-    """Give a value with all text in it as bytes."""
+    """Return a value with all text in it as bytes."""
     return _walk(d, str, lambda text: to_bytes(text, encoding, errors))
 
 
 def container_to_text(d, encoding="utf-8", errors="surrogate_or_strict"):
-    """Give a value with all bytes in it as text."""
+    """Return a value with all bytes in it as text."""
     return _walk(d, bytes, lambda data: to_text(data, encoding, errors))
 
 
@@ -85,7 +85,7 @@ json_dict_bytes_to_unicode = container_to_text
 
 
 def _spell(value):
-    """Give what stands in JSON for a value that it has no form for."""
+    """Return what stands in JSON for a value that it has no form for."""
     if isinstance(value, (datetime.date, datetime.time)):
         return value.isoformat()
     if isinstance(value, (bytes, bytearray)):
@@ -98,5 +98,5 @@ def _spell(value):
 
 
 def jsonify(data, **kwargs):
-    """Give `data` as JSON text; `kwargs` are those of json.dumps."""
+    """Return `data` as JSON text; `kwargs` are those of json.dumps."""
     return json.dumps(data, default=_spell, **kwargs)

@@ -11,7 +11,7 @@ _NAMES = {
 
 
 def lenient_lowercase(lst):
-    """Give the items of a list, text in lower case."""
+    """Return the items of a list, text in lower case."""
     return [item.lower() if hasattr(item, "lower") else item for item in lst]
 
 
@@ -44,7 +44,7 @@ def _check_unit(unit, letter, isbits, number):
 
 
 def bytes_to_human(size, isbits=False, unit=None):
-    """Give an amount in the largest unit in which it is 1 or more, or in `unit`: 2.00 KB."""
+    """Return an amount in the largest unit in which it is 1 or more, or in `unit`: 2.00 KB."""
     base, suffix = ("bits", "b") if isbits else ("Bytes", "B")
     for letter, limit in _ORDERED:  # used after the loop
         if (unit is None and size >= limit) or (unit is not None and unit.upper() == letter[0]):

@@ -12,5 +12,5 @@ class DistributionFactCollector(BaseFactCollector):
     name = "distribution"
 
     def collect(self, module=None, collected_facts=None):
-        """Give the facts."""
+        """Return the facts."""
         return distribution.collect(Root())

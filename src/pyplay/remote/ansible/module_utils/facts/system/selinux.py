@@ -12,5 +12,5 @@ class SelinuxFactCollector(BaseFactCollector):
     name = "selinux"
 
     def collect(self, module=None, collected_facts=None):
-        """Give the facts."""
+        """Return the facts."""
         return system.selinux(Root())

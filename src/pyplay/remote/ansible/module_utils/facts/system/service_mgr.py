@@ -15,9 +15,9 @@ class ServiceMgrFactCollector(BaseFactCollector):
 
     @staticmethod
     def is_systemd_managed(module):
-        """Tell whether systemd is this host's init."""
+        """Whether systemd is this host's init."""
         return bool(module.get_bin_path("systemctl")) and os.path.isdir("/run/systemd/system")
 
     def collect(self, module=None, collected_facts=None):
-        """Give the facts."""
+        """Return the facts."""
         return system.service_manager(Root())

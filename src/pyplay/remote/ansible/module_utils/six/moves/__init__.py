@@ -55,7 +55,7 @@ class _Moves(ModuleType):
     """This module's type: a `__getattr__` of the module itself is for Python 3.7 and up."""
 
     def __getattr__(self, name):
-        """Give a module of the library by the name that six has for it."""
+        """Return a module of the library by the name that six has for it."""
         if name in _LIBRARY:
             module = import_module(_LIBRARY[name])
         elif name in _MEMBERS:
