@@ -136,3 +136,10 @@ def test_neither_prompts_nor_failures_on_standard_error_steer_the_terminal(pypla
             terminal += data
     assert [rb"\x1b]0;title" in shown for shown in (done.stdout, terminal)] == [True, True]
     assert b"\x1b]" not in done.stdout + terminal
+
+
+def test_facts_that_are_no_mapping_give_way_to_the_discovered_interpreter(pyplay: CommandLine) -> None:
+    answers(pyplay, ansible_facts=["a"])
+    tasks = "- evil:\n- assert: {that: ansible_facts.discovered_interpreter_python is string}"
+    done = pyplay.play(tasks, "-e", "ansible_python_interpreter=auto_silent")
+    assert done.code == 0, done.out
