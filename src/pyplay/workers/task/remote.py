@@ -270,8 +270,8 @@ class TaskRemote:
         if not self._access.connections.to_be_noted(request.owner, request.task.id, self._interpreter_known):
             return
         if not isinstance(result.get("ansible_facts"), dict):  # a host may send anything
-            result["ansible_facts"] = {}
-        facts: dict[str, Any] = result["ansible_facts"]
+            result.pop("ansible_facts", None)
+        facts: dict[str, Any] = result.setdefault("ansible_facts", {})
         facts.setdefault("discovered_interpreter_python", interpreter.path)
         if interpreter.last_resort and not destination.silent:
             tried = ", ".join(destination.candidates)
