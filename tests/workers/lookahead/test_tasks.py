@@ -337,6 +337,8 @@ def test_after_an_ignored_failure_all_go_on(sent: list[str], tmp_path: Path) -> 
         '{name: r, ansible.builtin.command: \'echo {{ lookup("vars", "said").stdout }}\'}',
         '{name: r, ansible.builtin.command: \'echo {{ lookup("env", "HOME") }}\'}',
         "{name: r, ansible.builtin.command: 'echo {{ hostvars | default(1) }}'}",
+        "{name: r, ansible.builtin.command: 'echo {{ ansible_play_hosts | default(1) }}'}",
+        "{name: r, ansible.builtin.command: 'echo {{ groups | default(1) }}'}",
         "{name: r, ansible.builtin.command: 'echo $X', environment: {X: '{{ said.stdout }}'}}",
         "{name: r, ansible.builtin.command: 'echo x', become: '{{ said.stdout != \"new\" }}'}",
         "{name: r, ansible.builtin.copy: {content: '{{ said.stdout }}', dest: '{{ work }}/x'}}",

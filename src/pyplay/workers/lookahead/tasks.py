@@ -43,8 +43,8 @@ if TYPE_CHECKING:
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.loops import Loop
 
-UNSURE = frozenset({"hostvars"})
-"""Variables that show what hosts registered and set, under whatever name."""
+UNSURE = frozenset({"hostvars", "ansible_play_hosts", "ansible_play_batch", "play_hosts", "groups"})
+"""Variables that other hosts change meanwhile: by setting values, failing, or joining groups."""
 
 DISCOVERED = "discovered_interpreter_python"
 SHOW_DISCOVERED = frozenset({"ansible_facts", DISCOVERED, f"ansible_{DISCOVERED}"})
