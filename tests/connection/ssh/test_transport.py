@@ -214,7 +214,6 @@ def test_a_server_that_hangs_up_before_it_greets_is_asked_again(
 def link_local() -> str:
     """Return a link-local address of this machine, with its scope."""
     lines = [line.split() for line in Path("/proc/net/if_inet6").read_text("ascii").splitlines()]
-    lines.sort(key=lambda words: int(words[1], 16))  # the oldest interface: those of test hosts come and go
     found = [(words[0], words[5]) for words in lines if words[3] == "20"]
     return f"{ipaddress.IPv6Address(bytes.fromhex(found[0][0]))}%{found[0][1]}" if found else ""
 
