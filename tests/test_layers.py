@@ -12,9 +12,25 @@ import pytest
 
 SOURCE = Path(__file__).parents[1] / "src" / "pyplay"
 ORDER = (
-    "cli", "report", "engine", "workers", "actions", "shipping", "connection", "variables", "templating", "playbook",
-    "inventory", "mirror", "content", "source", "diagnostics", "startup",
-)  # fmt: skip
+    "cli",
+    "report",
+    "engine",
+    "workers",
+    "plan",
+    "actions",
+    "shipping",
+    "connection",
+    "variables",
+    "templating",
+    "playbook",
+    "inventory",
+    "mirror",
+    "content",
+    "resources",
+    "source",
+    "diagnostics",
+    "startup",
+)
 SEAMS = {"report.events"}  # plain values and a Protocol: the engine speaks to reporters through them
 HOST_SIDE = "remote"
 FROM_REMOTE = {
@@ -78,9 +94,9 @@ def test_every_package_has_its_place() -> None:
 
 
 ROOMS = {
-    "workers": ("processes", "lookahead", "task", "hosts", "contract"),
+    "workers": ("processes", "planning", "lookahead", "task", "hosts", "contract"),
     "connection": ("ssh", "openssh", "login", "engines", "become"),
-    "cli": ("commands", "running", "tools"),
+    "cli": ("commands", "planning", "running", "tools"),
 }
 
 

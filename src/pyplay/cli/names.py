@@ -20,6 +20,7 @@ INTERRUPTED = 99
 
 _TABLE = (  # the command, the program of Ansible's that it stands for, whether it runs tasks on hosts
     ("adhoc", "ansible", True),
+    ("apply", None, True),
     ("completion", None, False),
     ("config", "ansible-config", False),
     ("doc", "ansible-doc", False),
@@ -30,6 +31,7 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
     ("links", None, False),
     ("mirror", None, False),
     ("module", None, False),
+    ("plan", None, True),
     ("playbook", "ansible-playbook", True),
     ("vault", "ansible-vault", False),
 )

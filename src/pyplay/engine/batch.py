@@ -77,6 +77,13 @@ class Batch:
         self._drop_failed((host,))
         return rescued
 
+    def halt(self, host: str) -> None:
+        """Let `host` fail for good: nothing rescues it, and nothing clears its error."""
+        self._forgiven.discard(host)
+        self.context.failed_hosts.halted.add(host)
+        self.iterator.abort((host,))
+        self._drop_failed((host,))
+
     def fail_all(self, hosts: Iterable[str]) -> None:
         """Let all `hosts` fail where they stand; blocks around them may rescue them."""
         named = [host for host in hosts if host in self.live]

@@ -10,11 +10,13 @@ from pyplay.engine.stats import Stats
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
+    from pyplay.diagnostics.errors import AuthorError
     from pyplay.engine.announcer import Announcer
     from pyplay.engine.changes import InventoryChanges
     from pyplay.engine.interactive.stepper import Stepper
+    from pyplay.engine.iterator import PlayIterator
     from pyplay.engine.record import Recorder
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Block, Play, Role, Task
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
     from pyplay.workers.contract.executor import Executor
+    from pyplay.workers.contract.messages import Round, TaskResult
     from pyplay.workers.contract.terminal import Terminal
 
 
@@ -79,6 +82,42 @@ class Loader(Protocol):
         ...
 
 
+class Observer:
+    """Follows a run for a plan or an apply (`engine.planning`). By default it changes nothing."""
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Take note of the hosts that a play matched."""
+
+    def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
+        """Take note of all hosts that are out after a play."""
+
+    def defers_play(self, play: Play, error: AuthorError) -> bool:
+        """Whether the run goes on with the next play, although this one raised `error`."""
+        del play, error
+        return False
+
+    def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
+        """Whether `host` goes on, although the controller met `error` when it evaluated a keyword of `task`."""
+        del iterator, task, host, error
+        return False
+
+    def acting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Return those of `hosts` for which the meta task is carried out."""
+        del iterator, task
+        return hosts
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Return what workers are sent in place of `rounds`."""
+        del iterator, task
+        return rounds
+
+    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Take note of a result before it is counted."""
+
+    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
+        """Take note that `result` notified `handlers`."""
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunContext:
     """What every part of the engine is given. `failed_hosts` and `stats` grow while the run goes on.
@@ -106,5 +145,6 @@ class RunContext:
     playbook_ended: Callable[[str, Sequence[str]], object]
     is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `lookahead` alone
     beat: float | None = None
+    observer: Observer = field(default_factory=Observer)
     failed_hosts: FailedHosts = field(default_factory=FailedHosts)
     stats: Stats = field(default_factory=Stats)

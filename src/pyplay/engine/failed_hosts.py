@@ -16,12 +16,13 @@ if TYPE_CHECKING:
 class FailedHosts:
     """Hosts that failed and hosts that cannot be reached. Later plays leave both out, unless they are cleared.
 
-    `ended` are the hosts that left the current batch by end_host.
+    `ended` are the hosts that left the current batch by end_host; `halted` are failed hosts that cannot be cleared.
     """
 
     failed: set[str] = field(default_factory=set[str])
     unreachable: set[str] = field(default_factory=set[str])
     ended: set[str] = field(default_factory=set[str])
+    halted: set[str] = field(default_factory=set[str])
 
     @property
     def out(self) -> set[str]:
@@ -40,7 +41,7 @@ class FailedHosts:
 
     def clear(self) -> None:
         """Forget all failures."""
-        self.failed.clear()
+        self.failed &= self.halted
         self.unreachable.clear()
 
     @property

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.templating.atoms import StandIn
+
 if TYPE_CHECKING:
     from collections.abc import Hashable
 
@@ -16,6 +18,8 @@ def frozen(value: Any) -> Hashable:
     if isinstance(value, (list, tuple)):
         parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
         return "list", tuple(frozen(part) for part in parts)
+    if isinstance(value, StandIn):
+        return "stand-in", id(value)
     try:
         hash(value)
     except TypeError:

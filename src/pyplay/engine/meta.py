@@ -123,8 +123,6 @@ def _chosen(
     batch: Batch, results: Results, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]
 ) -> Sequence[str]:
     """Return those of `hosts` whose conditions hold. The others are shown as skipped, and count nowhere."""
-    if not task.when:
-        return hosts
     chosen: list[str] = []
     for host in hosts:
         try:
@@ -140,4 +138,4 @@ def _chosen(
             result = skip(task, host)
             result.private = batch.hides(task, host)
             batch.context.reporter.host_ended(result, action=task.resolved_action)
-    return chosen
+    return batch.context.observer.acting(batch.iterator, task, chosen)

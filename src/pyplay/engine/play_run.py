@@ -94,7 +94,10 @@ class PlayRun:
         try:
             goes_on = self._run()
         except AuthorError as error:
-            raise error.placed(self.play.origin) from error
+            goes_on = self.context.observer.defers_play(self.play, error)
+            if not goes_on:
+                raise error.placed(self.play.origin) from error
+        self.context.observer.play_ended(failed_hosts.failed, failed_hosts.unreachable)
         return PlayOutcome(
             goes_on, frozenset(failed_hosts.failed - failed), frozenset(failed_hosts.unreachable - unreachable)
         )
@@ -106,6 +109,7 @@ class PlayRun:
         context.recorder.write("", "play_start", {})
         self._prompt(renderer)
         matched = self.hosts(renderer)
+        context.observer.play_began(play, matched)
         in_order = ordered(matched, renderer.keyword(play.order, "order"))
         begun = PlayStart(
             name=renderer.play_name(),

@@ -42,6 +42,7 @@ class Results:
         """
         hosts = (result.host, *(host for host in sharers if host != result.host))
         result = self._context.changes.take(result, hosts)
+        self._context.observer.took(self._batch.iterator, task, result)
         self._record(result, hosts)
         if (
             self._batch.vars_files is not None
@@ -54,7 +55,7 @@ class Results:
             self._batch.iterator.use_role((result.host,), task.role)
         if result.changed and not result.failed:
             for name in result.notify:
-                self._notify(task, result.host, name)
+                self._notify(task, result, name)
         if result.includes and (result.ignored or not result.failed):
             self.includes[result.host] = result.includes
         if not shown and (not result.includes or result.failed):
@@ -68,6 +69,8 @@ class Results:
 
     def fail(self, task: Task, host: str, error: AuthorError, *, counts: bool = False) -> None:
         """Fail `task` on `host` with an error that the controller met; `no_log` hides it like any result."""
+        if self._context.observer.defers_task(self._batch.iterator, task, host, error):
+            return
         result = author_failure(task, host, error)
         result.private = self._batch.hides(task, host)
         self.take(task, result, counts=counts)
@@ -94,7 +97,10 @@ class Results:
     def _failed(self, task: Task, result: TaskResult, hosts: Sequence[str], *, counts: bool) -> None:
         """Take a failure; the rescue of all `hosts`, which share the task, may ask what failed."""
         host = result.host
-        if self._batch.fail(host):
+        if result.halts:
+            self._batch.halt(host)
+            self._context.stats.failed(host)
+        elif self._batch.fail(host):
             (self._context.stats.failed if counts else self._context.stats.rescued)(host)
             values = {"ansible_failed_task": described(task, result), "ansible_failed_result": public(result.result)}
             self._context.recorder.write_all(hosts, "set_facts", values)
@@ -122,10 +128,11 @@ class Results:
         for call in result.stats:
             self._context.stats.add_custom(result.host, call)
 
-    def _notify(self, task: Task, host: str, name: str) -> None:
+    def _notify(self, task: Task, result: TaskResult, name: str) -> None:
         handlers = self._batch.handlers.find(name)
         if handlers:
-            self._notified.setdefault(handlers, []).append(host)
+            self._notified.setdefault(handlers, []).append(result.host)
+            self._context.observer.notified(result, handlers)
             return
         error = self._batch.handlers.unknown(name, notify_origin(task, name))
         if self._context.settings.error_on_missing_handler:

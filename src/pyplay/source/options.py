@@ -16,6 +16,7 @@ class RunOptions:
     """Options of one run. None means "not given": the keyword, setting or documented default decides."""
 
     check: bool = False
+    planning: bool = False  # values may be unknown
     diff: bool = False
     forks: int = 50
     limit: str | None = None

@@ -17,3 +17,9 @@ class AtomList(list[Any]):
     """A list that is known to hold atoms alone, such as the names of 10,000 hosts: templates need not look inside."""
 
     __slots__ = ()
+
+
+class StandIn:
+    """Stands for a value that is not there yet. It passes through templates and into variables as it is."""
+
+    __slots__ = ()

@@ -18,6 +18,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.splitter import is_one_template
 from pyplay.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.templating import faults
+from pyplay.templating.atoms import StandIn
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import Undefined, UndefinedUse
@@ -93,8 +94,8 @@ def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
 
 
 def _boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | None) -> bool:
-    if isinstance(result, bool):
-        return result
+    if isinstance(result, (bool, StandIn)):
+        return bool(result)  # a stand-in refuses
     if result is OMIT:
         raise TemplateError.of("omitted-condition", f"the condition '{_shorten(condition)}' gives omit", origin)
     kind = _kind(result)

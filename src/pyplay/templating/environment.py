@@ -62,6 +62,7 @@ class JinjaEnvironment(SandboxedEnvironment):
     code_generator_class = NativeCodeGenerator
     context_class = ScopeContext
     template_class = ScopedTemplate
+    table_class = CallTable
     concat = staticmethod(concat)  # native: gives any object
     checks_output = False
     options: Mapping[str, Any] = MappingProxyType({})
@@ -86,7 +87,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         self.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
         self.own_lexer = TemplateLexer(self, raw=True)
         own: Any = self
-        table = partial(CallTable, outside=owner.outside, secrets=owner.secrets)
+        table = partial(self.table_class, outside=owner.outside, secrets=owner.secrets)
         self.filters = table("filter", filters, {**own.filters, **ENGINE_FILTERS}, elsewhere.get("filter"))
         self.tests = table("test", tests, own.tests, elsewhere.get("test"))
         names = globals_of(self)
@@ -187,10 +188,10 @@ class Compiled:
     def run(self, templar: Renderer) -> Any:
         """Return the native value, not yet finished: undefined members and lazy containers are in it."""
         if not self.loads:
-            value = concat(self.template.open(templar))
+            value = concat(self.parts(templar))
         else:
             with templar.environment.state.loading_for(templar):
-                value = concat(self.template.open(templar))
+                value = concat(self.parts(templar))
         if self.newlines and isinstance(value, str):
             return value + "\n" * max(0, self.newlines - (len(value) - len(value.rstrip("\n"))))
         return value
@@ -226,6 +227,9 @@ class TemplateEnvironment:
     functions of short names that nothing else has. `secrets` collects decrypted texts. `outside` is called before a
     template looks at `marks.DISK` or `marks.CLOCK`.
     """
+
+    jinja_class = JinjaEnvironment
+    compiled_class = Compiled
 
     def __init__(
         self,
@@ -263,7 +267,7 @@ class TemplateEnvironment:
             from pyplay.templating.compiler.extensions import check_extensions  # noqa: PLC0415  # few have any
 
             check_extensions(extensions)
-        return JinjaEnvironment(self, extensions, filters, tests, elsewhere)
+        return self.jinja_class(self, extensions, filters, tests, elsewhere)
 
     def make_ready(self) -> None:
         """Compile the patterns that templates are read with, for all processes that are forked later.
@@ -364,9 +368,9 @@ class TemplateEnvironment:
         tree = embed(environment.parse(text), text, everywhere=False)
         compiled = self._link(environment, tree, None)
         newlines = len(text) - len(text.rstrip("\n"))
-        return Compiled(compiled.template, newlines, compiled.loads)
+        return self.compiled_class(compiled.template, newlines, compiled.loads)
 
     def _link(self, environment: JinjaEnvironment, tree: nodes.Template, path: str | None) -> Compiled:
         code = environment.compile(tree, path, path)
         template = ScopedTemplate.from_code(environment, code, globals_of(environment))
-        return Compiled(template, 0, may_load(tree))
+        return self.compiled_class(template, 0, may_load(tree))

@@ -11,6 +11,7 @@ from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.collection_homes import home_hint
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.templating.atoms import StandIn
 from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.marks import is_lazy
@@ -86,7 +87,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     except UndefinedUse as error:
         return error.undefined  # to be defaulted, or to fail when it is used
     except (PyplayError, LookupFailed) as error:
-        if errors == "strict":
+        if errors == "strict" or isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, that is no failure
             raise
         if errors == "warn":
             message = f"lookup '{name}' failed: {error}"

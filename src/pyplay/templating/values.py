@@ -15,7 +15,7 @@ import jinja2
 from markupsafe import Markup
 
 from pyplay.source.text import Computed, TemplateKey, Trusted
-from pyplay.templating.atoms import ATOMS, AtomList
+from pyplay.templating.atoms import ATOMS, AtomList, StandIn
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Opened, Sealed
@@ -163,7 +163,7 @@ def finish(value: Any, done: Done | None = None) -> Any:
         return _without_omitted((key, member if type(member) in ATOMS else finish(member)) for key, member in pairs)
     if isinstance(value, _VIEWS) or kind is _DICT_ITEMS:
         return _finish_members(cast("Iterable[Any]", value), done)
-    if isinstance(value, (int, float, dt.date, dt.time, bytes)):
+    if isinstance(value, (int, float, dt.date, dt.time, bytes, StandIn)):
         return value
     raise UnstorableError(value)
 

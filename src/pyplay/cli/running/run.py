@@ -17,15 +17,25 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.cli.running.session import Session
+    from pyplay.engine.context import Observer
     from pyplay.engine.run import Loaded
     from pyplay.playbook.model import Task
     from pyplay.workers.processes.zygote import Zygote
+    from pyplay.workers.task.mode import RunMode
 
 
-def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
+def run_playbooks(
+    session: Session,
+    playbooks: Sequence[Loaded],
+    early: Zygote | None = None,
+    *,
+    mode: RunMode | None = None,
+    observer: Observer | None = None,
+) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for what is found wrong on the way.
 
-    `early` is the zygote that was forked when the command began, if there is one.
+    `early` is the zygote that was forked when the command began, if there is one. A plan or an apply gives its `mode`
+    for the workers and its `observer` for the engine.
     """
     _check_settings(session)
     loader, log, terminal = session.loader, LogWriter(), session.screen.terminal
@@ -42,6 +52,7 @@ def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote |
         tasks=loader.tasks,
         interactive=terminal.interactive,
         progress=session.screen.is_live or session.settings.show_per_host_start,
+        mode=mode,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
@@ -53,7 +64,7 @@ def run_playbooks(session: Session, playbooks: Sequence[Loaded], early: Zygote |
     collect_seldom()
     try:
         pool.start(zygote)
-        return _walked(session, playbooks, log, pool)
+        return _walked(session, playbooks, log, pool, observer)
     finally:
         pool.close()
         log.close()
@@ -67,7 +78,9 @@ def _check_settings(session: Session) -> None:
         _ = session.environment
 
 
-def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool: ForetellingPool) -> int:
+def _walked(
+    session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool: ForetellingPool, observer: Observer | None
+) -> int:
     """Check the plays and walk the hosts through them.
 
     What that needs here is loaded beside what the zygote loads for the workers.
@@ -77,7 +90,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
     from pyplay.cli.running.signals import reporting_before_the_end  # noqa: PLC0415
     from pyplay.engine.announcer import Announcer  # noqa: PLC0415
     from pyplay.engine.changes import InventoryChanges  # noqa: PLC0415
-    from pyplay.engine.context import RunContext  # noqa: PLC0415
+    from pyplay.engine.context import Observer, RunContext  # noqa: PLC0415
     from pyplay.engine.interactive.stepper import Stepper  # noqa: PLC0415
     from pyplay.engine.record import Recorder  # noqa: PLC0415
     from pyplay.engine.run import PlaybookRun  # noqa: PLC0415
@@ -88,7 +101,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
         variables.load()
     check_plays(session, plays, variables, run=True)
     loader, terminal = session.loader, session.screen.terminal
-    recorder = Recorder(session.store, log, session.store.cache)
+    recorder = Recorder(session.store, log, None if session.options.planning else session.store.cache)
     context = RunContext(
         options=session.options,
         settings=session.settings,
@@ -106,6 +119,7 @@ def _walked(session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool:
         encrypt=hash_answer,
         read_file=loader.read_file,
         beat=session.screen.beat,
+        observer=observer or Observer(),
         playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).keep,
     )
     with reporting_before_the_end():

@@ -28,15 +28,23 @@ class Words:
         return self.given.get(name)
 
 
-def run_options(words: Words, settings: Settings, extra_vars: Mapping[str, Any], secrets: SecretTexts) -> RunOptions:
+def run_options(
+    words: Words,
+    settings: Settings,
+    extra_vars: Mapping[str, Any],
+    secrets: SecretTexts,
+    earlier: RunOptions | None = None,
+) -> RunOptions:
     """Return the options of the run: the command line's words, else what the settings say.
 
-    Asks for the passwords that are to be asked for; they are added to `secrets`. Raises OptionsError.
+    Asks for the passwords that are to be asked for, unless `earlier` has them; they are added to `secrets`.
+    Raises OptionsError.
     """
     tags = _tags(words.tags) or tuple(settings.tags_run)
     skip_tags = _tags(words.skip_tags) or tuple(settings.tags_skip)
     return RunOptions(
         check=bool(words.check),
+        planning=bool(words.planning),
         diff=bool(words.diff or settings.diff_always),
         forks=words.forks or settings.forks,
         limit=words.limit,
@@ -59,8 +67,12 @@ def run_options(words: Words, settings: Settings, extra_vars: Mapping[str, Any],
         step=bool(words.step),
         verbosity=max(words.verbose or 0, settings.verbosity),
         module_path=tuple(part for path in words.module_path or () for part in path.split(os.pathsep)),
-        **_passwords(words, settings, secrets),
+        **(_passwords(words, settings, secrets) if earlier is None else _passwords_of(earlier)),
     )
+
+
+def _passwords_of(options: RunOptions) -> dict[str, Any]:
+    return {"connection_password": options.connection_password, "become_password": options.become_password}
 
 
 def _passwords(words: Words, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:

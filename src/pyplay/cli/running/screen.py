@@ -115,7 +115,7 @@ class Screen:
         """Whether programs read what the reporters write: then all else goes to standard error."""
         from pyplay.report.names import FOR_PROGRAMS  # noqa: PLC0415  # listings have nothing to report
 
-        return self._choice.stdout in FOR_PROGRAMS
+        return self._choice.stdout in FOR_PROGRAMS or self._options.planning
 
     @contextmanager
     def keeping_faults(self) -> Generator[None]:
@@ -230,7 +230,7 @@ class Screen:
             return False
         from pyplay.report.names import LIVE  # noqa: PLC0415  # as above
 
-        return self._choice.stdout in LIVE
+        return self._choice.stdout in LIVE or self._options.planning
 
     def coloured(self, stream: Any) -> bool:
         """Whether text to `stream` is coloured: forced, forbidden, or a terminal."""

@@ -34,6 +34,7 @@ if TYPE_CHECKING:
     from pyplay.report.names import Choice
     from pyplay.shipping.search import ModuleSearch
     from pyplay.source.collections import Collections
+    from pyplay.source.options import RunOptions
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.plugins.user_plugins import UserPlugins
@@ -47,20 +48,31 @@ class Session:
     """What one command works with; each part is made when first asked for.
 
     `words` are the command's options, `choose_reporters` says which reporters it has (see `Screen`).
+    Passwords that an `earlier` session of the same command asked for are not asked for again.
     """
 
     def __init__(
-        self, params: Mapping[str, Any], *, choose_reporters: Callable[[Settings], Choice] | None = None
+        self,
+        params: Mapping[str, Any],
+        *,
+        choose_reporters: Callable[[Settings], Choice] | None = None,
+        earlier: Session | None = None,
     ) -> None:
         self.words = Words(params)
         self.settings: Settings = load_settings(dict(os.environ), os.getcwd())  # noqa: PTH109  # plain text
-        self.secrets = SecretTexts()
+        self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self._place: Callable[[Diagnostic], Diagnostic] = lambda fault: fault  # where else a warning should be shown
         warnings = [*self.settings.warnings, *deprecations(params)]
-        self.vault: VaultSecrets = vault_secrets(self.words, self.settings, warnings.append)
+        self.vault: VaultSecrets = (
+            earlier.vault if earlier else vault_secrets(self.words, self.settings, warnings.append)
+        )
         merging = self.settings.hash_behaviour == "merge"
         self.extra_vars = parse_extra_vars(self.words.extra_vars or (), self.vault, warnings.append, merging=merging)
-        self.options = run_options(self.words, self.settings, self.extra_vars, self.secrets)
+        self.options: RunOptions = run_options(
+            self.words, self.settings, self.extra_vars, self.secrets, earlier.options if earlier else None
+        )
+        if self.options.planning:
+            self.settings = self.settings.changed(send_ahead=False, retry_files_enabled=False)
         if _SKIPPED in self.extra_vars:
             shown = bool(read_boolean(self.extra_vars[_SKIPPED]))
             self.settings = self.settings.changed(display_skipped_hosts=shown)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.engine.state import HostState
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.executor import WorkerLost
-    from pyplay.workers.contract.messages import TaskResult
+    from pyplay.workers.contract.messages import Round, TaskResult
 
 
 class Walk:
@@ -34,8 +34,11 @@ class Walk:
         self.results = Results(batch)
         self.includes = Includes(batch, self.results)
         self.forks = max(1, batch.context.options.forks)
-        rounds = UpcomingTasks(batch, allowed=self.hosts_are_independent()).rounds
-        self.flight = Flight(batch.context, rounds, self.on_result, self.on_lost, self.before_answer)
+        self._upcoming = UpcomingTasks(batch, allowed=self.hosts_are_independent())
+        self.flight = Flight(batch.context, self._rounds, self.on_result, self.on_lost, self.before_answer)
+
+    def _rounds(self, task: Task, hosts: Sequence[str], position: int) -> Sequence[Round]:
+        return self.context.observer.rounds(self.batch.iterator, task, self._upcoming.rounds(task, hosts, position))
 
     def hosts_are_independent(self) -> bool:
         """Whether no host ever has to wait for another one between two tasks."""
@@ -59,7 +62,7 @@ class Walk:
         """
         settings = self.context.settings
         default = "on_failed" if settings.enable_task_debugger else self.debugger
-        if task.debugger is None and default == "never":
+        if (task.debugger is None and default == "never") or self.context.options.planning or result.halts:
             return None
         if not invoked(task, result, default=default, ignored_too=settings.task_debugger_ignore_errors):
             return None

@@ -23,16 +23,17 @@ def standard_environment(
     lookups: Functions | None = None,
     elsewhere: Mapping[str, Callable[[str], Callable[..., Any] | None]] | None = None,
     guard_lookups: Callable[[Functions], Functions] | None = None,
+    kind: type[TemplateEnvironment] = TemplateEnvironment,
     **services: Any,
 ) -> TemplateEnvironment:
     """Return the template environment of a run.
 
     `filters`, `tests` and `lookups` are users' own (see `user_plugins`), mappings that may grow while the run goes on;
     they go before those of pyplay, which go before Jinja's. `elsewhere` finds, by kind, functions of short names that
-    nothing else has. `guard_lookups` wraps all lookups. `services` are the other arguments of TemplateEnvironment.
+    nothing else has. `guard_lookups` wraps all lookups. `services` are the other arguments of the class `kind`.
     """
     every_lookup = all_lookups(lookups, (elsewhere or {}).get("lookup"))
-    return TemplateEnvironment(
+    return kind(
         settings,
         filters=layered(filters, FILTERS),
         tests=layered(tests, TESTS),

@@ -8,9 +8,12 @@ from __future__ import annotations
 
 from dataclasses import field
 from enum import Enum
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass, replace
+
+if TYPE_CHECKING:
+    from pyplay.plan.model import Step
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +114,9 @@ class TaskResult:
     label: Any = None
     diff: bool = False  # show result's diff
     action: str = ""  # full name of the module that ran; empty: the task's
+    halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
+    steps: tuple[Step, ...] = ()  # what was planned or applied; a plain run has none
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""
-        return replace(self, store={}, projected=None, includes=(), add_hosts=(), add_groups=(), stats=())
+        return replace(self, store={}, projected=None, includes=(), add_hosts=(), add_groups=(), stats=(), steps=())

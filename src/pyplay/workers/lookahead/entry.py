@@ -10,7 +10,6 @@ from pyplay.workers.lookahead.items import LoopGate
 from pyplay.workers.lookahead.messages import Foretold, RoundAhead
 from pyplay.workers.lookahead.rules import may_be_done_at_once
 from pyplay.workers.lookahead.tasks import TaskLookAhead
-from pyplay.workers.task.task_run import TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -18,13 +17,14 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round, TaskResult
     from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.mode import RunMode
 
 
 class LookAhead:
     """What one worker does ahead of its turn. `gate` is for the tasks that the worker runs itself."""
 
-    def __init__(self, context: TaskContext, tasks: Mapping[int, Task]) -> None:
-        self._context, self._tasks = context, tasks
+    def __init__(self, context: TaskContext, tasks: Mapping[int, Task], mode: RunMode) -> None:
+        self._context, self._tasks, self._mode = context, tasks, mode
         self.gate = LoopGate(context.settings)
         self._stretches: dict[str, TaskLookAhead] = {}
         self._computing: dict[Task, bool] = {}
@@ -37,7 +37,7 @@ class LookAhead:
         """Return the result of the round's task on `host`, and after it what is known of later tasks."""
         stretch = self._stretches.get(host)
         if stretch is None:
-            stretch = self._stretches[host] = TaskLookAhead(self._context, host, self.gate)
+            stretch = self._stretches[host] = TaskLookAhead(self._context, host, self.gate, self._mode)
         ahead, held = (work.ahead, work.held) if isinstance(work, RoundAhead) else ((), ())
         result, *later = await stretch.run(self._tasks[work.task_id], [self._tasks[number] for number in ahead], held)
         return (result, Foretold(tuple(later))) if later else (result,)
@@ -48,7 +48,7 @@ class LookAhead:
             return None
         task = self._tasks[work.task_id]
         try:
-            run = TaskRun(self._context, task, host)
+            run = self._mode.task_run(self._context, task, host)
             result = run.skipped()
             if result is None and self._computes(task):
                 with counted_ahead():  # a lookup may block

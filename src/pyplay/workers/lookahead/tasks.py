@@ -28,6 +28,7 @@ from pyplay.workers.lookahead.guard import NotAhead, at_once, count_ahead, count
 from pyplay.workers.lookahead.items import LoopGate, items_ahead
 from pyplay.workers.lookahead.lanes import CallTurn, ItemTurn
 from pyplay.workers.lookahead.rules import WINDOW, computes, may_be_foreseen
+from pyplay.workers.task.mode import PLAIN, RunMode
 from pyplay.workers.task.task_run import Outcomes, TaskGate, TaskRun
 
 if TYPE_CHECKING:
@@ -298,8 +299,8 @@ class _SentTask:
 class TaskLookAhead:
     """The tasks of one host that are under way: the one whose turn it is, and those ahead of theirs."""
 
-    def __init__(self, context: TaskContext, host: str, loops: LoopGate) -> None:
-        self._context, self._host, self._loops = context, host, loops
+    def __init__(self, context: TaskContext, host: str, loops: LoopGate, mode: RunMode = PLAIN) -> None:
+        self._context, self._host, self._loops, self._mode = context, host, loops, mode
         self._lane = TaskLane(0)
         self._flying: deque[_SentTask] = deque()
         self._coming: deque[Task] = deque()
@@ -363,10 +364,10 @@ class TaskLookAhead:
     async def _as_head(self, task: Task, ahead: Sequence[Task]) -> TaskResult:
         self.end()
         if not ahead or self._lane.near or task.id in self._held:
-            return await TaskRun(self._context, task, self._host, self._loops).run()
+            return await self._mode.task_run(self._context, task, self._host, self._loops).run()
         self._lane = TaskLane(next(self._loops.lanes))
         turn = TaskTurn(self._lane, task, ahead=False, on_sent=lambda head: self._launch(head, ahead))
-        return await TaskRun(self._context, task, self._host, turn).run()
+        return await self._mode.task_run(self._context, task, self._host, turn).run()
 
     def _launch(self, last: TaskTurn, ahead: Sequence[Task]) -> None:
         """Begin what of `ahead` is not under way yet, behind `last`."""
@@ -406,7 +407,7 @@ class TaskLookAhead:
 
     def _run_of(self, task: Task, turn: TaskTurn) -> TaskRun:
         try:
-            return TaskRun(self._context, task, self._host, turn)
+            return self._mode.task_run(self._context, task, self._host, turn)
         except AuthorError:  # a file of the host's variables that cannot be read
             raise NotAhead from None
 

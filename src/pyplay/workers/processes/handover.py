@@ -73,7 +73,8 @@ def packed(inputs: WorkerInputs) -> bytes | None:
         return None
     buffer = _Bounded()
     pickler = pickle.Pickler(buffer, pickle.HIGHEST_PROTOCOL)
-    pickler.dispatch_table = copyreg.dispatch_table | {Block: _left_out, Task: _flat}
+    flat: dict[type, Any] = {Task: _flat} if inputs.mode is None else {}  # plans need addresses
+    pickler.dispatch_table = copyreg.dispatch_table | {Block: _left_out} | flat
     try:
         pickler.dump(inputs)
     except Exception:  # noqa: BLE001  # variables may be anything; what does not travel is inherited

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.processes.notices import Notices
+from pyplay.workers.task.mode import PLAIN, RunMode
 
 if TYPE_CHECKING:
     from pyplay.shipping.search import ModuleSearch
@@ -37,6 +38,7 @@ class WorkerSetup:
     vault: VaultSecrets | None = None
     interactive: bool = False
     progress: bool = False
+    mode: RunMode = PLAIN
     notices: Notices = field(default_factory=Notices)
 
     def follow(self, position: int) -> None:

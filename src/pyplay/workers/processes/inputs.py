@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
+    from pyplay.workers.task.mode import RunMode
 
 
 @dataclass(slots=True, kw_only=True)
@@ -36,3 +37,4 @@ class WorkerInputs:
     tasks: dict[int, Task]
     interactive: bool = False
     progress: bool = False
+    mode: RunMode | None = None  # None: a plain run

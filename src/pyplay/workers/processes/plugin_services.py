@@ -101,6 +101,10 @@ class PluginServices:
         """Return a template environment; `guards` are `guard_lookups` and `outside` of `standard_environment`."""
         from pyplay.templating.plugins.standard import standard_environment  # noqa: PLC0415  # Jinja: half of what a listing takes
 
+        if self._options.planning:
+            from pyplay.templating.unknowns.environment import PlanEnvironment  # noqa: PLC0415  # only plans
+
+            guards["kind"] = PlanEnvironment
         plugins = self.plugins
         return standard_environment(
             self._settings,

@@ -29,7 +29,6 @@ from pyplay.workers.processes.wire import (
     Reset,
     RunRound,
 )
-from pyplay.workers.task.task_run import TaskRun
 
 if TYPE_CHECKING:
     import socket
@@ -143,7 +142,7 @@ class Worker:
         self._setup, self._context, self._access = setup, context, access
         self._outbox, self._prompter = outbox, prompter
         self._running: dict[asyncio.Task[None], tuple[str, int] | None] = {}
-        self._look_ahead = LookAhead(context, setup.known.tasks)
+        self._look_ahead = LookAhead(context, setup.known.tasks, setup.mode)
 
     def take(self, message: Any) -> bool:
         """Do what a message asks; False: it asks to end."""
@@ -176,6 +175,7 @@ class Worker:
 
     def _begin(self, work: Round) -> None:
         self._setup.follow(work.position)
+        self._setup.mode.begin(work)
         task = self._setup.known.tasks[work.task_id]
         for host in work.hosts:
             if self._setup.progress:
@@ -190,7 +190,9 @@ class Worker:
             if self._look_ahead.takes(work, host):
                 self._outbox.put(*await self._look_ahead.run(work, host))
             else:
-                self._outbox.put(await TaskRun(self._context, task, host, self._look_ahead.gate).run())
+                self._outbox.put(
+                    await self._setup.mode.task_run(self._context, task, host, self._look_ahead.gate).run()
+                )
         except AuthorError as error:  # a file of the host's variables that cannot be read
             self._outbox.put(TaskResult(host=host, task_id=task.id, result=author_failure(error), failed=True))
 
@@ -208,7 +210,7 @@ class Worker:
         answer_for = self._running.pop(ended)
         if not ended.cancelled():
             error = ended.exception()
-            if isinstance(error, Exception):
+            if error is not None and not isinstance(error, SystemExit):
                 self._spawn(end_by_bug(self._outbox, error, self._context.options.verbosity))
         elif answer_for is not None:
             host, task_id = answer_for

@@ -5,7 +5,7 @@ from __future__ import annotations
 import importlib
 import pickle
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.registry import find_action
 from pyplay.startup.ssh_library import load_asyncssh
@@ -23,8 +23,11 @@ from pyplay.workers.processes.plugin_services import PluginServices
 from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.task.evaluate import GuardedLookups
+from pyplay.workers.task.mode import PLAIN, RunMode
 
 if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.workers.processes.inputs import WorkerInputs
     from pyplay.workers.processes.zygote import RunWorker
@@ -89,9 +92,8 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
     )
     for role in roles.values():
         installed.add_role(role.path)
-    environment = installed.new_environment(
-        guard_lookups=partial(GuardedLookups, before_call=refuse_ahead), outside=refuse_outside
-    )
+    mode = inputs.mode or PLAIN
+    environment = installed.new_environment(guard_lookups=partial(_guarded, mode), outside=refuse_outside)
     cache = fact_cache(settings, _told_already)
     variables = VariableManager(
         inventory,
@@ -121,7 +123,12 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         interactive=inputs.interactive,
         progress=inputs.progress,
         notices=notices,
+        mode=mode,
     )
+
+
+def _guarded(mode: RunMode, lookups: Mapping[str, Callable[..., Any]]) -> GuardedLookups:
+    return GuardedLookups(mode.lookups(lookups), refuse_ahead)
 
 
 def _told_already(_: Diagnostic) -> None:

@@ -27,6 +27,7 @@ from pyplay.workers.task.context import RemoteRequest
 from pyplay.workers.task.delegate_words import delegate_words, delegated_vars
 from pyplay.workers.task.facts import FactStore, visible
 from pyplay.workers.task.keywords import (
+    Refused,
     address_of,
     attempts_of,
     check_values,
@@ -46,6 +47,7 @@ from pyplay.workers.task.projections import TASK, task_variable
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
+    from pyplay.plan.model import Step
     from pyplay.playbook.model import Play, Task
     from pyplay.source.settings import Settings
     from pyplay.templating.templar import Templar
@@ -55,7 +57,6 @@ if TYPE_CHECKING:
     from pyplay.workers.task.gate import Gate
 
 _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
-_DISCOVERED = "discovered_interpreter_python"
 
 
 @dataclass(slots=True)
@@ -72,6 +73,8 @@ class ItemOutcome:
     action: str = ""  # full name of the module, for tasks that name it by a template
     ignore_errors: bool = False
     ignore_unreachable: bool = False
+    halts: bool = False  # as in TaskResult
+    steps: tuple[Step, ...] = ()
 
 
 def joined(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
@@ -129,9 +132,7 @@ class ItemRun:
     async def run(self) -> ItemOutcome:
         """Run the item to its end. What goes wrong is in the result; only cancellation is raised."""
         try:
-            self._outcome.result = await self._run()
-        except AuthorError as error:
-            self._outcome.result = author_failure(error)
+            self._outcome.result = await self._result()
         except Exception as error:  # noqa: BLE001  # the edge where a host's task ends
             self._outcome.result = outcome.failure(
                 f"Task failed: unexpected {type(error).__name__}: {error}", exception=traceback.format_exc()
@@ -146,6 +147,12 @@ class ItemRun:
             unreachable = lenient_flag(self.templar(), task.ignore_unreachable, "ignore_unreachable")
             self._outcome.ignore_unreachable = unreachable
         return self._outcome
+
+    async def _result(self) -> dict[str, Any]:
+        try:
+            return await self._run()
+        except AuthorError as error:
+            return author_failure(error)
 
     def templar(self) -> Templar:
         """Return a templar that sees the item and what was registered and set so far."""
@@ -190,7 +197,7 @@ class ItemRun:
         if not self._admitted:
             self._outcome.private = task.no_log is not None or self._context.settings.no_log
             fault = await self._hide(templar) if task.no_log is not None else None
-            refused = await evaluate(first_false, templar, task.when, "when") if task.when else None
+            refused = await evaluate(self._refusal, templar) if task.when else None
             if refused is not None:
                 self._outcome.delegate = None
                 return outcome.skipped(refused.condition)
@@ -216,6 +223,10 @@ class ItemRun:
         if result.get("changed"):
             self._outcome.notify = told
         return result
+
+    def _refusal(self, templar: Templar) -> Refused | None:
+        """Return the condition of `when` that skips the item, None if it runs."""
+        return first_false(templar, self._task.when, "when")
 
     async def _hide(self, templar: Templar) -> AuthorError | None:
         """Read no_log. Returns what is wrong with it, which a skipped item need not know; the result is hidden then."""
@@ -402,15 +413,20 @@ class ItemRun:
             defaults=lambda name: module_defaults(task, templar, context.names, name),
             render=evaluate,
         )
-        answer = await self._told_in_check(call) if check_mode else await action_of(task.resolved_action)(call)
-        if background is not None and background.poll and not answer.get("failed"):
-            answer = await wait_for_job(remote, answer, background, context.sleep, self._tell_job)
+        answer = await self._act(call, background)
         self._hide_if_asked(answer)
         result = outcome.completed(answer)
         if not keeps_invocation:
             result.pop("invocation", None)
         await self._take_facts(call, result)
         return result
+
+    async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
+        """Run the action and return its answer; a job in the background is waited for if the task polls."""
+        answer = await (self._told_in_check if call.check_mode else action_of(call.task.resolved_action))(call)
+        if background is not None and background.poll and not answer.get("failed"):
+            answer = await wait_for_job(call.remote, answer, background, self._context.sleep, self._tell_job)
+        return answer
 
     async def _told_in_check(self, call: ActionCall) -> dict[str, Any]:
         """Run the action in check mode: what earlier tasks would have made by now may be missing."""

@@ -12,6 +12,7 @@ from pyplay.playbook.model import LoopControl
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass, replace
+from pyplay.templating.atoms import StandIn
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
@@ -172,8 +173,8 @@ def _read(raw: Any, value: Any) -> Any:
 
 def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     items = templar.resolve(task.loop)
-    if isinstance(items, (list, tuple)):
-        return list(items)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
+    if isinstance(items, (list, tuple, StandIn)):
+        return list(cast("Any", items))  # a stand-in refuses
     spelled = _spelled(items) if isinstance(items, str) else None
     if isinstance(spelled, list):
         warnings.append(_SPELLED.format("loop"))

@@ -26,7 +26,7 @@ _SOURCES = ("/etc/apt/", "/etc/yum.repos.d/", "/etc/zypp/repos.d/", "/usr/share/
 
 
 @dataclass(slots=True)
-class _Made:
+class Made:
     """What may be on one host by now. `unknown`: what was made cannot be told, so it may be anything."""
 
     users: set[str] = field(default_factory=set[str])
@@ -78,7 +78,7 @@ class Predictions:
     """What tasks in check mode would have made so far, by the host on which they ran."""
 
     def __init__(self) -> None:
-        self._hosts: dict[str, _Made] = {}
+        self._hosts: dict[str, Made] = {}
 
     def settle(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
         """Return the result of a call in check mode, as one that did not fail if it lacks what may be there by now.
@@ -89,7 +89,7 @@ class Predictions:
         if result.get("failed") and _is_pair(lacks):
             result = self._forgiven(host, module, result, lacks)
         if result.get("changed") or result.get("skipped"):
-            self._hosts.setdefault(host, _Made()).note(traits_of(module), args)
+            self._hosts.setdefault(host, Made()).note(traits_of(module), args)
         return result
 
     def may_hold(self, host: str, kind: str, name: str) -> bool:

@@ -22,7 +22,7 @@ from pyplay.workers.task.loops import Loop, evaluate_loop, has_loop
 from pyplay.workers.task.projections import TASK, project, projections, reads_own_result, task_variable
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncGenerator, Iterator
+    from collections.abc import AsyncGenerator, Callable, Iterator
 
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
@@ -181,7 +181,7 @@ class TaskRun:
                 if loop.warnings and not results:  # the first item shows what there is to say of the loop
                     ended.result["warnings"] = [*loop.warnings, *ended.result.get("warnings", ())]
                 label = await self._label(ended, item_vars, item_vars[loop.loop_var], earlier)
-                stop = await self._breaks(ended, item_vars)
+                stop = ended.halts or await self._breaks(ended, item_vars)
                 results.append(ended.result)
                 if reads_results:
                     self._loop_state.overlay[TASK] = task_variable(ended.result, results)
@@ -211,7 +211,7 @@ class TaskRun:
         def on_retry(attempt: ItemOutcome) -> None:
             self._emit(attempt, item_vars.get(str(item_vars.get("ansible_loop_var"))), retry=True)
 
-        return ItemRun(
+        return self._item_class(item_vars)(
             self._context,
             self._task,
             self._play,
@@ -224,6 +224,11 @@ class TaskRun:
             gate=gate,
             private=self._private,
         )
+
+    def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
+        """Return what makes the run of the item that has these variables."""
+        del item_vars
+        return ItemRun
 
     def _emit(self, ended: ItemOutcome, label: Any, *, retry: bool = False) -> None:
         self._context.emit(

@@ -1,0 +1,1 @@
+"""What the commands that plan and apply are made of."""

@@ -1,0 +1,54 @@
+"""Applying a plan, and saying how that went."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.cli.names import INTERRUPTED
+from pyplay.cli.running.run import run_playbooks
+from pyplay.engine.planning.applier import Applier
+from pyplay.plan.model import HostStatus, Plan
+from pyplay.report.plan_text import counted
+from pyplay.report.shown import printable
+from pyplay.resources.model import Change
+from pyplay.workers.planning.apply_mode import CONTRADICTION, ApplyMode, ApplyOptions
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from pyplay.cli.running.session import Session
+    from pyplay.engine.run import Loaded
+    from pyplay.workers.processes.zygote import Zygote
+
+CONTRADICTED = 6
+"""The exit code of an apply that found a host, or the ledger, not as planned."""
+
+_DONE = {
+    "created": (Change.CREATE,),
+    "updated": (Change.UPDATE,),
+    "replaced": (Change.REPLACE, Change.CREATE_THEN_REMOVE),
+    "removed": (Change.REMOVE,),
+}
+
+
+def apply_plan(
+    session: Session, playbooks: Sequence[Loaded], plan: Plan, options: ApplyOptions, early: Zygote | None = None
+) -> int:
+    """Run the playbooks, hold each task to `plan`, and return the exit code. Raises AuthorError as a run does."""
+    applier = Applier(plan)
+    code = run_playbooks(session, playbooks, early, mode=ApplyMode(plan, options), observer=applier)
+    session.screen.add(printable(session.secrets.mask("\n".join(_summary(applier)))) + "\n")
+    return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
+
+
+def _summary(applier: Applier) -> Iterator[str]:
+    for host, result in applier.contradicted.items():
+        yield f"{host} is not as planned, and stopped at '{result.name or result.action}':"
+        last = result.result["results"][-1] if result.looped else result.result
+        yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
+    for host, planned in applier.plan.hosts.items():
+        if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
+            yield f"Not applied on {host}: {', '.join(dict.fromkeys(step.name for step in steps))}"
+    counts = {word: sum(applier.changes[change] for change in changes) for word, changes in _DONE.items()}
+    changes = ", ".join(f"{count} {word}" for word, count in counts.items() if count) or "no changes"
+    yield f"Applied: {changes}" + (f"; {counted(applier.actions, 'action')}." if applier.actions else ".")

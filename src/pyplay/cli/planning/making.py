@@ -1,0 +1,57 @@
+"""Making a plan, and showing it."""
+
+from __future__ import annotations
+
+import json
+import tempfile
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.names import INTERRUPTED
+from pyplay.cli.running.run import run_playbooks
+from pyplay.cli.running.session import Session
+from pyplay.engine.planning.planner import Planner
+from pyplay.plan.builder import PlanBuilder
+from pyplay.plan.document import document_of
+from pyplay.report.diffs import diff_text
+from pyplay.report.masking import masked
+from pyplay.report.names import Choice
+from pyplay.report.plan_text import PlanText
+from pyplay.workers.planning.plan_mode import PlanMode
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.engine.run import Loaded
+    from pyplay.plan.model import Plan
+    from pyplay.report.output import Output
+    from pyplay.workers.processes.zygote import Zygote
+
+
+def planning_session(params: Mapping[str, Any]) -> Session:
+    """Return the session of a plan. It reports only warnings: nothing happens that a callback should record."""
+    return Session({**params, "planning": True}, choose_reporters=lambda _: Choice("null"))
+
+
+def make_plan(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> Plan:
+    """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
+    builder = PlanBuilder()
+    with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as journal:
+        code = run_playbooks(session, playbooks, early, mode=PlanMode(journal.name), observer=Planner(builder))
+    if code == INTERRUPTED:
+        raise KeyboardInterrupt
+    return builder.build()
+
+
+def describe(session: Session, plan: Plan) -> dict[str, Any]:
+    """Return the document of `plan`, without the secrets that the session has met."""
+    diffs = partial(diff_text, safe=str, context=session.screen.output.diff_context)
+    return document_of(plan, partial(masked, mask=session.secrets.mask), diffs)
+
+
+def show(document: Mapping[str, Any], output: Output, *, as_json: bool = False) -> None:
+    """Write the document of a plan as text or as JSON."""
+    if as_json:
+        output.out(json.dumps(document, indent=2) + "\n")
+    else:
+        PlanText(output).write(document)

@@ -1,0 +1,50 @@
+"""Counts what an apply does, host by host."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.engine.context import Observer
+from pyplay.plan.approvals import lasting
+from pyplay.plan.model import HostStatus, Plan, Step, Verdict
+
+if TYPE_CHECKING:
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.playbook.model import Task
+    from pyplay.resources.model import Change
+    from pyplay.workers.contract.messages import TaskResult
+
+
+class Applier(Observer):
+    """Follows the apply of `plan`. `contradicted` holds the result that stopped a host."""
+
+    def __init__(self, plan: Plan) -> None:
+        self.plan = plan
+        self.changes: Counter[Change] = Counter()
+        self.actions = 0
+        self.contradicted: dict[str, TaskResult] = {}
+        self._done: defaultdict[str, Counter[str]] = defaultdict(Counter)
+
+    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Count the steps of a result."""
+        del iterator
+        planned = self.plan.hosts.get(result.host)
+        if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
+            self.contradicted[result.host] = result
+        for step in result.steps:
+            self.changes.update(resource.change for resource in step.resources if resource.changes)
+            self.actions += step.verdict is Verdict.ACTION
+            self._done[result.host][lasting(task.address)] += step.verdict is not Verdict.FAILURE
+
+    def not_applied(self, host: str) -> list[Step]:
+        """Return the planned changes and actions that `host` did not come to."""
+        done = self._done[host].copy()
+        left: list[Step] = []
+        for step in self.plan.hosts[host].steps:
+            if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.ACTION):
+                task = lasting(step.address)
+                done[task] -= 1
+                if done[task] < 0 and step.is_work:
+                    left.append(step)
+        return left

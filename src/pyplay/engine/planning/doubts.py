@@ -1,0 +1,87 @@
+"""Which tasks a run may not come to. A plan walks them all the same, and workers leave them undecided.
+
+These are the tasks of an undecided include, of a rescue, of a handler that may not be notified, and all that follow an
+undecided `meta: end_host` or the like.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.engine.state import Frame, HostState, Phase, Position
+from pyplay.playbook.model import Block, Task
+from pyplay.startup.dataclass import replace
+from pyplay.workers.contract.doubts import Doubt
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+FAILURE = Doubt("whether something above fails", contingent=True)
+
+
+class Doubts:
+    """The doubts of the hosts of one play."""
+
+    def __init__(self) -> None:
+        self._rest: dict[str | None, Doubt] = {}  # by host; None stands for all
+        self._includes: dict[str, tuple[Position, Doubt]] = {}
+        self._handlers: defaultdict[str, dict[Task, Doubt | None]] = defaultdict(dict)
+        self._extended: dict[Block, Block] = {}
+        self._rescues: set[Block] = set()
+
+    def at(self, host: str, state: HostState) -> Doubt | None:
+        """Return why a run may not bring `host` to the task at `state`, None if it surely does."""
+        if any(frame.block in self._rescues for frame in state.frames):
+            return FAILURE
+        if host in self._includes:
+            position, doubt = self._includes[host]
+            if state.position[: len(position)] == position:
+                return doubt
+            del self._includes[host]
+        handler = _handler_at(state)
+        return (handler and self._handlers[host].get(handler)) or self._rest.get(host) or self._rest.get(None)
+
+    def add_rest(self, host: str | None, doubt: Doubt) -> None:
+        """Put the rest of the play in doubt for `host`, or for all hosts."""
+        self._rest.setdefault(host, doubt)
+
+    def add_include(self, host: str, state: HostState, doubt: Doubt) -> None:
+        """Put in doubt what the include at `state` brings."""
+        self._includes.setdefault(host, (state.position, doubt))
+
+    def notify(self, host: str, handlers: Sequence[Task], doubt: Doubt | None) -> None:
+        """Take a notification, which is sure without a `doubt`. The surest one of a handler counts."""
+        owed = self._handlers[host]
+        for handler in handlers:
+            earlier = owed.get(handler, FAILURE)
+            if earlier is not None and (doubt is None or earlier.contingent):
+                owed[handler] = doubt
+
+    def settle(self, host: str, state: HostState) -> None:
+        """Forget the notifications of the handler that `host` has run at `state`, if it is one."""
+        if (handler := _handler_at(state)) is not None:
+            self._handlers[host].pop(handler, None)
+
+    def with_rescues(self, state: HostState) -> HostState:
+        """Return the state of a host whose task may fail: it walks each rescue around it after the block's tasks."""
+        frames = tuple(map(self._with_rescue, state.frames))
+        return state if frames == state.frames else replace(state, frames=frames)
+
+    def _with_rescue(self, frame: Frame) -> Frame:
+        block = frame.block
+        if frame.phase is not Phase.TASKS or not block.rescue:
+            return frame
+        if block not in self._extended:
+            rescue = Block(tasks=block.rescue)
+            self._rescues.add(rescue)
+            extended = self._extended[block] = replace(block, tasks=[*block.tasks, rescue])
+            self._extended[extended] = extended
+        return replace(frame, block=self._extended[block])
+
+
+def _handler_at(state: HostState) -> Task | None:
+    if state.phase is not Phase.HANDLERS:
+        return None
+    handler = state.frames[-1].items[state.frames[-1].place - 1]
+    return handler if isinstance(handler, Task) else None

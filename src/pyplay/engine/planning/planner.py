@@ -1,0 +1,139 @@
+"""Collects the steps that workers plan, and tells them which tasks are in doubt."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.engine.context import Observer
+from pyplay.engine.planning.doubts import Doubts
+from pyplay.plan.model import WHOLE_TASK, HostStatus, Step, Verdict
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.model import Play, Task, TaskKind
+from pyplay.templating.unknowns.value import unknown_behind
+from pyplay.workers.contract.doubts import MAY_NOT_CHANGE, Doubt, PlanRound
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.diagnostics.errors import AuthorError
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.plan.builder import PlanBuilder
+    from pyplay.workers.contract.messages import Round, TaskResult
+
+_OPEN = (Verdict.UNDECIDED, Verdict.CONTINGENT)
+
+
+class Planner(Observer):
+    """Follows the run that makes a plan; `builder` takes what is planned."""
+
+    def __init__(self, builder: PlanBuilder) -> None:
+        self._builder = builder
+        self._doubts = Doubts()
+        self._regrouped = ""  # why the inventory is not known
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Take note of the hosts of a play. After an undecided `add_host` or `group_by` there may be more."""
+        self._doubts = Doubts()
+        self._builder.add_play(play.address, hosts)
+        if self._regrouped:
+            self._builder.add_undecided_play(play.address, self._regrouped)
+
+    def defers_play(self, play: Play, error: AuthorError) -> bool:
+        """Leave a play undecided that needs an unknown value."""
+        unknown = unknown_behind(error)
+        if unknown is not None:
+            self._builder.add_undecided_play(play.address, unknown.reason, for_all=True)
+        return unknown is not None
+
+    def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
+        """Leave a task undecided whose keyword needs an unknown value, or that a run may not come to."""
+        unknown = unknown_behind(error)
+        doubt = (
+            self._doubts.at(host, iterator.state(host))
+            if unknown is None
+            else Doubt(unknown.reason, unknown.decided_by)
+        )
+        if doubt is not None:
+            self._defer(iterator, task, host, doubt)
+        return doubt is not None
+
+    def acting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str]) -> Sequence[str]:
+        """Return those of `hosts` that surely come to a meta task; for the others it is undecided."""
+        doubts = {host: self._doubts.at(host, iterator.state(host)) for host in hosts}
+        for host, doubt in doubts.items():
+            if doubt is not None:
+                self._defer(iterator, task, host, doubt)
+        return [host for host, doubt in doubts.items() if doubt is None]
+
+    def _defer(self, iterator: PlayIterator, task: Task, host: str, doubt: Doubt) -> None:
+        meta = str(task.args.get("_raw_params")).strip() if task.kind is TaskKind.META else ""
+        if meta == "flush_handlers":
+            iterator.flush((host,))
+        elif not doubt.contingent and (not meta or meta.startswith("end_")):
+            self._doubts.add_rest(None if meta in ("end_play", "end_batch") else host, doubt)
+        verdict = Verdict.CONTINGENT if doubt.contingent else Verdict.UNDECIDED
+        self._builder.add(host, _step(task, verdict, doubt.reason, harmless=bool(meta)))
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Return one round for all hosts that have the same doubt."""
+        groups: defaultdict[tuple[Doubt | None, bool], list[str]] = defaultdict(list)
+        for host in (host for work in rounds for host in work.hosts):
+            state = iterator.state(host)
+            groups[self._doubts.at(host, state), state.guarded].append(host)
+        return [PlanRound(task.id, tuple(hosts), rounds[0].position, *key) for key, hosts in groups.items()]
+
+    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Take the steps of a result, and what follows from those that are not sure."""
+        host, state = result.host, iterator.state(result.host)
+        self._doubts.settle(host, state)
+        for step in result.steps:
+            self._builder.add(host, step)
+        if result.failed and not result.steps:
+            self._builder.add(
+                host, _step(task, Verdict.FAILURE, "" if result.private else str(result.result.get("msg")))
+            )
+        if state.guarded and any(map(_may_fail, result.steps)):
+            iterator.commit(host, self._doubts.with_rescues(state))
+        doubt = _doubt_of(result)
+        if doubt is not None and result.includes:
+            self._doubts.add_include(host, state, doubt)
+        if doubt is not None and traits_of(task.resolved_action).name in ("add_host", "group_by"):
+            self._regrouped = f"the hosts and groups that '{task.label}' adds"
+
+    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
+        """Take note of whether `handlers` surely run."""
+        doubt = None
+        if result.result.get(MAY_NOT_CHANGE):
+            doubt = _doubt_of(result) or Doubt(f"whether '{result.name or result.action}' changes something")
+        self._doubts.notify(result.host, handlers, doubt)
+
+    def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
+        """Take note of the hosts that are out by now."""
+        self._builder.set_statuses(
+            dict.fromkeys(failed, HostStatus.FAILED) | dict.fromkeys(unreachable, HostStatus.UNREACHABLE)
+        )
+
+
+def _may_fail(step: Step) -> bool:
+    return not step.settled or step.verdict in (Verdict.CHANGE, Verdict.ACTION)
+
+
+def _doubt_of(result: TaskResult) -> Doubt | None:
+    step = next((step for step in result.steps if step.verdict in _OPEN), None)
+    return step and Doubt(step.reason, step.decided_by, step.verdict is Verdict.CONTINGENT)
+
+
+def _step(task: Task, verdict: Verdict, reason: str, *, harmless: bool = False) -> Step:
+    """Return the step of a task that no worker planned."""
+    return Step(
+        address=task.address,
+        item=WHOLE_TASK,
+        name=str.__str__(task.label),
+        place=task.origin.shown,
+        action=str.__str__(task.resolved_action),
+        verdict=verdict,
+        settled=verdict is Verdict.FAILURE,
+        reason=reason,
+        harmless=harmless,
+    )

@@ -1,0 +1,87 @@
+"""Puts a plan together from the steps of its hosts."""
+
+from __future__ import annotations
+
+from collections import defaultdict, deque
+from typing import TYPE_CHECKING
+
+from pyplay.plan.model import HostPlan, HostStatus, Plan, Step
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+    from pyplay.resources.model import ResourceId
+
+_VARIANTS = 8  # of one step, that are kept to compare with
+
+
+class PlanBuilder:
+    """Collects steps. Equal steps of several hosts become one object."""
+
+    def __init__(self) -> None:
+        self._steps: dict[str, list[Step]] = {}
+        self._plays: defaultdict[str, list[str]] = defaultdict(list)
+        self._statuses: Mapping[str, HostStatus] = {}
+        self._undecided: dict[str, str] = {}
+        self._variants: defaultdict[tuple[str, int], deque[Step]] = defaultdict(lambda: deque(maxlen=_VARIANTS))
+
+    def add_play(self, address: str, hosts: Iterable[str]) -> None:
+        """Take note that `hosts` go through a play."""
+        for host in map(str.__str__, hosts):
+            self._steps.setdefault(host, [])
+            self._plays[host].append(address)
+
+    def add_undecided_play(self, address: str, reason: str, *, for_all: bool = False) -> None:
+        """Take note that a play may have further hosts; `for_all`: it could not be planned for any host."""
+        self._undecided[address] = reason
+        for plays in self._plays.values() if for_all else ():
+            if address in plays:
+                plays.remove(address)
+
+    def add(self, host: str, step: Step) -> None:
+        """Add the next step of `host`."""
+        variants = self._variants[step.address, step.item]
+        shared = next((variant for variant in variants if variant == step), None)
+        if shared is None:
+            variants.appendleft(step)
+        self._steps[host].append(shared or step)
+
+    def set_statuses(self, statuses: Mapping[str, HostStatus]) -> None:
+        """Take note of all hosts that are out of the plan."""
+        self._statuses = statuses
+
+    def build(self) -> Plan:
+        """Return the plan."""
+        contested = self._contested()
+        hosts = {
+            host: HostPlan(
+                steps=tuple(
+                    _unsettled(step) if (step.scope or host, step.address) in contested else step for step in steps
+                ),
+                plays=tuple(self._plays[host]),
+                status=self._statuses.get(host, HostStatus.PLANNED),
+            )
+            for host, steps in self._steps.items()
+        }
+        return Plan(hosts=hosts, undecided_plays=self._undecided)
+
+    def _contested(self) -> set[tuple[str, str]]:
+        """Return scope and address of the tasks in which several hosts change the same thing, in no fixed order."""
+        shared = {step.scope for steps in self._steps.values() for step in steps if step.scope}
+        users: defaultdict[tuple[str, str, ResourceId | str], set[str]] = defaultdict(set)
+        changed: set[tuple[str, str, ResourceId | str]] = set()
+        for host, steps in self._steps.items() if shared else ():
+            for step in steps:
+                if (scope := step.scope or host) not in shared:
+                    continue
+                things = [thing for each in step.resources for thing in (each.id, *each.reads, *each.writes)]
+                for key in ((scope, step.address, thing) for thing in things or [step.action]):
+                    users[key].add(host)
+                    if step.is_work and step.calls:
+                        changed.add(key)
+        return {key[:2] for key in changed if len(users[key]) > 1}
+
+
+def _unsettled(step: Step) -> Step:
+    return replace(step, settled=False, reason="the order in which the hosts get there") if step.calls else step

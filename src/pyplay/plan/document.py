@@ -1,0 +1,124 @@
+"""The plan as people and programs are shown it: JSON data without secrets. `docs/plan-format.md` describes it."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict
+from pyplay.plan.values import Pending
+from pyplay.resources.model import Change, Resource
+
+FORMAT_VERSION = 1
+TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
+HIDDEN = "(hidden by no_log)"
+
+_SUBJECTS = ("_raw_params", "cmd", "argv", "dest", "path", "name", "file")
+"""The options that say what a task is about. Others are not shown: a module may take them for secrets."""
+
+
+def document_of(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[str, Any]:
+    """Return the document of `plan`, with equal hosts in one group.
+
+    `hide` returns a value with its secrets masked; `diff_text` turns a result's `diff` into a unified diff.
+    """
+    numbers: dict[str, int] = {}
+    shown: dict[int, tuple[int, dict[str, Any]]] = {}  # by the identity of the step
+    groups: dict[tuple[HostStatus, tuple[int, ...]], dict[str, Any]] = {}
+    for name, host in plan.hosts.items():
+        for step in host.steps:
+            if id(step) not in shown:
+                entry = _step(step, hide, diff_text)
+                shown[id(step)] = numbers.setdefault(json.dumps(entry, sort_keys=True), len(numbers)), entry
+        key = host.status, tuple(shown[id(step)][0] for step in host.steps)
+        if key not in groups:
+            steps = [shown[id(step)][1] for step in host.steps]
+            groups[key] = {"hosts": [], "status": host.status.value, "totals": _totals(host), "steps": steps}
+        groups[key]["hosts"].append(hide(name))
+    return {
+        "format_version": FORMAT_VERSION,
+        "complete": plan.is_complete,
+        "has_work": plan.has_work,
+        "totals": {name: sum(each["totals"][name] * len(each["hosts"]) for each in groups.values()) for name in TOTALS},
+        "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
+        "groups": list(groups.values()),
+    }
+
+
+def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str]) -> dict[str, Any]:
+    resources = [each for each in step.resources if each.change is not Change.READ]
+    diffs = [
+        diff
+        for diff in step.diffs
+        if not resources or not (isinstance(diff.get("after"), Mapping) or "prepared" in diff)
+    ]
+    return {
+        "address": hide(step.address + step.key),
+        "task": hide(step.name),
+        "place": step.place,
+        "module": step.action,
+        "subject": HIDDEN if step.private else hide(_subject(step.arguments or {})),
+        "scope": hide(step.scope),
+        "verdict": step.verdict.value,
+        "settled": step.settled,
+        "reason": HIDDEN if step.private and step.reason else hide(step.reason),
+        "decided_by": hide(step.decided_by),
+        "harmless": step.harmless,
+        "handler": step.handler,
+        "open_ended": step.open_ended,
+        "resources": [_resource(each, None if step.private else hide) for each in resources],
+        "diff": "" if step.private else diff_text(hide(diffs)),
+    }
+
+
+def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str, Any]:
+    """Return a resource with the attributes that differ; without `hide`, only its kind and change."""
+    entry: dict[str, Any] = {
+        "kind": resource.id.kind,
+        "id": HIDDEN,
+        "endpoint": "",
+        "change": resource.change.value,
+        "attributes": [],
+    }
+    if hide is None:
+        return entry
+    before, after = resource.before or {}, resource.after or {}
+    names = [name for name in after if before.get(name) != after[name] or name in resource.moving]
+    attributes = [
+        {
+            "name": hide(name),
+            "before": None if name == "content" else hide(before.get(name)),  # a digest lets short secrets be guessed
+            "after": None if name == "content" else hide(after.get(name)),
+            "unknown": name in resource.unknown,
+            "moving": name in resource.moving,
+        }
+        for name in (dict.fromkeys((*names, *resource.unknown)) if resource.changes else ())
+    ]
+    return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
+
+
+def _subject(arguments: Mapping[str, Any]) -> str:
+    value: Any = next((arguments[name] for name in _SUBJECTS if arguments.get(name)), "")
+    words: list[Any] = value if value.__class__ is list else [value]
+    return " ".join(word.text if isinstance(word, Pending) else str(word) for word in words).strip()
+
+
+def _totals(host: HostPlan) -> dict[str, int]:
+    counts: Counter[str] = Counter()
+    for step in host.steps if host.status is HostStatus.PLANNED else ():
+        if step.verdict in (Verdict.NONE, Verdict.CHANGE):
+            changes = [each.change for each in step.resources if each.change is not Change.READ]
+            counts.update(_total(change, settled=step.settled) for change in changes or [Change.NONE])
+        elif step.is_work:
+            counts["actions" if step.verdict is Verdict.ACTION else "undecided"] += 1
+    return {name: counts[name] for name in TOTALS}
+
+
+def _total(change: Change, *, settled: bool) -> str:
+    if change is Change.NONE:
+        return "unchanged" if settled else "may_change"
+    if not settled and change in (Change.CREATE, Change.UPDATE):
+        return "unsettled"
+    return "replace" if change is Change.CREATE_THEN_REMOVE else change.value

@@ -1,0 +1,132 @@
+"""What the steps that were planned so far will have done to one machine."""
+
+from __future__ import annotations
+
+import posixpath
+from typing import TYPE_CHECKING, Any
+
+from pyplay.resources.model import Resource, ResourceId
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Effect:
+    """What the task `task` will do, or may do, to a machine.
+
+    `paths` may be written in a way that is not known. `marks` are further consequences: see the constants here.
+    """
+
+    task: str
+    resources: tuple[Resource, ...] = ()
+    paths: tuple[str, ...] = ()
+    marks: tuple[str, ...] = ()
+
+
+OPAQUE = "opaque"
+"""Anything on the machine may have changed."""
+OPEN_ENDED = "open-ended"
+"""The host may have variables that the plan does not know."""
+NEW_FACTS = "new facts"
+"""The host may have facts that the plan does not know."""
+ABSENT = "absent"
+"""The host cannot be reached yet."""
+PROVISIONS = "provisions"
+"""On the controller: hosts may have been made."""
+REGROUPS = "regroups"
+"""On the controller: the inventory may have changed."""
+
+
+class Forecast:
+    """The effects on one machine. Questions are answered with the name of the task that is the cause, or ""."""
+
+    def __init__(self) -> None:
+        self.first = ""  # the first task that may alter the machine
+        self._marks: dict[str, str] = {}
+        self._kinds: dict[str, str] = {}
+        self._changed: dict[tuple[str, ResourceId], tuple[str, Resource]] = {}
+        self._written: dict[str, str] = {}  # trees end with a slash
+        self._written_below: dict[str, str] = {}
+
+    def add(self, effect: Effect) -> None:
+        """Take one more effect."""
+        task = effect.task
+        if effect.resources or effect.paths or OPAQUE in effect.marks:
+            self.first = self.first or task
+        for mark in effect.marks:
+            self._marks.setdefault(mark, task)
+        for resource in effect.resources:
+            self._changed[resource.endpoint, resource.id] = task, resource
+            self._kinds[resource.id.kind] = task
+        for path in (*effect.paths, *(path for resource in effect.resources for path in resource.writes)):
+            self._written[path] = task
+            self._written_below.update(dict.fromkeys(_directories_above(path), task))
+
+    @property
+    def paths(self) -> Mapping[str, str]:
+        """The paths that are written; trees end with a slash."""
+        return self._written
+
+    def marked(self, *marks: str) -> str:
+        """Return the task that left one of `marks`."""
+        return first_cause(self._marks.get(mark, "") for mark in marks)
+
+    def changes_kind(self, *kinds: str) -> str:
+        """Return a task that changes a resource of one of `kinds`."""
+        return first_cause(self._kinds.get(kind, "") for kind in kinds)
+
+    def writes(self, path: str) -> str:
+        """Return a task that alters `path`, or anything below it if it ends with a slash."""
+        bare = path.rstrip("/")
+        cause = first_cause(self._written.get(other, "") for other in (bare, bare + "/", *_directories_above(path)))
+        return cause or self._written_below.get(path, "")
+
+    def disturbs(self, resource: Resource) -> str:
+        """Return a task after which `resource` may not be as a probe sees it now."""
+        earlier = self._changed.get((resource.endpoint, resource.id))
+        return earlier[0] if earlier else first_cause(map(self.writes, resource.reads))
+
+    def provides(self, needed: ResourceId) -> bool:
+        """Whether `needed`, which is missing now, is predicted."""
+        earlier = self._changed.get(("", needed))
+        if earlier is not None and earlier[1].after is not None:
+            return True
+        if needed.kind == "group":  # a new user gets a group of the same name
+            return self.provides(ResourceId("user", needed.identity))
+        return needed.kind == "path" and earlier is None and bool(self.writes(needed.identity.rstrip("/") + "/"))
+
+    def removes(self, needed: ResourceId) -> bool:
+        """Whether `needed` is predicted to be gone."""
+        earlier = self._changed.get(("", needed))
+        if earlier is None or earlier[1].after is not None:
+            return False
+        return self._written_below.get(needed.identity + "/", earlier[0]) == earlier[0]
+
+    def along(self, paths: Iterable[str]) -> dict[str, Mapping[str, Any] | None]:
+        """Return the predicted attributes of `paths` and of what leads to them, the targets of links included."""
+        predicted: dict[str, Mapping[str, Any] | None] = {}
+        waiting = list(paths) if self._changed else []
+        while waiting:
+            path = waiting.pop()
+            for part in (each.rstrip("/") for each in (path, *_directories_above(path))):
+                earlier = self._changed.get(("", ResourceId("path", part)))
+                if earlier is None or part in predicted:
+                    continue
+                after = predicted[part] = earlier[1].after
+                if after and isinstance(target := after.get("target"), str):
+                    waiting.append(posixpath.normpath(posixpath.join(part, "..", target) + path[len(part) :]))
+        return predicted
+
+
+def _directories_above(path: str) -> Iterator[str]:
+    """Yield the directories above `path`, nearest first, each with a trailing slash."""
+    end = len(path.rstrip("/"))
+    while (end := path.rfind("/", 0, end)) >= 0:
+        yield path[: end + 1]
+
+
+def first_cause(causes: Iterable[str]) -> str:
+    """Return the first of `causes` that names a task; empty if none does."""
+    return next(filter(None, causes), "")

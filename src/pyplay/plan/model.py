@@ -1,0 +1,135 @@
+"""A plan: for each host, the steps that a run would take."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any
+
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+    from pyplay.resources.model import Resource
+
+CONTROLLER = "localhost"
+"""The scope of everything that runs over the local connection."""
+
+WHOLE_TASK = -1
+"""The `item` of a step that stands for all items of a loop, because the items are not known."""
+
+
+class Verdict(StrEnum):
+    """What a step does."""
+
+    NONE = "none"  # its resources are as wanted
+    CHANGE = "change"  # it alters resources
+    READ = "read"  # it only looks
+    ACTION = "action"  # it runs, and manages nothing
+    UNDECIDED = "undecided"  # it depends on an unknown
+    CONTINGENT = "contingent"  # it runs only if something above fails
+    FAILURE = "failure"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Call:
+    """One call of a module: the arguments as they were sent, and what the host reported."""
+
+    module: str
+    args: Mapping[str, Any]
+    changed: bool = False
+    resources: tuple[Resource, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Step:
+    """One task, or one item of its loop, on one host. It does not name the host: equal hosts share their steps.
+
+    Attributes:
+        address: The task's address; `key` is what the loop's item adds to it, and `item` its position.
+        name: The task's name as written. `place` is its file, line and column; `action` its module's full name.
+        scope: The machine on which it runs: a delegate or `CONTROLLER`; empty for the host itself.
+        arguments: The rendered arguments, with `values.Pending` for unknowns; None if they are not known.
+        calls: The calls of modules that it makes.
+        verdict: What it does.
+        settled: Whether nothing before it can alter what its probe saw.
+        promised: Whether apply holds it to its known arguments and values.
+        reason: Why it is undecided, unsettled or a failure.
+        decided_by: The task that would decide it if that were allowed to run in a plan.
+        answer: The result that apply uses in place of asking the host again.
+        diffs: How contents change, in the form of a result's `diff`.
+        harmless: It is known to change nothing, whether or not it runs.
+        private: It is under `no_log`.
+        once: It runs on one host for all of them.
+        handler: It is a handler.
+        open_ended: It may bring tasks or variables that the plan does not know.
+    """
+
+    address: str
+    key: str = ""
+    item: int = 0
+    name: str = ""
+    place: str = ""
+    action: str = ""
+    scope: str = ""
+    arguments: Mapping[str, Any] | None = None
+    calls: tuple[Call, ...] = ()
+    verdict: Verdict = Verdict.NONE
+    settled: bool = True
+    promised: bool = True
+    reason: str = ""
+    decided_by: str = ""
+    answer: Mapping[str, Any] | None = None
+    diffs: tuple[Mapping[str, Any], ...] = ()
+    harmless: bool = False
+    private: bool = False
+    once: bool = False
+    handler: bool = False
+    open_ended: bool = False
+
+    @property
+    def resources(self) -> Iterator[Resource]:
+        """The resources of all its calls, in order."""
+        return (resource for call in self.calls for resource in call.resources)
+
+    @property
+    def is_work(self) -> bool:
+        """Whether apply changes something for it, or may."""
+        return not self.harmless and self.verdict in (Verdict.CHANGE, Verdict.ACTION, Verdict.UNDECIDED)
+
+
+class HostStatus(StrEnum):
+    """How planning ended for a host. Apply changes only hosts that are `PLANNED`."""
+
+    PLANNED = "planned"
+    FAILED = "failed"
+    UNREACHABLE = "unreachable"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HostPlan:
+    """The steps of one host in order, and the addresses of the plays that it went through."""
+
+    steps: tuple[Step, ...] = ()
+    plays: tuple[str, ...] = ()
+    status: HostStatus = HostStatus.PLANNED
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Plan:
+    """All that a run would do. `undecided_plays` says, by address, why the hosts of a play are not known."""
+
+    hosts: Mapping[str, HostPlan]
+    undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether every host was planned to its end."""
+        return all(host.status is HostStatus.PLANNED for host in self.hosts.values())
+
+    @property
+    def has_work(self) -> bool:
+        """Whether apply would change something, or may."""
+        planned = (host for host in self.hosts.values() if host.status is HostStatus.PLANNED)
+        return bool(self.undecided_plays) or any(step.is_work for host in planned for step in host.steps)

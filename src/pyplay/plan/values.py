@@ -1,0 +1,44 @@
+"""Values as a plan keeps them: plain data, with `Pending` in place of what is known only after apply."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
+
+
+@dataclass(frozen=True, slots=True)
+class Pending:
+    """An unknown value at rest. `reason` says what it waits for; `text` shows as much of it as is known."""
+
+    reason: str
+    text: str
+
+
+def is_known(value: Any) -> bool:
+    """Whether nothing in `value` is pending."""
+    if is_map(value):
+        return all(map(is_known, value.values()))
+    if is_list(value):
+        return all(map(is_known, value))
+    return not isinstance(value, Pending)
+
+
+def agrees(planned: Any, actual: Any) -> bool:
+    """Whether `actual` is what was `planned`. A pending value may have become anything, `omit` included."""
+    if isinstance(planned, Pending):
+        return True
+    if is_map(planned) and is_map(actual):
+        return not differences(planned, actual)
+    if is_list(planned) and is_list(actual):
+        if len(planned) == len(actual):
+            return all(map(agrees, planned, actual))
+        return 0 < len(planned) - len(actual) <= sum(isinstance(member, Pending) for member in planned)
+    return planned == actual
+
+
+def differences(planned: Any, actual: Any) -> list[str]:
+    """Return the keys under which the mapping `actual` does not agree with the mapping `planned`."""
+    absent = object()
+    return [key for key in {**planned, **actual} if not agrees(planned.get(key, absent), actual.get(key, absent))]

@@ -1,0 +1,191 @@
+"""The text of a plan, made from its document (`plan.document`)."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+from itertools import groupby
+from typing import TYPE_CHECKING, Any
+
+from pyplay.report.shown import printable
+from pyplay.source.prefixes import short_name
+
+if TYPE_CHECKING:
+    from pyplay.report.output import Output
+
+Entry = Mapping[str, Any]
+
+_SIGNS = {  # the sign, its colour, and what the legend calls it
+    "create": ("+", "diff+", "create"),
+    "update": ("~", "changed", "update"),
+    "replace": ("-/+", "diff-", "remove, then create"),
+    "create_then_remove": ("+/-", "diff-", "create, then remove"),
+    "remove": ("-", "diff-", "remove"),
+    "unsettled": ("+/~", "changed", "create or update"),
+    "none": ("=", "", "as wanted now"),
+    "read": ("<=", "skip", "read"),
+    "undecided": ("?", "warn", "undecided"),
+    "contingent": ("?", "warn", "undecided"),
+    "action": ("!", "changed", "runs"),
+    "failure": ("x", "error", "fails"),
+}
+_TOTALS = {
+    "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
+    "remove": "to remove", "may_change": "may change", "undecided": "undecided",
+}  # fmt: skip
+_NAMED_HOSTS = 6
+_INDENT = " " * 8
+
+
+class PlanText:
+    """Writes plans to `output`. With -v, steps that change nothing are shown, too."""
+
+    def __init__(self, output: Output) -> None:
+        self._output = output
+        self._used: set[str] = set()
+
+    def write(self, document: Entry) -> None:
+        """Write the plan: a block for each set of equal hosts, then the totals."""
+        blocks: dict[tuple[str, ...], list[str]] = {}
+        for group in document["groups"]:
+            blocks.setdefault(tuple(self._group(group)), []).extend(group["hosts"])
+        for lines, hosts in blocks.items():
+            if lines:
+                self._output.out("\n".join((self._output.painted(self._hosts(hosts), "highlight"), *lines, "", "")))
+        for play in document["undecided_plays"]:
+            self._output.line(self._line("undecided", f"play {play['address']}"))
+            self._output.line(_detail(f"depends on {play['reason']}") + "\n")
+        legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used}
+        if legend:
+            self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
+        for line in (*_advice(document), summary(document)):
+            self._output.line(line)
+
+    def _hosts(self, hosts: Sequence[str]) -> str:
+        if len(hosts) <= _NAMED_HOSTS or self._output.verbosity:
+            return _one_line(", ".join(hosts)) + ":"
+        return f"{_one_line(', '.join(hosts[:3]))} and {len(hosts) - 3} more hosts:"
+
+    def _group(self, group: Entry) -> Iterator[str]:
+        steps: list[Entry] = group["steps"]
+        if group["status"] != "planned":
+            failures = [step for step in steps if step["verdict"] == "failure"]
+            for step in failures[-1:]:
+                yield from self._step(step, "")
+            yield f"      {group['status']}{'' if failures else ' because of another host'}: apply leaves it alone"
+            return
+        reason = ""
+        for folded, run in groupby(filter(self._is_shown, steps), lambda step: step["verdict"] == "contingent"):
+            if folded and not self._output.verbosity:
+                names = ", ".join(dict.fromkeys(step["task"] for step in run))
+                yield self._line("contingent", f"if something above fails: {names}")
+                continue
+            for step in run:
+                yield from self._step(step, reason)
+                reason = step["reason"]
+
+    def _is_shown(self, step: Entry) -> bool:
+        if self._output.verbosity:
+            return True
+        if step["verdict"] in ("none", "read"):
+            return not step["settled"]
+        may_stop = short_name(step["module"]) in ("assert", "fail", "meta")
+        return may_stop or not step["harmless"] or step["verdict"] == "action"
+
+    def _step(self, step: Entry, last_reason: str) -> Iterator[str]:
+        verdict, settled = step["verdict"], step["settled"]
+        about = (
+            ("handler: " if step["handler"] else "") + step["task"] + (f", on {step['scope']}" if step["scope"] else "")
+        )
+        resources: list[Entry] = step["resources"] if verdict in ("none", "change") else []
+        for resource in resources:
+            change = resource["change"]
+            if change == "none" and settled and not self._output.verbosity:
+                continue
+            name = " ".join(
+                filter(None, (resource["kind"], resource["id"], resource["endpoint"] and f"at {resource['endpoint']}"))
+            )
+            kind = "unsettled" if not settled and change in ("create", "update") else change
+            yield self._line(kind, name + (", may change" if change == "none" and not settled else ""), about)
+            yield from (
+                _detail(_attribute(each))
+                for each in resource["attributes"]
+                if each["name"] != "content" or not step["diff"]
+            )
+        if not resources:
+            subject = f"{short_name(step['module'])} {step['subject']}".strip()
+            yield self._line(verdict, subject + (", may change" if verdict == "none" and not settled else ""), about)
+        yield from self._diff(step["diff"])
+        if verdict == "failure":
+            yield from (_detail(step["reason"]), _detail(f"at {step['place']}"))
+        elif step["reason"] and (step["reason"] != last_reason or verdict == "undecided"):
+            yield _detail(f"depends on {step['reason']}")
+        if step["open_ended"]:
+            yield _detail("it may bring tasks and variables: from here on, apply may differ from the plan")
+
+    def _diff(self, text: str) -> Iterator[str]:
+        lines = text.rstrip("\n").split("\n") if text.strip() else []
+        if sum(line.startswith("--- before") for line in lines) == 1 and lines[0].startswith("--- before"):
+            lines = lines[2:]  # the line above names the file
+        for line in lines:
+            yield _INDENT + self._output.painted(
+                printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else ""
+            )
+
+    def _line(self, kind: str, subject: str, about: str = "") -> str:
+        sign, colour, _ = _SIGNS[kind]
+        self._used.add(kind)
+        return self._output.painted(f"{sign:>5} {_one_line(subject)}", colour) + (
+            f"  [{_one_line(about)}]" if about else ""
+        )
+
+
+def summary(document: Entry) -> str:
+    """Return the last line of a plan."""
+    totals = document["totals"]
+    hosts = dict.fromkeys(("planned", "failed", "unreachable"), 0)
+    for group in document["groups"]:
+        hosts[group["status"]] += len(group["hosts"])
+    planned = counted(hosts.pop("planned"), "host")
+    left_out = ", ".join(f"{counted(count, 'host')} {status}" for status, count in hosts.items() if count)
+    end = f" Not planned: {left_out}." if left_out else ""
+    if not document["has_work"]:
+        return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{end}"
+    changes = ", ".join(f"{totals[name]} {words}" for name, words in _TOTALS.items() if totals[name]) or "no changes"
+    actions = f"; {counted(totals['actions'], 'action')}" if totals["actions"] else ""
+    return f"Plan for {planned}: {changes}{actions}.{end}"
+
+
+def counted(count: int, noun: str) -> str:
+    """Return a number with its noun: 1 host, 2 hosts."""
+    return f"{count} {noun}{'' if count == 1 else 's'}"
+
+
+def _advice(document: Entry) -> Iterator[str]:
+    steps = (step for group in document["groups"] for step in group["steps"])
+    names = dict.fromkeys(f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"])
+    if names:
+        tasks = _one_line(", ".join(names))
+        yield f"To decide more, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
+
+
+def _attribute(attribute: Entry) -> str:
+    name = attribute["name"]
+    if name == "content" and not attribute["unknown"]:
+        return "content: (not shown)"
+    before = "" if attribute["before"] is None else f"{_value(attribute['before'])} -> "
+    after = "(known after apply)" if attribute["unknown"] else _value(attribute["after"])
+    return f"{name}: {before}{after}{' (the newest now)' if attribute['moving'] and not attribute['unknown'] else ''}"
+
+
+def _value(value: Any) -> str:
+    return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
+
+
+def _detail(text: str) -> str:
+    return _INDENT + _one_line(text)
+
+
+def _one_line(text: str) -> str:
+    """Return text that may come from a host so that it cannot pass for further lines of the plan."""
+    return printable(text.replace("\n", "\\n").replace("\r", "\\r"))

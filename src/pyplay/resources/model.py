@@ -1,0 +1,68 @@
+"""A resource and its change, as a module call reports it."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+
+class Change(StrEnum):
+    """What happens to a resource."""
+
+    NONE = "none"
+    READ = "read"
+    CREATE = "create"
+    UPDATE = "update"
+    REPLACE = "replace"  # the old one goes first
+    CREATE_THEN_REMOVE = "create_then_remove"
+    REMOVE = "remove"
+
+
+class ResourceId(NamedTuple):
+    """A resource within its scope: its kind (`path`, `package`, `user` …) and its canonical identity."""
+
+    kind: str
+    identity: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Resource:
+    """What one call did to one resource, or would do.
+
+    Attributes:
+        id: Which resource it is.
+        change: What happens to it.
+        endpoint: Its scope, if that is a cloud account, cluster or database; empty for the machine of the call.
+        before: Its attributes before the call, None if it did not exist. `content` is a digest.
+        after: Its attributes after the call as far as they are known, None if it does not exist then.
+        unknown: The attributes that are known only after apply.
+        moving: The attributes whose wanted value changes with time: the version of `latest`, the head of a branch.
+        needs: What must exist for it: the directory above it, its owner, the file that it is a part of.
+        missing: Those of `needs` that did not exist when it was probed.
+        reads: The real paths whose state decides the change. A trailing `/` stands for the whole tree.
+        writes: The real paths that the change alters, written the same way.
+        opaque: Whether the change has further effects that nobody can list, as a package's scripts have.
+    """
+
+    id: ResourceId
+    change: Change
+    endpoint: str = ""
+    before: Mapping[str, Any] | None = None
+    after: Mapping[str, Any] | None = None
+    unknown: tuple[str, ...] = ()
+    moving: tuple[str, ...] = ()
+    needs: tuple[ResourceId, ...] = ()
+    missing: tuple[ResourceId, ...] = ()
+    reads: tuple[str, ...] = ()
+    writes: tuple[str, ...] = ()
+    opaque: bool = False
+
+    @property
+    def changes(self) -> bool:
+        """Whether the resource is altered."""
+        return self.change not in (Change.NONE, Change.READ)

@@ -1,0 +1,139 @@
+"""The template environment of a plan: the smallest expression around the use of an unknown becomes unknown.
+
+`and` and `or` have three values, so `unknown or true` is true. A statement over an unknown (`{% if %}`, `{% for %}`)
+makes the text unknown from there on.
+"""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from jinja2 import nodes
+from jinja2.runtime import Macro
+from jinja2.utils import Namespace
+
+from pyplay.templating.compiler.codegen import NativeCodeGenerator
+from pyplay.templating.environment import Compiled, JinjaEnvironment, TemplateEnvironment
+from pyplay.templating.undefined import Undefined
+from pyplay.templating.unknowns.calls import UnknownAwareTable, attempt_call, first_unknown
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
+from pyplay.templating.values import text_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from jinja2.compiler import Frame
+
+    from pyplay.templating.rendering import Renderer
+
+_OPERATORS = (nodes.BinExpr, nodes.UnaryExpr, nodes.Compare, nodes.Concat, nodes.CondExpr, nodes.Getitem, nodes.Dict)
+_NEVER_IN_RESULTS = ("skipped", "unreachable", "skip_reason")  # of a task that surely runs
+
+
+class _CodeGenerator(NativeCodeGenerator):
+    def visit(self, node: nodes.Node, *args: Any, **kwargs: Any) -> Any:
+        """Write a node; an operator is wrapped, so that it turns the use of an unknown into an unknown result."""
+        if not isinstance(node, _OPERATORS):
+            return super().visit(node, *args, **kwargs)
+        self.write("environment.attempt(lambda: ")
+        if isinstance(node, (nodes.And, nodes.Or)):
+            self._write_logic(node, *args)
+        else:
+            super().visit(node, *args, **kwargs)
+        return self.write(")")
+
+    def _write_logic(self, node: nodes.And | nodes.Or, frame: Frame) -> None:
+        self.write("environment.logic(")
+        self.visit(node.left, frame)
+        self.write(", lambda: ")
+        self.visit(node.right, frame)
+        self.write(f", decisive={isinstance(node, nodes.Or)})")
+
+
+class _JinjaEnvironment(JinjaEnvironment):
+    code_generator_class = _CodeGenerator
+    table_class = UnknownAwareTable
+
+    @staticmethod
+    def attempt(expression: Callable[[], Any]) -> Any:
+        """Return the value of `expression`, or an unknown if it uses one."""
+        try:
+            return expression()
+        except UnknownUseError as use:
+            return use.unknown.derived()
+        except TypeError as error:
+            if Unknown.__name__ not in str(error):  # `unknown in "text"`: Python refuses it without asking the value
+                raise
+            return Unknown("a value that is searched in a text")
+
+    @staticmethod
+    def logic(left: Any, right: Callable[[], Any], *, decisive: bool) -> Any:
+        """Return `left or right` (`decisive` is True) or `left and right` (it is False)."""
+        if not isinstance(left, Unknown):
+            return left if bool(left) is decisive else right()
+        try:
+            return decisive if right() is decisive else left.derived()
+        except Exception:  # noqa: BLE001  # the left side may be what keeps a run from getting here
+            return left.derived()
+
+    def getattr(self, obj: Any, attribute: str) -> Any:
+        """Return `obj.attribute`."""
+        return self.getitem(obj, attribute) if isinstance(obj, Unknown) else super().getattr(obj, attribute)
+
+    def getitem(self, obj: Any, argument: Any) -> Any:
+        """Return `obj[argument]`."""
+        if isinstance(argument, Unknown):
+            return argument.derived()
+        if not isinstance(obj, Unknown):
+            return super().getitem(obj, argument)
+        if obj.members is not None and argument in _NEVER_IN_RESULTS and argument not in obj.members:
+            return Undefined(obj={}, name=argument)
+        return obj[argument]
+
+    def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
+        """Call a function or method. Only macros and containers take unknown arguments."""
+        if isinstance(obj, Macro) or obj is Namespace or obj is dict or _is_container_method(obj):
+            return attempt_call(partial(super().call, context, obj), args, kwargs)
+        options = [value for name, value in kwargs.items() if name not in ("_loop_vars", "_block_vars")]  # Jinja's
+        unknown = unknown_in((obj, args, options))
+        return attempt_call(partial(super().call, context, obj), args, kwargs) if unknown is None else unknown.derived()
+
+
+def _is_container_method(function: Any) -> bool:
+    return isinstance(getattr(function, "__self__", None), (list, dict))
+
+
+class _Compiled(Compiled):
+    __slots__ = ()
+
+    def parts(self, templar: Renderer) -> Iterator[Any]:
+        """Render it; several parts with an unknown among them become one unknown that shows the others."""
+        parts: list[Any] = []
+        try:
+            parts.extend(super().parts(templar))
+        except UnknownUseError as use:
+            parts.append(use.unknown.derived())
+        parts = [part for part in parts if part is not None] or parts
+        if len(parts) < 2 or parts[0] is None:
+            return iter(parts)
+        texts = [_text(part) for part in parts]
+        unknown = first_unknown(texts)
+        if unknown is None:
+            return iter(texts)
+        shown = "".join(text.text if isinstance(text, Unknown) else text for text in texts)
+        return iter([unknown.derived(defined=True, text=shown)])
+
+
+def _text(part: Any) -> str | Unknown:
+    try:
+        return part if isinstance(part, Unknown) else text_of(part)
+    except UnknownUseError as use:
+        return use.unknown.derived()
+
+
+class PlanEnvironment(TemplateEnvironment):
+    """All that the templates of a plan share in one process."""
+
+    jinja_class = _JinjaEnvironment
+    compiled_class = _Compiled

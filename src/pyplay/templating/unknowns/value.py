@@ -1,0 +1,111 @@
+"""An unknown value: it can be passed on and stored, and it refuses every other use."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, NoReturn, Self, cast
+
+from pyplay.diagnostics.errors import TemplateError
+from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.templating.atoms import StandIn
+from pyplay.templating.lazy import RAW_LIST, RAW_MAP
+from pyplay.templating.omit import OMIT
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+AFTER_APPLY = "(known after apply)"
+
+
+class Unknown(StandIn):
+    """A value that cannot be known before the run.
+
+    Attributes:
+        reason: What it stands for, as a noun phrase: "the result of 'Read the version'".
+        decided_by: The task that would make it known if that were allowed to run in a plan.
+        defined: Whether it surely exists. If not, even `is defined` is unknown.
+        members: For the result of a task that surely runs, the keys that it surely has; else None.
+        text: What is shown for it: a text with its known parts.
+    """
+
+    __slots__ = ("decided_by", "defined", "members", "reason", "text")
+
+    def __init__(
+        self,
+        reason: str,
+        decided_by: str = "",
+        *,
+        defined: bool = False,
+        members: Mapping[str, Any] | None = None,
+        text: str = AFTER_APPLY,
+    ) -> None:
+        self.reason, self.decided_by, self.members, self.text = reason, decided_by, members, text
+        self.defined = defined or members is not None
+
+    def derived(self, **shape: Any) -> Unknown:
+        """Return another unknown with the same cause; `shape` are the keyword arguments of the constructor."""
+        return Unknown(self.reason, self.decided_by, **shape)
+
+    def __getitem__(self, key: Any) -> Any:
+        if self.members is not None and isinstance(key, str) and key in self.members:
+            return self.members[key]
+        return self.derived()
+
+    def __contains__(self, key: Any) -> bool:
+        member = self[key]
+        return not isinstance(member, Unknown) or member.defined or self.refuse()
+
+    def __eq__(self, other: object) -> bool:
+        return other is not OMIT and self.refuse()  # containers are searched for `omit` by equality
+
+    def refuse(self, *_: Any, **__: Any) -> NoReturn:
+        """Raise UnknownUseError."""
+        raise UnknownUseError(self)
+
+    __hash__ = __ne__ = __lt__ = __le__ = __gt__ = __ge__ = __bool__ = __len__ = __iter__ = __call__ = refuse
+    __str__ = __repr__ = __format__ = __fspath__ = __int__ = __float__ = __index__ = __round__ = refuse
+    __add__ = __sub__ = __mul__ = __truediv__ = __floordiv__ = __mod__ = __pow__ = __neg__ = __pos__ = refuse
+    __radd__ = __rsub__ = __rmul__ = __rtruediv__ = __rfloordiv__ = __rmod__ = __rpow__ = __abs__ = refuse
+
+
+class UnknownUseError(TemplateError):
+    """Something needed the value of `unknown`. In a plan that is no failure: what needed it is undecided."""
+
+    def __init__(self, unknown: Unknown) -> None:
+        self.unknown = unknown
+        super().__init__([Diagnostic("unknown-value", f"{unknown.reason} is known only after apply")])
+
+    def placed(self, origin: Origin | None) -> Self:
+        """Return the error as it is: nobody made a mistake."""
+        del origin
+        return self
+
+    def led(self, lead: str) -> Self:
+        """Return the error as it is."""
+        del lead
+        return self
+
+
+def unknown_in(value: Any) -> Unknown | None:
+    """Return an unknown that `value` is or holds at any depth, None if there is none. Nothing is rendered for it."""
+    waiting, seen = [value], set[int]()
+    while waiting:
+        current: Any = waiting.pop()
+        if isinstance(current, Unknown):
+            return current
+        if id(current) in seen:
+            continue
+        seen.add(id(current))
+        if isinstance(current, dict):
+            waiting += RAW_MAP.values(cast("dict[Any, Any]", current))
+        elif isinstance(current, list):
+            waiting += RAW_LIST.__iter__(cast("list[Any]", current))
+        elif isinstance(current, tuple):
+            waiting += cast("tuple[Any, ...]", current)
+    return None
+
+
+def unknown_behind(error: BaseException | None) -> Unknown | None:
+    """Return the unknown whose use caused `error`, None if it has another cause."""
+    while error is not None and not isinstance(error, UnknownUseError):
+        error = error.__cause__
+    return None if error is None else error.unknown

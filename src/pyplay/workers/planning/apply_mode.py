@@ -1,0 +1,147 @@
+"""The mode in which workers apply a plan: each item is held to its planned step."""
+
+from __future__ import annotations
+
+import copy
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.approvals import Approvals
+from pyplay.plan.contradictions import both_sides
+from pyplay.plan.model import Call, HostStatus, Plan, Step, Verdict
+from pyplay.plan.values import differences, is_known
+from pyplay.source.shapes import is_map
+from pyplay.startup.dataclass import dataclass
+from pyplay.workers.contract import outcome
+from pyplay.workers.planning.examine import Finding, Terms, examine
+from pyplay.workers.planning.recording import RecordedItem, RecordedTask, stored, talks
+from pyplay.workers.task.mode import RunMode
+from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.actions.base import ActionCall, Remote
+    from pyplay.playbook.model import Task
+    from pyplay.workers.task.background import Background
+    from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.item_run import ItemOutcome
+
+CONTRADICTION = "contradiction"
+"""The key under which the result of a halted host lists how it differs from the plan."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ApplyOptions:
+    """`strict` holds unsettled steps to all that was planned, too. `allow_newer` accepts moving values that moved."""
+
+    strict: bool = False
+    allow_newer: bool = False
+
+
+class ApplyMode(RunMode):
+    """Applies `plan`."""
+
+    def __init__(self, plan: Plan, options: ApplyOptions) -> None:
+        self._plan, self._options = plan, options
+
+    @cached_property
+    def _approvals(self) -> Approvals:
+        return Approvals(self._plan)
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+        """Return the guarded run of `task` on `host`."""
+        return RecordedTask(
+            context, task, host, gate, partial(AppliedItem, approvals=self._approvals, how=self._options)
+        )
+
+
+class _HaltError(Exception):
+    """The host must not go on; `result` says why."""
+
+    def __init__(self, result: dict[str, Any]) -> None:
+        self.result = result
+        super().__init__(result["msg"])
+
+
+def _contradiction(lines: Sequence[str]) -> _HaltError:
+    message = "The host is not as planned; this task and the rest are not applied. Make a new plan."
+    return _HaltError(outcome.failure(message, **{CONTRADICTION: list(lines)}))
+
+
+class AppliedItem(RecordedItem):
+    """One item of an apply."""
+
+    def __init__(self, *args: Any, approvals: Approvals, how: ApplyOptions, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self._approvals, self._how = approvals, how
+        self._unmade: dict[tuple[str, str], Call] = {}  # planned calls; each guards one call
+        self._guarding: Call | None = None
+        self._settled = True
+        self._attempted = False
+
+    async def run(self) -> ItemOutcome:
+        """Run the item to its end. No keyword covers a contradiction."""
+        await super().run()
+        self._outcome.ignore_errors &= not self._outcome.halts
+        return self._outcome
+
+    async def _answered(self) -> tuple[dict[str, Any], bool]:
+        try:
+            return await super()._answered()
+        except _HaltError as halt:
+            self._outcome.halts = True
+            return halt.result, True
+
+    async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
+        again, self._attempted = self._attempted, True
+        step = None if again or not talks(call.task) else self._approved(call.args)
+        if step is None:
+            return await super()._act(call, background)
+        if step.answer is not None and is_known(step.answer):
+            return copy.deepcopy(dict(step.answer))
+        self._unmade = {_target(made.module, made.args): made for made in step.calls}
+        answer = await super()._act(call, background)
+        if step.answer is not None and is_map(answer.get("ansible_facts")):  # those that the plan relied on
+            answer["ansible_facts"] |= {
+                name: fact for name, fact in step.answer["ansible_facts"].items() if is_known(fact)
+            }
+        return answer
+
+    def _approved(self, args: Mapping[str, Any]) -> Step | None:
+        """Return the step that the item is held to, None if the plan left it open. Raises _HaltError."""
+        steps = self._approvals.candidates(self._host, self._task.address, self._position)
+        status = self._approvals.host(self._host).status
+        if status is not HostStatus.PLANNED and not (steps and steps[0].verdict is Verdict.READ):
+            ended = outcome.unreachable if status is HostStatus.UNREACHABLE else outcome.failure
+            raise _HaltError(ended(f"The host is left alone: in the plan it is {status}."))
+        actual = stored(args)
+        fitting = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
+        loose = not self._how.strict and not all(step.promised for step in steps)
+        if loose or (not steps and self._approvals.allows_unplanned(self._host, self._play.address)):
+            return None
+        if not steps:
+            raise _contradiction(["the plan does not have this task for this host"])
+        if not fitting:
+            raise _contradiction(
+                [f"the option {name} is not as planned" for name in differences(steps[0].arguments, actual)]
+            )
+        step = fitting[0]
+        if step.handler and len(fitting) > 1:  # it may run at several flushes, and nobody knows at which
+            return None
+        self._settled = step.settled or self._how.strict
+        return step
+
+    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
+        approved = self._unmade.pop(_target(name, args), None)
+        self._guarding = approved or self._guarding  # a job's contradiction comes with its status
+        terms = Terms(approved=approved, settled=self._settled, allow_newer=self._how.allow_newer)
+        finding = await examine(remote, name, args, terms, **how)
+        if finding.contradicted and (planned := approved or self._guarding) is not None:
+            raise _contradiction(both_sides(planned, finding.resources, settled=self._settled))
+        return finding
+
+
+def _target(module: str, args: Mapping[str, Any]) -> tuple[str, str]:
+    """Return what tells the calls of one item apart: a tree is copied by one call for each path."""
+    return module, str(args.get("dest") or args.get("path") or "")

@@ -1,0 +1,46 @@
+"""Which facts a plan can rely on after changes were predicted."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.forecast import OPAQUE, Forecast
+from pyplay.templating.unknowns.value import Unknown
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+_STABLE = (
+    "architecture", "bios_", "board_", "chassis_", "date_time", "discovered_interpreter", "distribution", "effective_",
+    "env", "form_factor", "gather_subset", "machine", "module_setup", "os_family", "pkg_mgr", "processor", "product_",
+    "python", "real_", "service_mgr", "system", "user", "virtualization_", "_ansible_",
+)  # fmt: skip
+"""How the names of facts begin that are taken to outlast commands and packages."""
+
+_ALTERED_BY_KIND = {
+    "hostname": ("hostname", "nodename", "fqdn", "domain"),
+    "mount": ("mounts",),
+    "selinux": ("selinux",),
+    "user": ("user_shell", "user_gecos"),
+}
+_ALTERED_BY_PATH = {
+    "/etc/ansible/facts.d/": ("local",),
+    "/etc/hosts": ("fqdn", "domain"),
+    "/etc/resolv.conf": ("dns",),
+}
+
+
+def foreseen_facts(facts: Mapping[str, Any], forecast: Forecast, fact_path: str = "") -> dict[str, Any]:
+    """Return the `facts` that were gathered now, with unknowns for those that the forecast may alter."""
+    by_path = _ALTERED_BY_PATH | ({fact_path.rstrip("/") + "/": ("local",)} if fact_path else {})
+    causes = [(forecast.changes_kind(kind), names) for kind, names in _ALTERED_BY_KIND.items()]
+    causes += [(forecast.writes(path), names) for path, names in by_path.items()]
+    altered = {name: cause for cause, names in causes if cause for name in names}
+    opaque = forecast.marked(OPAQUE)
+    foreseen = dict(facts)
+    for name in facts:
+        short = name.removeprefix("ansible_")
+        cause = altered.get(short) or ("" if short.startswith(_STABLE) else opaque)
+        if cause:
+            foreseen[name] = Unknown(f"the fact {short} after '{cause}'", defined=True)
+    return foreseen

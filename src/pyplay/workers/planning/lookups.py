@@ -1,0 +1,63 @@
+"""Lookups in a plan: unknown where their terms are, or where they read what an earlier task writes here."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Callable, Iterator, Mapping
+from typing import Any
+
+from pyplay.plan.forecast import OPAQUE, Forecast
+from pyplay.source.prefixes import short_name
+from pyplay.source.shapes import is_list
+from pyplay.templating.unknowns.value import Unknown, unknown_in
+
+_READ_NAMED_FILES = frozenset({"file", "ini", "csvfile", "unvault"})
+_READ_ANY_FILE = frozenset({"fileglob", "pipe", "lines"})
+_REARRANGE = frozenset({"items", "list", "indexed_items", "nested", "together", "dict"})
+
+
+class PlannedLookups(Mapping[str, "Callable[..., Any]"]):
+    """`lookups` as a plan calls them; `controller` returns the controller's forecast."""
+
+    def __init__(self, lookups: Mapping[str, Callable[..., Any]], controller: Callable[[], Forecast]) -> None:
+        self._lookups, self._controller = lookups, controller
+
+    def __getitem__(self, name: str) -> Callable[..., Any]:
+        return _PlannedLookup(short_name(name), self._lookups[name], self._controller)
+
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._lookups)
+
+    def __len__(self) -> int:
+        return len(self._lookups)
+
+
+class _PlannedLookup:
+    __slots__ = ("_controller", "_lookup", "_name")
+
+    def __init__(self, name: str, lookup: Callable[..., Any], controller: Callable[[], Forecast]) -> None:
+        self._name, self._lookup, self._controller = name, lookup, controller
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._lookup, name)
+
+    def __call__(self, terms: Any, *args: Any, **options: Any) -> Any:
+        if self._name in _REARRANGE and is_list(terms):  # only a term that may be a list hides how many items there are
+            unknown = next((term for term in terms if isinstance(term, Unknown) and term.members is None), None)
+        else:
+            unknown = unknown_in((terms, options))
+        if unknown is not None:
+            unknown.refuse()
+        if cause := self._writer((terms, options)):
+            Unknown(f"what the lookup '{self._name}' reads after '{cause}'").refuse()
+        return self._lookup(terms, *args, **options)
+
+    def _writer(self, arguments: Any) -> str:
+        """Return an earlier task that may write what this lookup reads."""
+        if self._name in _READ_ANY_FILE:
+            return self._controller().first
+        if self._name not in _READ_NAMED_FILES:
+            return ""
+        forecast, named = self._controller(), str(arguments)
+        writers = (task for path, task in forecast.paths.items() if posixpath.basename(path.rstrip("/")) in named)
+        return forecast.marked(OPAQUE) or next(writers, "")

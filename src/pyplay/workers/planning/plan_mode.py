@@ -1,0 +1,154 @@
+"""The mode in which workers plan: tasks are probed, and what they register may be unknown."""
+
+from __future__ import annotations
+
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.plan.forecast import OPEN_ENDED, REGROUPS
+from pyplay.plan.model import CONTROLLER, WHOLE_TASK, Step, Verdict
+from pyplay.startup.dataclass import replace
+from pyplay.templating.unknowns.value import Unknown
+from pyplay.workers.contract import outcome
+from pyplay.workers.contract.doubts import MAY_NOT_CHANGE, Doubt, PlanRound
+from pyplay.workers.planning.conditions import any_of, weigh
+from pyplay.workers.planning.journal import Journal
+from pyplay.workers.planning.lookups import PlannedLookups
+from pyplay.workers.planning.planned_item import FORESEEN, PlannedItem, doubt_behind
+from pyplay.workers.planning.recording import RecordedTask
+from pyplay.workers.task.keywords import Refused
+from pyplay.workers.task.mode import RunMode
+from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.playbook.model import Task
+    from pyplay.workers.contract.messages import Round, TaskResult
+    from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.item_run import ItemOutcome, ItemRun
+    from pyplay.workers.task.loops import Loop
+
+
+class PlanMode(RunMode):
+    """Plans tasks. `journal` is the path of the empty file through which workers share their forecasts."""
+
+    def __init__(self, journal: str) -> None:
+        self._path = journal
+        self._rounds: dict[str, PlanRound] = {}
+
+    @cached_property
+    def _journal(self) -> Journal:
+        return Journal(self._path)
+
+    def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
+        """Return lookups that know of unknowns."""
+        return PlannedLookups(lookups, lambda: self._journal.forecast(CONTROLLER))
+
+    def begin(self, work: Round) -> None:
+        """Keep what the engine says about the round's hosts."""
+        if isinstance(work, PlanRound):
+            self._rounds.update(dict.fromkeys(work.hosts, work))
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+        """Return the planning of `task` on `host`."""
+        del gate  # each probe is told what the ones before it predicted, so none goes ahead
+        return _PlannedTask(context, task, host, self._journal, self._rounds[host])
+
+
+class _PlannedTask(RecordedTask):
+    def __init__(self, context: TaskContext, task: Task, host: str, journal: Journal, work: PlanRound) -> None:
+        super().__init__(context, task, host, OPEN, partial(PlannedItem, journal=journal, guarded=work.guarded))
+        self._journal, self._doubt = journal, work.doubt
+        self._items_known = True
+        self._length_known = True
+        self._opened_by = journal.forecast(host).marked(OPEN_ENDED)
+        if cause := journal.forecast(CONTROLLER).marked(REGROUPS):
+            unknown = Unknown(f"the groups after '{cause}'", defined=True)
+            self._base = self._base.with_vars({"groups": unknown, "group_names": unknown})
+
+    def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
+        make = partial(super()._item_class(item_vars), doubt=self._doubt)
+        return make if self._items_known else partial(make, position=WHOLE_TASK)
+
+    async def _loop(self) -> Loop | None:
+        try:
+            return await super()._loop()
+        except AuthorError as error:
+            self._doubt = self._doubt or doubt_behind(error, self._journal.forecast(self._host))
+            if self._doubt is None:
+                raise
+        self._items_known = False
+        self._outcomes.append(await self.item({}).run())
+        return None
+
+    async def _refused(self) -> dict[str, Any] | None:
+        verdict = await self._weigh(self._task.when, {})
+        return outcome.skipped(verdict.condition) if isinstance(verdict, Refused) else None
+
+    async def _breaks(self, ended: ItemOutcome, item_vars: Mapping[str, Any]) -> bool:
+        control = self._task.loop_control
+        if control is not None and isinstance(await self._weigh(control.break_when, item_vars), Unknown):
+            self._length_known = False
+            return False
+        return await super()._breaks(ended, item_vars)
+
+    async def _weigh(self, conditions: Any, item_vars: Mapping[str, Any]) -> Refused | Unknown | None:
+        """Weigh conditions; if they are unknown, the items that are still to come are in doubt."""
+        try:
+            verdict = await self._context.evaluator.run(weigh, self._seeing(item_vars), conditions, "when")
+        except AuthorError:
+            return None
+        if isinstance(verdict, Unknown):
+            self._doubt = self._doubt or Doubt(verdict.reason, verdict.decided_by)
+        return verdict
+
+    async def _pause(self) -> None:
+        """Do not wait between items."""
+
+    def _emit(self, ended: ItemOutcome, label: Any, *, retry: bool = False) -> None:
+        """Report no items: the steps come with the task's result."""
+
+    async def _with_projections(self, finished: TaskResult) -> TaskResult:
+        unknown = next((ended.result[FORESEEN] for ended in self._outcomes if FORESEEN in ended.result), None)
+        if unknown is None:
+            return await super()._with_projections(finished)
+        return replace(finished, projected=dict.fromkeys(self._templates, unknown.derived(defined=True)))
+
+    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
+        finished = await super()._finish(result, label)
+        if self._opened_by:
+            finished = replace(finished, steps=tuple(map(self._unpromised, finished.steps)))
+        if not any(FORESEEN in ended.result for ended in self._outcomes):
+            return finished
+        foreseen = result[FORESEEN] if FORESEEN in result else self._foreseen_loop(result)
+        projected = {finished.register: foreseen} if finished.register else finished.projected
+        plain = {**outcome.public(result), MAY_NOT_CHANGE: foreseen["changed"] is not True}
+        return replace(finished, register=None, projected=projected, result=plain)
+
+    def _foreseen_loop(self, result: Mapping[str, Any]) -> Any:
+        """Return what later tasks see of a loop that has an item with an unknown result."""
+        items = [
+            _with_item(ended.result[FORESEEN], item_vars) if FORESEEN in ended.result else outcome.public(ended.result)
+            for ended, (_, item_vars) in zip(self._outcomes, self._positions.values(), strict=True)
+        ]
+        states = {key: any_of([item[key] for item in items]) for key in ("changed", "failed")}
+        unknown = next(item for item in items if isinstance(item, Unknown))
+        if not self._length_known:
+            return unknown.derived(defined=True)
+        if any(
+            step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT) for each in self._outcomes for step in each.steps
+        ):
+            states["skipped"] = unknown.derived()
+        return {**outcome.public(result), **states, "results": items}
+
+    def _unpromised(self, step: Step) -> Step:
+        """Return a step whose variables may turn out to be others: apply cannot hold it to the plan."""
+        reason = step.reason or f"the variables that '{self._opened_by}' may set"
+        return replace(step, settled=False, promised=False, answer=None, reason=reason)
+
+
+def _with_item(foreseen: Unknown, item_vars: Mapping[str, Any]) -> Unknown:
+    members = foreseen.members or dict.fromkeys(("changed", "failed", "skipped", "skip_reason"), foreseen.derived())
+    return foreseen.derived(members={**members, **item_vars})

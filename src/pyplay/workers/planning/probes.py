@@ -1,0 +1,88 @@
+"""What the answer to a probe means, given all that was predicted before it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.forecast import OPAQUE, Forecast, first_cause
+from pyplay.plan.model import Verdict
+from pyplay.resources.model import Change, Resource, ResourceId
+from pyplay.source.shapes import is_list
+from pyplay.startup.dataclass import dataclass
+from pyplay.workers.planning.traits import disturbance, is_read
+from pyplay.workers.task.predictions import LACKS, Made
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.playbook.model import Task
+
+
+@dataclass(frozen=True, slots=True)
+class Judgement:
+    """The verdict on a probe. `cause` is the task that unsettles it; `problem` says why it is a failure."""
+
+    verdict: Verdict
+    cause: str = ""
+    problem: str = ""
+
+
+def judge(
+    task: Task,
+    args: Mapping[str, Any],
+    answer: Mapping[str, Any],
+    resources: Sequence[Resource],
+    forecast: Forecast,
+    *,
+    only_looks: bool,
+) -> Judgement:
+    """Judge the `answer` that `task` gave in check mode. If it `only_looks`, a run would do no more than the probe."""
+    managed = [resource for resource in resources if resource.change is not Change.READ]
+    cause = forecast.marked(OPAQUE) or first_cause(map(forecast.disturbs, resources))
+    if not managed:
+        cause = cause or disturbance(task, args, forecast)
+    if answer.get("failed"):
+        cause = cause or _provider(answer.get(LACKS), forecast)
+    if only_looks or (is_read(task) and not answer.get("skipped")):
+        return Judgement(Verdict.READ, cause)
+    changes = any(resource.changes for resource in managed)
+    if answer.get("failed"):
+        if not cause:
+            return Judgement(Verdict.FAILURE, problem=str(answer.get("msg")))
+        return Judgement(Verdict.CHANGE if changes else Verdict.UNDECIDED, cause)
+    if (needed := _unmet_need(managed, forecast)) is not None:
+        problem = f"it needs the {needed.kind} {needed.identity}, which will not exist: no earlier task makes it"
+        return Judgement(Verdict.FAILURE, problem=problem)
+    if changes:
+        return Judgement(Verdict.CHANGE, cause)
+    if answer.get("skipped"):
+        return Judgement(Verdict.ACTION)
+    return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.NONE, cause)
+
+
+def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId | None:
+    if forecast.marked(OPAQUE):
+        return None
+    own = {resource.id for resource in resources}
+    for resource in resources:
+        for needed in resource.needs if resource.after is not None else ():
+            absent = not _is_predicted(needed, forecast) if needed in resource.missing else forecast.removes(needed)
+            if absent and needed not in own:
+                return needed
+    return None
+
+
+def _provider(lacks: Any, forecast: Forecast) -> str:
+    """Return an earlier task after which the thing that a failed probe `lacks` may exist."""
+    if not is_list(lacks) or len(lacks) != 2:
+        return ""
+    needed = ResourceId(*map(str, lacks))
+    if not _is_predicted(needed, forecast):
+        return ""
+    return forecast.writes(needed.identity) or forecast.changes_kind(needed.kind) or forecast.first
+
+
+def _is_predicted(needed: ResourceId, forecast: Forecast) -> bool:
+    if needed.kind in ("unit", "program", "package"):  # files bring these
+        return Made(paths={path.rstrip("/") for path in forecast.paths}).holds(*needed)
+    return forecast.provides(needed)

@@ -1,0 +1,113 @@
+"""What a plan knows of a task without asking its host."""
+
+from __future__ import annotations
+
+import posixpath
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.forecast import OPAQUE, Effect, Forecast, first_cause
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.shapes import is_list
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.playbook.model import Task
+
+_WAITS = frozenset({"async_status", "wait_for", "wait_for_connection"})
+_OUTPUT = ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines")
+_RESULT_KEYS = {
+    **dict.fromkeys(("command", "shell", "expect"), (*_OUTPUT, "cmd", "start", "end", "delta")),
+    **dict.fromkeys(("raw", "script"), _OUTPUT),
+    "find": ("files", "matched", "examined"),
+    "pause": ("user_input",),
+    "slurp": ("content", "source", "encoding"),
+    "stat": ("stat",),
+    "tempfile": ("path",),
+    "uri": ("status", "url", "msg"),
+}
+_READ_BY = {  # the kinds of resources and the trees that a read looks at, beside the paths among its arguments
+    "getent": (("user", "group"), ("/etc/",)),
+    "mount_facts": (("mount",), ("/etc/fstab",)),
+    "package_facts": (("package",), ()),
+    "service_facts": (("service",), ("/etc/systemd/", "/usr/lib/systemd/", "/lib/systemd/", "/etc/init.d/")),
+}
+_FACTS = {"package_facts": ("packages",), "service_facts": ("services",), "mount_facts": ("mount_points",)}
+
+
+def is_read(task: Task) -> bool:
+    """Whether `task` only looks. By convention, so do all modules whose names end in `_info` or `_facts`."""
+    traits = traits_of(task.resolved_action)
+    if traits.reads:
+        return not traits.writes_here
+    return traits.shown == "facts" or traits.name == "ping" or task.resolved_action.endswith(("_info", "_facts"))
+
+
+def waits(task: Task) -> bool:
+    """Whether `task` waits for something: a plan never does."""
+    return traits_of(task.resolved_action).name in _WAITS
+
+
+def always_runs(task: Task, args: Mapping[str, Any]) -> bool:
+    """Whether `task` is a command that nothing on the host can hold back."""
+    return traits_of(task.resolved_action).text == "command" and "creates" not in args and "removes" not in args
+
+
+def never_changed(task: Task) -> bool:
+    """Whether `task` has a literal `changed_when: false`."""
+    return any(each is False or each in ("false", "False") for each in task.changed_when)
+
+
+def is_harmless(task: Task, args: Mapping[str, Any]) -> bool:
+    """Whether `task` changes nothing, as far as its module or its author says so."""
+    if is_read(task) or waits(task) or task.check_mode is True:
+        return True
+    traits = traits_of(task.resolved_action)
+    if traits.name == "uri" and "dest" not in args:
+        method = args.get("method", "GET")
+        return never_changed(task) or (isinstance(method, str) and method.upper() in ("GET", "HEAD", "OPTIONS"))
+    return never_changed(task) and (traits.text == "command" or not traits.name)
+
+
+def result_keys(task: Task) -> tuple[str, ...]:
+    """Return the keys that the result of `task` surely has if it runs."""
+    return _RESULT_KEYS.get(traits_of(task.resolved_action).name, ())
+
+
+def fact_names(task: Task, args: Mapping[str, Any]) -> tuple[str, ...]:
+    """Return the facts that `task` sets, as far as that is known without running it."""
+    name, database = traits_of(task.resolved_action).name, args.get("database")
+    return (f"getent_{database}",) if name == "getent" and isinstance(database, str) else _FACTS.get(name, ())
+
+
+def paths_in(args: Mapping[str, Any]) -> list[str]:
+    """Return the absolute paths among the arguments."""
+    values = [member for value in args.values() for member in (value if is_list(value) else (value,))]
+    return [posixpath.normpath(value) for value in values if _is_path(value)]
+
+
+def disturbance(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
+    """Return an earlier task that may alter what `task` sees, for a task that reported no resources."""
+    name = traits_of(task.resolved_action).name
+    if not name:  # nobody knows what it looks at
+        return forecast.first
+    kinds, trees = _READ_BY.get(name, ((), ()))
+    paths = (*trees, *map(_tree_of, paths_in(args)))
+    return forecast.changes_kind(*kinds) or first_cause(map(forecast.writes, paths))
+
+
+def possible_effect(task: Task, args: Mapping[str, Any]) -> Effect:
+    """Return the most that `task` can do to its machine."""
+    paths = [args[option] for option in traits_of(task.resolved_action).makes or () if option in args]
+    if paths and all(map(_is_path, paths)):
+        return Effect(task=task.label, paths=tuple(posixpath.normpath(path) + "/" for path in paths))
+    return Effect(task=task.label, marks=(OPAQUE,))
+
+
+def _tree_of(pattern: str) -> str:
+    """Return the tree that holds all that a path, perhaps with wildcards, names."""
+    return (posixpath.dirname(pattern.partition("*")[0]) if "*" in pattern else pattern).rstrip("/") + "/"
+
+
+def _is_path(value: Any) -> bool:
+    return isinstance(value, str) and value.startswith("/") and "\n" not in value
