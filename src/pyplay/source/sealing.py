@@ -1,0 +1,126 @@
+"""The user's key, which signs and encrypts what pyplay keeps: plan files, and secrets in the ledger.
+
+It lives outside of what it protects: in the variable `PYPLAY_KEY`, or in a file that only its owner can read.
+"""
+
+from __future__ import annotations
+
+import hmac
+import os
+import tempfile
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from cryptography.hazmat.primitives.ciphers.aead import AESGCM
+
+KEY_VARIABLE, KEY_FILE_VARIABLE = "PYPLAY_KEY", "PYPLAY_KEY_FILE"
+
+_SHORTEST = 32  # characters; the key is not stretched, so it must not be a password
+_NONCE = 12  # bytes
+
+
+class BrokenSealError(Exception):
+    """Sealed data was altered, or was sealed with another key or label."""
+
+
+class Key:
+    """A secret key. Each use takes a key of its own: see `derive`."""
+
+    def __init__(self, material: bytes) -> None:
+        self._material = material
+
+    def derive(self, purpose: str) -> Key:
+        """Return an independent key for `purpose`."""
+        return Key(self._mac(b"derive:" + purpose.encode()))
+
+    @property
+    def fingerprint(self) -> str:
+        """A public name for the key."""
+        return self._mac(b"fingerprint").hex()[:16]
+
+    def digest(self, data: bytes) -> str:
+        """Return the HMAC-SHA256 of `data` in hexadecimal."""
+        return self._mac(b"digest:" + data).hex()
+
+    def seal(self, data: bytes, label: str = "") -> bytes:
+        """Return `data` encrypted and authenticated with AES-256-GCM. It opens only under the same `label`."""
+        nonce = os.urandom(_NONCE)
+        return nonce + self._cipher().encrypt(nonce, data, label.encode())
+
+    def unseal(self, sealed: bytes, label: str = "") -> bytes:
+        """Return the data that `seal` was given. Raises BrokenSealError."""
+        from cryptography.exceptions import InvalidTag  # noqa: PLC0415  # digests do not need the library
+
+        try:
+            return self._cipher().decrypt(sealed[:_NONCE], sealed[_NONCE:], label.encode())
+        except (InvalidTag, ValueError) as error:
+            raise BrokenSealError from error
+
+    def _cipher(self) -> AESGCM:
+        from cryptography.hazmat.primitives.ciphers.aead import AESGCM  # noqa: PLC0415  # as above
+
+        return AESGCM(self._mac(b"cipher"))
+
+    def _mac(self, data: bytes) -> bytes:
+        return hmac.digest(self._material, data, "sha256")
+
+
+def key_path(environ: Mapping[str, str]) -> Path:
+    """Return where the key file is, or would be."""
+    config = environ.get("XDG_CONFIG_HOME") or f"{environ.get('HOME') or '~'}/.config"
+    return Path(os.path.expanduser(environ.get(KEY_FILE_VARIABLE) or f"{config}/pyplay/key"))  # noqa: PTH111  # never raises
+
+
+def find_key(environ: Mapping[str, str]) -> Key | None:
+    """Return the user's key, None if there is none. Raises AuthorError for one that is weak or unreadable."""
+    if environ.get(KEY_VARIABLE):
+        return _checked(os.fsencode(environ[KEY_VARIABLE]), KEY_VARIABLE)
+    path = key_path(environ)
+    return _read(path) if os.path.lexists(path) else None
+
+
+def ensure_key(environ: Mapping[str, str]) -> Key:
+    """Return the user's key; the key file is made if there is no key yet. Raises AuthorError."""
+    return find_key(environ) or _create(key_path(environ))
+
+
+def _create(path: Path) -> Key:
+    try:
+        path.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        with tempfile.NamedTemporaryFile("w", dir=path.parent) as file:
+            file.write(os.urandom(32).hex() + "\n")
+            file.flush()
+            os.fsync(file.fileno())
+            with suppress(FileExistsError):  # another process was first: its key counts
+                os.link(file.name, path)
+    except OSError as error:
+        raise _unusable(path, error) from error
+    return _read(path)
+
+
+def _read(path: Path) -> Key:
+    try:
+        mode, text = path.stat().st_mode, path.read_bytes()
+    except OSError as error:
+        raise _unusable(path, error) from error
+    if mode & 0o077:
+        raise AuthorError.of("key", f"other users have access to the key file {path}", help=f"chmod 600 {path}")
+    return _checked(text, str(path))
+
+
+def _checked(text: bytes, place: str) -> Key:
+    if len(text.strip()) < _SHORTEST:
+        message = f"the key in {place} is shorter than {_SHORTEST} characters"
+        raise AuthorError.of("key", message, help="make one with `openssl rand -hex 32`")
+    return Key(text.strip())
+
+
+def _unusable(path: Path, error: OSError) -> AuthorError:
+    mend = f"name another file in {KEY_FILE_VARIABLE}, or give the key in {KEY_VARIABLE}"
+    return AuthorError.of("key", f"cannot use the key file {path}: {error.strerror}", help=mend)
