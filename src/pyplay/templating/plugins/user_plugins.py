@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.templating.late import LateFunctions
+    from pyplay.templating.plugins.class_plugins import ClassPlugins
     from pyplay.templating.plugins.inventory_plugins import InventoryPlugins, PluginParser
     from pyplay.templating.shims.world import PluginWorld
 
@@ -200,8 +201,11 @@ class UserPlugins:
         on_warning: OnWarning = _silent,
         verbosity: int = 0,
         collections: Collections | None = None,
+        owns_process: bool = False,
     ) -> None:
-        self._settings = settings
+        """With `owns_process`, libraries that plugins use get our `ansible` package, too."""
+        self._settings, self._owns_process = settings, owns_process
+        self._lock = threading.RLock()
         known = getattr(settings, "collections_path", None) is not None
         self._collections = Collections.of(settings) if collections is None and known else collections
         self._on_warning = on_warning
@@ -211,7 +215,7 @@ class UserPlugins:
         self._module_utils: list[str] = []
         self._searched: dict[str, None] = {}
         self.filters, self.tests, self.lookups = (
-            PluginTable(kind, self._world, on_warning, self._collections) for kind in KINDS
+            PluginTable(kind, self.world, on_warning, self._collections) for kind in KINDS
         )
 
     def add_beside(self, directory: str) -> None:
@@ -249,7 +253,7 @@ class UserPlugins:
 
             configured: Sequence[str] = getattr(self._settings, "inventory_plugins", None) or ()
             directories = [*(os.path.join(path, "inventory_plugins") for path in self._searched), *configured]
-            self._inventory = InventoryPlugins(self._collections or Collections(), self._world, directories)
+            self._inventory = InventoryPlugins(self._collections or Collections(), self.world, directories)
         return self._inventory.find(name)
 
     def _tables(self) -> Sequence[PluginTable]:
@@ -259,8 +263,27 @@ class UserPlugins:
         target = self._made.importer.module_utils if self._made else self._module_utils
         target.extend(path for path in directories if path not in target)
 
+    def folders(self, kind: str) -> list[str]:
+        """Return the existing directories with users' plugins of `kind`, in the order in which they are searched."""
+        configured: Sequence[str] = getattr(self._settings, f"{kind}_plugins", None) or ()
+        beside = [os.path.join(path, f"{kind}_plugins") for path in list(self._searched)]
+        return [folder for folder in (*beside, *configured) if os.path.isdir(folder)]
+
+    @cached_property
+    def classes(self) -> ClassPlugins:
+        """What finds and loads action, become, cache, callback, connection, shell and vars plugins."""
+        from pyplay.templating.plugins.class_plugins import ClassPlugins  # noqa: PLC0415  # only where there are plugins
+
+        return ClassPlugins(self._collections or Collections(), self.folders, self.world)
+
+    def world(self) -> PluginWorld:
+        """Return what plugins are loaded into; the first call imports the shims."""
+        with self._lock:
+            return self._world()
+
     def _world(self) -> PluginWorld:
         if self._made is None:
+            from pyplay.templating.shims.libraries import serve_libraries  # noqa: PLC0415  # only where there are plugins
             from pyplay.templating.shims.world import PluginWorld  # noqa: PLC0415  # only where there are plugins
 
             self._made = PluginWorld(
@@ -271,6 +294,8 @@ class UserPlugins:
                 collections=self._collections,
                 finder=self,
             )
+            if self._owns_process:
+                serve_libraries(self._made.importer)
         return self._made
 
     # for plugins that ask for others: see `shims.loaders`

@@ -1,5 +1,5 @@
-"""What users' own filter, test and lookup plugins import from Ansible's controller side.
+"""What the plugins of users and collections import from Ansible's controller side.
 
 Plugins are written against names such as `ansible.errors` and `ansible.plugins.lookup`. Those names are answered here,
-by code of ours, and only to plugin code: nothing is put into `sys.modules`. See `importer`.
+by code of ours: see `importer` for plugin files, and `libraries` for the libraries that they use.
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.shims.errors import AnsibleError, AnsibleUndefinedConfigEntry
@@ -10,6 +11,7 @@ from pyplay.templating.shims.plugin_options import PluginOptions, read_ini
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
+    from configparser import ConfigParser
 
 
 class PluginConfig:
@@ -68,16 +70,17 @@ class PluginConfig:
             raise AnsibleUndefinedConfigEntry(f"the {plugin_type} plugin {plugin_name} has no option {config}")
         return options.get(config)
 
-    def _options(
-        self, plugin_type: str, name: str, variables: Any, direct: Mapping[str, Any] | None
-    ) -> PluginOptions:  # fmt: skip
-        path: Any = getattr(self._settings, "config_file", None)
-        return PluginOptions(
-            self.get_configuration_definitions(plugin_type, name),
-            lambda: read_ini(path),
-            direct=direct,
-            variables=variables,
-        )
+    def new_options(self, definitions: Mapping[str, Any]) -> PluginOptions:
+        """Return options for one plugin object, which read the environment and the configuration file."""
+        return PluginOptions(definitions, lambda: self._ini)
+
+    @cached_property
+    def _ini(self) -> ConfigParser | None:
+        return read_ini(getattr(self._settings, "config_file", None))
+
+    def _options(self, plugin_type: str, name: str, variables: Any, direct: Mapping[str, Any] | None) -> PluginOptions:
+        definitions = self.get_configuration_definitions(plugin_type, name)
+        return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables)
 
     def _setting(self, name: str) -> tuple[Any, str]:
         from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few plugins ask for

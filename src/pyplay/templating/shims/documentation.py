@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from pyplay.source.collections import Collections
     from pyplay.templating.shims.importer import Importer
 
+_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 _CACHE: dict[str, Any] = {
     "cache": {"type": "bool", "default": False},
     "cache_plugin": {"default": "memory"},
@@ -42,11 +43,15 @@ class PluginDocumentation:
 
     def __init__(self, importer: Importer, collections: Collections | None) -> None:
         self._importer, self._collections = importer, collections
-        self._fragments: dict[str, Mapping[str, Any]] = {}
+        self._fragments: dict[str, Mapping[str, Any]] = dict(_FRAGMENTS)
 
     def options(self, module: Any, path: str) -> dict[str, Any]:
         """Return the options of the plugin that is the loaded `module` of the file at `path`, by name."""
         return self._definitions(_documentation(module, path))
+
+    def offer_fragment(self, name: str, options: Mapping[str, Any]) -> None:
+        """Define the options of a built-in documentation fragment, by its short name."""
+        self._fragments[name] = options
 
     def _definitions(self, documentation: Mapping[str, Any]) -> dict[str, Any]:
         options: dict[str, Any] = {}
@@ -57,9 +62,7 @@ class PluginDocumentation:
         return options
 
     def _fragment(self, name: str) -> Mapping[str, Any]:
-        short = name.removeprefix(BUILTIN_PREFIX)
-        if short in _FRAGMENTS:
-            return _FRAGMENTS[short]
+        name = name.removeprefix(BUILTIN_PREFIX)
         if name not in self._fragments:
             self._fragments[name] = self._read_fragment(name)
         return self._fragments[name]
@@ -100,7 +103,7 @@ def _documentation(module: Any, path: str) -> Mapping[str, Any]:
 
 def _loaded(text: Any) -> dict[str, Any]:
     try:
-        data: Any = yaml.safe_load(text) if isinstance(text, str) else text
+        data: Any = yaml.load(text, _LOADER) if isinstance(text, str) else text  # noqa: S506  # a safe loader
     except yaml.YAMLError:
         return {}
     return data if is_map(data) else {}

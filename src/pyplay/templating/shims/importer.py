@@ -46,15 +46,25 @@ class Importer:
         module_utils: Sequence[str] = (),
         collections: Collections | None = None,
     ) -> None:
-        self.provided = provided
+        self.provided: dict[str, Callable[[], Mapping[str, Any]]] = {}
         self.module_utils = list(module_utils)
         self.collections = collections
         self._modules: dict[str, ModuleType] = {}
         self._lock = threading.RLock()
-        self._packages = {name[:end] for name in provided for end in range(len(name)) if name[end] == "."}
+        self._packages: set[str] = set()
         self._importlib = ModuleType("importlib")  # the one that plugins see
-        self._importlib.__dict__.update(import_module=self._import_module, __getattr__=_of_importlib)
+        self._importlib.__dict__.update(import_module=self.import_module, __getattr__=_of_importlib)
         self._builtins = {**vars(builtins), "__import__": self._import}
+        self.offer(provided)
+
+    def offer(self, provided: Mapping[str, Callable[[], Mapping[str, Any]]]) -> None:
+        """Provide further modules. A name that is provided already keeps its contents."""
+        with self._lock:
+            for name in provided.keys() - self.provided.keys():
+                self.provided[name] = provided[name]
+                self._packages.update(name[:end] for end in range(len(name)) if name[end] == ".")
+                if name in self._modules:  # it was imported as an empty package
+                    self._fill(name, self._modules[name])
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Raises whatever its code raises."""
@@ -95,8 +105,8 @@ class Importer:
                     self._submodule(full, wanted)
         return module
 
-    def _import_module(self, name: str, package: str | None = None) -> ModuleType:
-        """Do what `importlib.import_module` does; called by plugin code only."""
+    def import_module(self, name: str, package: str | None = None) -> ModuleType:
+        """Do what `importlib.import_module` does for plugins."""
         full = importlib.util.resolve_name(name, package)
         if full.partition(".")[0] not in ROOTS:
             return importlib.import_module(name, package)

@@ -216,7 +216,7 @@ class AnsiblePlugin:
         self, task_keys: Any = None, var_options: Any = None, direct: Mapping[str, Any] | None = None
     ) -> None:
         """Take options: those given directly go before variables, the environment, the ini file and defaults."""
-        del task_keys
+        self._table().keywords = task_keys or {}
         self._table().use(direct or {}, var_options if var_options is not None else {})
         if self._display is not None:
             for said in self._table().deprecations():

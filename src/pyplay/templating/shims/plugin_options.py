@@ -67,6 +67,7 @@ class PluginOptions:
         self.definitions = definitions
         self.direct = dict(direct or {})
         self.variables: Any = {} if variables is None else variables
+        self.keywords: Mapping[str, Any] = {}
         self._ini = ini
         self._parsed: configparser.ConfigParser | None = None
 
@@ -124,13 +125,19 @@ class PluginOptions:
     def _found(self, name: str, definition: Mapping[str, Any], variables: Any) -> tuple[Any, str]:
         if self.direct.get(name) is not None:
             return self.direct[name], "Direct"
-        for place in definition.get("vars") or ():
+        for place in reversed(definition.get("vars") or ()):  # the last name wins
             value = option_variable(variables, place["name"])
             if isinstance(value, Undefined):
                 value.fail()
             if value is not None:
                 return value, f"var: {place['name']}"
-        for place in reversed(definition.get("env") or ()):  # the last name wins
+        for keyword in (*(place["name"] for place in reversed(definition.get("keyword") or ())), name):
+            if self.keywords.get(keyword) is not None:
+                return self.keywords[keyword], f"keyword: {keyword}"
+        return self._configured(definition)
+
+    def _configured(self, definition: Mapping[str, Any]) -> tuple[Any, str]:
+        for place in reversed(definition.get("env") or ()):
             if place["name"] in os.environ:
                 return os.environ[place["name"]], f"env: {place['name']}"
         for place in reversed(definition.get("ini") or ()):

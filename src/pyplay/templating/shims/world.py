@@ -10,7 +10,7 @@ from pyplay.templating.shims.importer import Importer
 from pyplay.templating.shims.table import contents_table
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
+    from collections.abc import Callable, Mapping, Sequence
     from types import ModuleType
 
     from pyplay.diagnostics.model import Diagnostic
@@ -35,6 +35,15 @@ class PluginWorld:
         table = contents_table(settings, on_warning, verbosity, config=self.config, finder=finder)
         self.importer = Importer(table, module_utils=module_utils, collections=collections)
         self.documentation = PluginDocumentation(self.importer, collections)
+
+    @property
+    def display(self) -> Any:
+        """The `Display` that plugins share."""
+        return self.importer.import_module("ansible.utils.display").Display()
+
+    def offer(self, modules: Mapping[str, Callable[[], Mapping[str, Any]]]) -> None:
+        """Let plugins import further `ansible.*` modules: by name, a function that returns the module's members."""
+        self.importer.offer(modules)
 
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Raises whatever its code raises."""

@@ -53,7 +53,11 @@ class PluginServices:
     def plugins(self) -> UserPlugins:
         """Users' filters, tests and lookups: beside the playbooks, then where the settings say; roles add theirs."""
         plugins = UserPlugins(
-            self._settings, on_warning=self._warn, verbosity=self._options.verbosity, collections=self.collections
+            self._settings,
+            on_warning=self._warn,
+            verbosity=self._options.verbosity,
+            collections=self.collections,
+            owns_process=True,
         )
         for directory in self.directories:
             plugins.add_beside(directory)

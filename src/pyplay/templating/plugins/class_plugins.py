@@ -1,0 +1,169 @@
+"""Finding and loading plugins that are one class in one file: action, callback, vars, connection and so on.
+
+Finding runs no plugin code and imports no shims. Source: the Ansible documentation, "Adding modules and plugins
+locally" and "Developing plugins".
+"""
+
+from __future__ import annotations
+
+import threading
+from pathlib import Path
+from types import MappingProxyType
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.model import Origin
+from pyplay.source.collection_homes import full_name
+from pyplay.source.collections import HOME, split_name
+from pyplay.source.paths import is_file
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.source.collections import Collections
+    from pyplay.templating.shims.world import PluginWorld
+
+CLASS_NAMES = MappingProxyType({
+    "action": "ActionModule", "become": "BecomeModule", "cache": "CacheModule", "callback": "CallbackModule",
+    "connection": "Connection", "shell": "ShellModule", "strategy": "StrategyModule", "vars": "VarsModule",
+})  # fmt: skip
+"""The class that a plugin file of each kind defines."""
+
+PLUGIN_FAILURES = (Exception, SystemExit)
+"""What is caught around the code of plugins: one that calls `sys.exit` must not end the process."""
+
+
+@dataclass(frozen=True, slots=True)
+class PluginFile:
+    """A plugin that was found. `name` is full for a collection's plugin; `notices` are deprecations on the way."""
+
+    kind: str
+    name: str
+    path: str
+    notices: tuple[Diagnostic, ...] = ()
+
+    @property
+    def module(self) -> str:
+        """The name of its Python module."""
+        parts = split_name(self.name)
+        if parts is None:
+            return f"ansible.plugins.{self.kind}.{self.name}"
+        return f"{HOME}.{parts[0]}.plugins.{self.kind}.{parts[1]}"
+
+    def origin_of(self, error: BaseException) -> Origin:
+        """Return the last line of this file that `error` passed through."""
+        import traceback  # noqa: PLC0415  # only for plugins that fail
+
+        if isinstance(error, SyntaxError) and error.filename == self.path:
+            return Origin(self.path, error.lineno or 0)
+        frames = traceback.walk_tb(error.__traceback__)
+        lines = [line for frame, line in frames if frame.f_code.co_filename == self.path]
+        return Origin(self.path, lines[-1] if lines else 0)
+
+
+@dataclass(frozen=True, slots=True)
+class LoadedPlugin:
+    """A plugin's class, with the options that its documentation defines."""
+
+    file: PluginFile
+    cls: Any
+    definitions: Mapping[str, Any]
+    world: PluginWorld
+
+    def create(self, *args: Any, **kwargs: Any) -> Any:
+        """Return a new instance, with options of its own. Raises whatever its constructor raises."""
+        name, plugin = self.file.name, self.cls.__new__(self.cls)
+        vars(plugin).update(  # constructors read these already
+            _load_name=name,
+            _redirected_names=[name],
+            _original_path=self.file.path,
+            ansible_name=name,
+            ansible_aliases=[name],
+            plugin_type=self.file.kind,
+            _display=self.world.display,
+            _options=self.world.config.new_options(self.definitions),
+        )
+        plugin.__init__(*args, **kwargs)
+        return plugin
+
+
+def describe(error: BaseException) -> str:
+    """Return what a plugin raised, as the end of a message."""
+    if isinstance(error, SystemExit):
+        return f"it called exit({error.code!r})"
+    kind = type(error).__name__
+    return str(error) if kind.startswith("Ansible") else f"{kind}: {error}"
+
+
+class ClassPlugins:
+    """The plugins of users and collections. `folders` returns the directories to search for a kind."""
+
+    def __init__(
+        self, collections: Collections, folders: Callable[[str], Sequence[str]], world: Callable[[], PluginWorld]
+    ) -> None:
+        self._collections, self._folders, self._world = collections, folders, world
+        self._loaded: dict[tuple[str, str], LoadedPlugin] = {}
+        self._lock = threading.RLock()
+
+    def find(self, kind: str, name: str, collections: Sequence[str] = ()) -> PluginFile | None:
+        """Return the plugin `name`, or None if no user or collection has it. Raises PlaybookError if it was removed.
+
+        A short name is searched in `collections`, then in users' directories, then in its well-known collection.
+        """
+        name = name.removeprefix("ansible.legacy.")
+        if split_name(name):
+            return self._in_collection(kind, name)
+        if "/" in name:
+            return None
+        for collection in collections:
+            if file := self._in_collection(kind, f"{collection}.{name}"):
+                return file
+        for folder in self._folders(kind):
+            if is_file(path := f"{folder}/{name}.py"):
+                return PluginFile(kind, name, path)
+        known = full_name(kind, name)
+        return self._in_collection(kind, known) if known else None
+
+    def local(self, kind: str) -> list[PluginFile]:
+        """Return the plugins in users' directories, sorted by name; of two with one name, the first found."""
+        files: dict[str, PluginFile] = {}
+        for folder in self._folders(kind):
+            for path in Path(folder).glob("*.py"):
+                if not path.name.startswith((".", "__")):
+                    files.setdefault(path.stem, PluginFile(kind, path.stem, str(path)))
+        return [files[name] for name in sorted(files)]
+
+    def in_collections(self, kind: str) -> Iterator[PluginFile]:
+        """Yield the plugins of all installed collections."""
+        for collection in self._collections.installed().values():
+            for name, path in collection.plugins(kind).items():
+                if path.endswith(".py"):
+                    yield PluginFile(kind, f"{collection.name}.{name}", path)
+
+    def load(self, file: PluginFile) -> LoadedPlugin:
+        """Run the plugin's file, once per process. Raises PlaybookError (`broken-plugin`) with the failing line."""
+        key = file.name, file.path
+        if key not in self._loaded:
+            with self._lock:
+                if key not in self._loaded:
+                    self._loaded[key] = self._load(file)
+        return self._loaded[key]
+
+    def _load(self, file: PluginFile) -> LoadedPlugin:
+        world = self._world()
+        try:
+            if split_name(file.name):
+                module = world.importer.import_module(file.module)
+            else:
+                module = world.load(file.path, file.module, file.module.rpartition(".")[0])
+            cls = getattr(module, CLASS_NAMES[file.kind])
+            return LoadedPlugin(file, cls, world.options(file.kind, file.name, module, file.path), world)
+        except PLUGIN_FAILURES as error:
+            message = f"the {file.kind} plugin '{file.name}' cannot be loaded: {describe(error)}"
+            raise PlaybookError.of("broken-plugin", message, file.origin_of(error)) from error
+
+    def _in_collection(self, kind: str, name: str) -> PluginFile | None:
+        found = self._collections.resolve(kind, name)
+        return PluginFile(kind, found.name, found.path, found.notices) if found and found.path else None

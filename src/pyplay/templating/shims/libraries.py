@@ -1,0 +1,40 @@
+"""Answers the `import ansible` of libraries that plugins use, so that an installed ansible-core is never loaded.
+
+Plugin files need none of this: they have an `__import__` of their own (see `importer`).
+"""
+
+from __future__ import annotations
+
+import sys
+from importlib.abc import Loader, MetaPathFinder
+from importlib.machinery import ModuleSpec
+from typing import TYPE_CHECKING
+
+from pyplay.templating.shims.importer import ROOTS
+
+if TYPE_CHECKING:
+    from types import ModuleType
+
+    from pyplay.templating.shims.importer import Importer
+
+
+class _ShimFinder(MetaPathFinder, Loader):
+    def __init__(self, importer: Importer) -> None:
+        self._importer = importer
+
+    def find_spec(self, fullname: str, path: object = None, target: object = None) -> ModuleSpec | None:
+        del path, target
+        return ModuleSpec(fullname, self) if fullname.partition(".")[0] in ROOTS else None
+
+    def create_module(self, spec: ModuleSpec) -> ModuleType:
+        return self._importer.import_module(spec.name)
+
+    def exec_module(self, module: ModuleType) -> None:
+        """Do nothing: the importer has filled the module."""
+
+
+def serve_libraries(importer: Importer) -> None:
+    """Make `importer` answer every import of `ansible` and `ansible_collections` in this process."""
+    sys.meta_path[:] = [_ShimFinder(importer), *(each for each in sys.meta_path if not isinstance(each, _ShimFinder))]
+    for name in [name for name in sys.modules if name.partition(".")[0] in ROOTS]:
+        del sys.modules[name]
