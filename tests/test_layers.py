@@ -26,6 +26,7 @@ ORDER = (
     "inventory",
     "mirror",
     "content",
+    "ledger",
     "resources",
     "source",
     "diagnostics",

@@ -64,6 +64,8 @@ class Step:
         once: It runs on one host for all of them.
         handler: It is a handler.
         open_ended: It may bring tasks or variables that the plan does not know.
+        lifecycle: Its lifecycle rules as JSON data; the ledger keeps them with its claims.
+        tainted: Its resources are not to be trusted: it changed them and did not end well.
     """
 
     address: str
@@ -87,6 +89,8 @@ class Step:
     once: bool = False
     handler: bool = False
     open_ended: bool = False
+    lifecycle: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    tainted: bool = False
 
     @property
     def resources(self) -> Iterator[Resource]:

@@ -232,6 +232,18 @@ class Settings:
         ini="defaults.retry_files_save_path",
         kind=Kind.PATH,
     )
+    ledger: str = setting(
+        "apply",
+        "Which commands record in the ledger: apply, all runs of playbooks, or none.",
+        choices="always apply never",
+    )
+    ledger_url: str | None = setting(
+        None, "The ledger: a file, or postgresql://USER@HOST/DATABASE; .pyplay/ledger.db if not set.", secret=True
+    )
+    ledger_vault_id: str | None = setting(
+        None, "The vault identity whose password seals the ledger's secrets; the user's key if not set."
+    )
+    workspace: str = setting("default", "The workspace of the ledger.")
     # how a playbook runs
     forks: int = setting(
         50, "How many hosts are worked on at the same time.", env="ANSIBLE_FORKS", ini="defaults.forks"

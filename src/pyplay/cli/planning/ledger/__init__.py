@@ -1,0 +1,1 @@
+"""How commands open, read and write the ledger."""

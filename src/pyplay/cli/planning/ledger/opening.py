@@ -1,0 +1,89 @@
+"""From a command's settings and options to its ledger, stack and locks."""
+
+from __future__ import annotations
+
+import os
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.key import LedgerKey
+from pyplay.ledger.locks import Locks
+from pyplay.ledger.store.connect import connect
+from pyplay.report.shown import printable
+from pyplay.source.ownership import other_owner
+from pyplay.source.sealing import Key, ensure_key
+
+if TYPE_CHECKING:
+    from pyplay.cli.running.session import Session
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.store.sql import SqlLedger
+
+DEFAULT = ".pyplay/ledger.db"
+
+
+def uses_ledger(session: Session) -> bool:
+    """Whether plans and applies have a ledger."""
+    return session.settings.ledger != "never"
+
+
+def open_ledger(session: Session) -> SqlLedger:
+    """Return the session's workspace; close it after use. Reading creates no file. Raises AuthorError."""
+    if not uses_ledger(session):
+        mend = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
+        raise OptionsError.of("no-ledger", "this needs the ledger, and the setting `ledger` is `never`", help=mend)
+    return connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
+
+
+def project_directory() -> Path:
+    """Return the nearest directory from here upward that has a ledger of ours, else the current one."""
+    here = Path.cwd()
+    having = (place for place in (here, *here.parents) if os.path.isfile(place / DEFAULT))  # noqa: PTH113  # never raises
+    return next((place for place in having if not _foreign_owner(place)), here)
+
+
+def stack_of(session: Session) -> str:
+    """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
+    project = project_directory()
+    return session.words.stack or "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
+
+
+def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:
+    """Return locks for `operation` that wait as long as `--lock-timeout` says."""
+    timeout = session.words.lock_timeout or 0
+    return Locks(ledger, operation, timeout=timeout, on_wait=lambda text: session.screen.remark(printable(text)))
+
+
+def _location(session: Session) -> str:
+    settings = session.settings
+    if settings.ledger_url and "://" in settings.ledger_url:
+        return settings.ledger_url
+    if settings.ledger_url:
+        in_file = settings.config_file and "PYPLAY_LEDGER_URL" not in settings.origins.get("ledger_url", "")
+        base = Path(settings.config_file or "").parent if in_file else Path.cwd()
+        return str(base / os.path.expanduser(settings.ledger_url))  # noqa: PTH111  # never raises
+    project = project_directory()
+    if owner := _foreign_owner(project):  # a ledger says what to run on hosts
+        message = f"the ledger {project / DEFAULT} belongs to another user, {owner}"
+        raise LedgerError.of("ledger", message, help="if you trust it, name it in the setting `ledger_url`")
+    return str(project / DEFAULT)
+
+
+def _foreign_owner(project: Path) -> str | None:
+    path = project / DEFAULT
+    return other_owner(str(path.parent), os.environ) or other_owner(str(path), os.environ)
+
+
+def _key(session: Session) -> LedgerKey:
+    label = session.settings.ledger_vault_id
+    if not label:
+        return LedgerKey(partial(ensure_key, dict(os.environ)))
+    return LedgerKey(partial(_stretched, session.vault.pick(label).password, label))
+
+
+def _stretched(password: bytes, label: str) -> Key:
+    import hashlib  # noqa: PLC0415  # few ledgers take their key from a vault password
+
+    return Key(hashlib.scrypt(password, salt=f"pyplay ledger {label}".encode(), n=1 << 14, r=8, p=1))

@@ -1,0 +1,1 @@
+"""The ledger: what was applied, by whom, and to which resources. A run without a ledger loads none of it."""

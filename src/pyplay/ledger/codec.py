@@ -1,0 +1,157 @@
+"""Entries, arguments and contents as the database holds them: JSON, with every secret sealed."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import json
+import zlib
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.ledger.model import IDENTITY, ChangeRecord, Claim, Entry, Key, Ownership, Unreadable
+from pyplay.resources.model import Change, ResourceId
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping
+
+dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
+"""Return the one JSON text that a value has."""
+
+_CLAIM = ("item", "name", "order", "action", "module", "arguments", "machine", "route", "lifecycle", "run")
+_ENTRY = ("kept", "tainted", "pending", "secret", "run")
+
+
+class Sealer(Protocol):
+    """The ledger's key."""
+
+    def digest(self, data: bytes) -> str:
+        """Return the HMAC of `data`."""
+        ...
+
+    def seal(self, data: bytes) -> bytes:
+        """Return `data` encrypted and authenticated."""
+        ...
+
+    def unseal(self, sealed: bytes) -> bytes | None:
+        """Return what was sealed, None if it was under another key."""
+        ...
+
+
+class Codec:
+    """Encodes and decodes under `key`, which is not used while nothing is secret."""
+
+    def __init__(self, key: Sealer) -> None:
+        self._key = key
+
+    def digest(self, value: Any, *, secret: bool) -> str:
+        """Return the digest of a JSON value; an HMAC if it is secret, so that nobody can try guesses against it."""
+        data = dumps(value).encode()
+        return (self._key.digest(data) if secret else hashlib.sha256(data).hexdigest())[:32]
+
+    def arguments(self, arguments: Mapping[str, Any], secret: Collection[str]) -> tuple[str, bytes]:
+        """Return digest and blob of a call's arguments, of which those named in `secret` are sealed."""
+        blob = dumps([self._sealed_members(arguments, secret), sorted(secret)]).encode()
+        return self.digest(arguments, secret=bool(secret)), blob
+
+    def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:
+        """Return the arguments of a blob, and the names of the secret ones."""
+        stored, secret = json.loads(blob)
+        return self._opened_members(stored, secret), secret
+
+    def content(self, data: bytes) -> tuple[str, bytes]:
+        """Return digest and blob of a file's content. It is always sealed: nobody knows what a host's file holds."""
+        return self._key.digest(b"content\0" + data)[:32], self._key.seal(zlib.compress(data))
+
+    def read_content(self, blob: bytes) -> bytes | None:
+        """Return the content of a blob, None if it was sealed under another key."""
+        packed = self._key.unseal(blob)
+        return None if packed is None else zlib.decompress(packed)
+
+    def entry(self, entry: Entry) -> tuple[str, dict[str, Any]]:
+        """Return the name under which `entry` is stored within its scope and kind, and its body."""
+        body = {name: value for name in _ENTRY if (value := getattr(entry, name))}
+        body["ownership"] = entry.ownership
+        body["attributes"] = self._sealed_members(entry.attributes, entry.secret)
+        body["original"] = self._sealed_members(entry.original, entry.secret)
+        body["claims"] = [_claim_body(claim) for claim in entry.claims]
+        identity = entry.key.identity
+        if IDENTITY not in entry.secret:
+            return identity, {**body, "needs": entry.needs}
+        if entry.alias and identity.startswith(entry.alias):
+            return entry.alias, {**body, "identity": identity.removeprefix(entry.alias)}
+        return self.alias(identity), {**body, "identity": self._sealed([identity, entry.needs])}
+
+    def alias(self, text: str) -> str:
+        """Return the name that stands for a secret text."""
+        return f"(secret-{self.digest(text, secret=True)[:16]})"
+
+    def read_entry(self, key: Key, body: Mapping[str, Any], version: int = 0) -> Entry:
+        """Return the entry that is stored under `key`."""
+        secret, needs, alias = tuple(body.get("secret", ())), body.get("needs", ()), ""
+        if "identity" in body:
+            alias, opened = key.identity, self._opened(body["identity"])
+            identity, needs = (alias + opened.sealed, ()) if isinstance(opened, Unreadable) else opened
+            key = key._replace(identity=identity)
+        return Entry(
+            key=key,
+            ownership=Ownership(body["ownership"]),
+            attributes=self._opened_members(body["attributes"], secret),
+            original=self._opened_members(body["original"], secret),
+            kept=body.get("kept", ""),
+            needs=tuple([ResourceId(*need) for need in needs]),
+            claims=tuple([Claim(**claim) for claim in body["claims"]]),
+            tainted=body.get("tainted", False),
+            pending=body.get("pending", False),
+            secret=secret,
+            run=body.get("run", ""),
+            version=version,
+            alias=alias,
+        )
+
+    def change(self, record: ChangeRecord) -> dict[str, Any]:
+        """Return the body of a change."""
+        name, entry = self.entry(record.entry)
+        return {
+            "key": record.entry.key._replace(identity=name),
+            "change": record.change,
+            "entry": entry,
+            "previous": record.previous and self.entry(record.previous)[1],
+            "before": self._sealed_members(record.before, record.entry.secret),
+            "kept": record.kept,
+        }
+
+    def read_change(self, body: Mapping[str, Any]) -> ChangeRecord:
+        """Return the change that has this body."""
+        key = Key(*body["key"])
+        entry = self.read_entry(key, body["entry"])
+        return ChangeRecord(
+            change=Change(body["change"]),
+            entry=entry,
+            previous=body["previous"] and self.read_entry(key, body["previous"]),
+            before=self._opened_members(body["before"], entry.secret),
+            kept=body["kept"],
+        )
+
+    def _sealed_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+        if values is None or not secret:
+            return values
+        return {name: self._sealed(value) if name in secret else value for name, value in values.items()}
+
+    def _opened_members(self, values: Mapping[str, Any] | None, secret: Collection[str]) -> Any:
+        if values is None or not secret:
+            return values
+        return {name: self._opened(value) if name in secret else value for name, value in values.items()}
+
+    def _sealed(self, value: Any) -> str:
+        if isinstance(value, Unreadable):
+            return value.sealed
+        return base64.b64encode(self._key.seal(dumps(value).encode())).decode()
+
+    def _opened(self, sealed: str) -> Any:
+        data = self._key.unseal(base64.b64decode(sealed))
+        return Unreadable(sealed) if data is None else json.loads(data)
+
+
+def _claim_body(claim: Claim) -> dict[str, Any]:
+    body = {name: value for name in _CLAIM if (value := getattr(claim, name))}
+    return {"stack": claim.stack, "host": claim.host, "address": claim.address, "present": claim.present, **body}

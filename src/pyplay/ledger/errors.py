@@ -1,0 +1,22 @@
+"""What can go wrong with a ledger. Each is shown as a fault of options is: one line and its mend.
+
+LedgerError          the database cannot be opened, read or written
+├── ConflictError    a row is no longer of the version that was read
+└── LockedError      somebody else holds a lock
+"""
+
+from __future__ import annotations
+
+from pyplay.diagnostics.errors import AuthorError
+
+
+class LedgerError(AuthorError):
+    """The ledger cannot be used."""
+
+
+class ConflictError(LedgerError):
+    """Somebody else wrote a row since it was read; nothing of the batch was written."""
+
+
+class LockedError(LedgerError):
+    """Somebody else holds a lock."""

@@ -1,0 +1,37 @@
+"""The key that seals the ledger's secrets. It is never in the database."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from pyplay.source.sealing import BrokenSealError, Key
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+
+class LedgerKey:
+    """A `Sealer` that calls `load` for the user's key when the first secret comes."""
+
+    def __init__(self, load: Callable[[], Key]) -> None:
+        self._load = load
+
+    @cached_property
+    def _key(self) -> Key:
+        return self._load().derive("ledger")
+
+    def digest(self, data: bytes) -> str:
+        """Return the HMAC of `data`."""
+        return self._key.digest(data)
+
+    def seal(self, data: bytes) -> bytes:
+        """Return `data` encrypted and authenticated."""
+        return self._key.seal(data)
+
+    def unseal(self, sealed: bytes) -> bytes | None:
+        """Return what was sealed, None if it was under another key."""
+        try:
+            return self._key.unseal(sealed)
+        except BrokenSealError:
+            return None

@@ -1,0 +1,140 @@
+"""Holding named locks: waiting for them, renewing them, and taking over those of a dead process."""
+
+from __future__ import annotations
+
+import contextlib
+import getpass
+import os
+import threading
+import time
+from pathlib import Path
+from typing import TYPE_CHECKING, Self
+
+from pyplay.ledger.errors import LedgerError, LockedError
+from pyplay.ledger.model import Holder
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Mapping
+
+    from pyplay.ledger.base import Ledger
+
+WORKSPACE = "*"
+"""The lock that excludes all others of its workspace."""
+
+LEASE = 120.0
+"""Seconds after which the locks of a controller that has gone silent are free."""
+
+_POLL = 0.2
+_NAMED = 3  # locks that a message names
+
+
+def scope_lock(scope: str) -> str:
+    """Return the name of the lock of a machine or an endpoint."""
+    return f"host {scope}"
+
+
+def who_am_i() -> str:
+    """Return `user@machine`."""
+    try:
+        user = getpass.getuser()
+    except (KeyError, OSError):
+        user = str(os.getuid())
+    return f"{user}@{os.uname().nodename}"
+
+
+def now() -> str:
+    """Return the time as the ledger writes it."""
+    return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime())
+
+
+class Locks:
+    """The locks of one operation, renewed until its `with` block ends.
+
+    `take` waits up to `timeout` seconds, and tells `on_wait` for whom. `lost` says that they were taken away.
+    """
+
+    def __init__(
+        self,
+        ledger: Ledger,
+        operation: str,
+        *,
+        timeout: float = 0,
+        on_wait: Callable[[str], object] = str,
+        lease: float = LEASE,
+    ) -> None:
+        self._ledger, self._timeout, self._on_wait, self._lease = ledger, timeout, on_wait, lease
+        self.holder = Holder(
+            id=os.urandom(6).hex(), who=who_am_i(), space=_space(), pid=os.getpid(), operation=operation, since=now()
+        )
+        self.lost = False
+        self._held: set[str] = set()
+        self._ended = threading.Event()
+        self._renewer = threading.Thread(target=self._renew, daemon=True)
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        if self._held:
+            self._ended.set()
+            self._renewer.join()
+            with contextlib.suppress(LedgerError):  # then the lease runs out
+                self._ledger.unlock(self.holder.id)
+
+    def take(self, names: Collection[str]) -> None:
+        """Take these locks, too: all or none. Raises LockedError."""
+        wanted = set(names) - self._held
+        if not wanted:
+            return
+        deadline, told = time.monotonic() + self._timeout, False
+        while others := self._try(wanted):
+            if time.monotonic() >= deadline:
+                holder = others[min(others)]
+                mend = f"wait with --lock-timeout SECONDS; if that process is gone: pyplay ledger unlock {holder.id}"
+                raise LockedError.of("ledger-locked", describe(others), help=mend)
+            if not told:
+                self._on_wait(f"Waiting up to {self._timeout:g} s: {describe(others)}")
+                told = True
+            time.sleep(_POLL)
+        if not self._held:
+            self._renewer.start()
+        self._held |= wanted
+
+    def _try(self, names: Collection[str]) -> Mapping[str, Holder]:
+        others = self._ledger.lock(names, self.holder, self._lease)
+        dead = [holder for holder in set(others.values()) if is_dead(holder)]
+        for holder in dead:
+            self._ledger.unlock(holder.id)
+        return self._ledger.lock(names, self.holder, self._lease) if dead else others
+
+    def _renew(self) -> None:
+        while not self._ended.wait(self._lease / 8):
+            with contextlib.suppress(LedgerError):  # the next attempt may get through
+                self.lost |= not self._ledger.renew(self.holder.id, self._lease)
+
+
+def describe(locks: Mapping[str, Holder]) -> str:
+    """Say who holds the first of `locks`, and which others of them."""
+    holder = locks[min(locks)]
+    names = sorted("the workspace" if name == WORKSPACE else name for name, each in locks.items() if each == holder)
+    listed = ", ".join(names[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
+    return f"{holder.who} (process {holder.pid}) has locked {listed} for `{holder.operation}` since {holder.since}"
+
+
+def is_dead(holder: Holder) -> bool:
+    """Whether `holder` was a process of this machine and has ended."""
+    if holder.space != _space():
+        return False
+    try:
+        os.kill(holder.pid, 0)
+    except OSError as error:
+        return isinstance(error, ProcessLookupError)
+    return False
+
+
+def _space() -> str:
+    """Return what processes share that see each other: containers may have one host name and their own pids."""
+    try:
+        return f"{Path('/proc/sys/kernel/random/boot_id').read_text().strip()} {Path('/proc/self/ns/pid').readlink()}"
+    except OSError:
+        return os.uname().nodename

@@ -1,0 +1,24 @@
+"""Choosing the database by its location."""
+
+from __future__ import annotations
+
+from pyplay.ledger.codec import Codec, Sealer
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.store.sql import SqlLedger
+from pyplay.ledger.store.sqlite import Sqlite
+
+
+def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
+    """Return a workspace of the ledger at a path or a PostgreSQL URL. It is opened at its first use."""
+    scheme, is_url, _ = location.partition("://")
+    if not is_url:
+        return SqlLedger(Sqlite(location), workspace, Codec(key))
+    if scheme not in ("postgresql", "postgres"):
+        mend = "set `ledger_url` to the path of a file, or to postgresql://USER@HOST/DATABASE"
+        raise LedgerError.of("ledger", f"a ledger cannot be kept at {scheme}://", help=mend)
+    try:
+        from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an extra
+    except ImportError as error:
+        mend = "pip install 'pyplay[postgres]'"
+        raise LedgerError.of("ledger", "a ledger in PostgreSQL needs the package psycopg", help=mend) from error
+    return SqlLedger(Postgres(location), workspace, Codec(key))

@@ -1,0 +1,126 @@
+"""A connection to an SQL database that is opened late, shared by threads, and never carried across a fork."""
+
+from __future__ import annotations
+
+import os
+import threading
+from abc import ABC, abstractmethod
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.store.schema import migrate
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterable, Sequence
+
+
+class Database(ABC):
+    """The database at `location`. Statements mark their parameters with `?`. Every method raises LedgerError."""
+
+    NOW: str  # seconds since 1970, by the database's clock
+    BYTES: str  # the type of a binary column
+    CLUSTERED: str  # ends the definition of a table whose rows should lie in the order of their key
+    HAS_SCHEMA: str  # gives a row if the ledger's tables exist
+    ERRORS: tuple[type[Exception], ...]
+
+    def __init__(self, location: str) -> None:
+        self.location = location
+        self._connection: Any = None
+        self._mutex = threading.RLock()
+        release = self._mutex.release
+        os.register_at_fork(before=self._before_fork, after_in_parent=release, after_in_child=release)
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        return type(self), (self.location,)
+
+    @property
+    def shown(self) -> str:
+        """The location without a password."""
+        return self.location
+
+    def exists(self) -> bool:
+        """Whether there may be something to read. Reading creates no file."""
+        return True
+
+    def query(self, statement: str, *parameters: Any) -> list[tuple[Any, ...]]:
+        """Return the rows that a statement selects."""
+        if self._connection is None and not self.exists():
+            return []
+        with self._connected() as connection:
+            return connection.execute(self._marked(statement), parameters).fetchall()
+
+    def execute(self, statement: str, *parameters: Any) -> int:
+        """Run a statement; return how many rows it altered."""
+        with self._connected() as connection:
+            return connection.execute(self._marked(statement), parameters).rowcount
+
+    def execute_many(self, statement: str, rows: Sequence[Sequence[Any]]) -> int:
+        """Run a statement for each of `rows`; return how many rows were altered in all."""
+        if not rows:
+            return 0
+        with self._connected() as connection:
+            cursor = connection.cursor()
+            cursor.executemany(self._marked(statement), rows)
+            return cursor.rowcount
+
+    @contextmanager
+    def transaction(self, *, durable: bool = False) -> Generator[None]:
+        """Run the block as one transaction, while no other writes."""
+        with self._connected() as connection:
+            try:
+                for statement in self._begin(durable=durable):
+                    connection.execute(statement)
+                yield
+            except BaseException:
+                connection.rollback()
+                raise
+            connection.commit()
+
+    def close(self) -> None:
+        """Close the connection; the next use opens another."""
+        with self._mutex:
+            connection, self._connection = self._connection, None
+            if connection is not None:
+                connection.close()
+
+    def _before_fork(self) -> None:
+        """Close: a child that inherits an open SQLite file believes that it holds its parent's file locks."""
+        self._mutex.acquire()
+        self.close()
+
+    @contextmanager
+    def _connected(self) -> Generator[Any]:
+        with self._mutex:
+            try:
+                yield self._connection or self._open()
+            except self.ERRORS as error:
+                self._recover()
+                reason = str(error).strip().partition("\n")[0]
+                mend = "check the setting `ledger_url`; docs/ledger.md says how to restore a damaged ledger"
+                raise LedgerError.of("ledger", f"cannot use the ledger {self.shown}: {reason}", help=mend) from error
+
+    def _open(self) -> Any:
+        self._connection = self._connect()
+        try:
+            migrate(self)
+        except LedgerError:
+            self.close()
+            raise
+        return self._connection
+
+    def _recover(self) -> None:
+        """Forget a connection that the server has ended."""
+        if getattr(self._connection, "closed", False):
+            self._connection = None
+
+    def _marked(self, statement: str) -> str:
+        return statement
+
+    @abstractmethod
+    def _connect(self) -> Any:
+        """Return a DB-API connection that begins no transaction by itself."""
+
+    @abstractmethod
+    def _begin(self, *, durable: bool) -> Iterable[str]:
+        """Return the statements that begin a transaction."""

@@ -1,0 +1,48 @@
+"""The ledger's tables, and the steps that bring an older database up to date."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.errors import LedgerError
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+MIGRATIONS = (
+    (
+        "CREATE TABLE pyplay_schema (version INTEGER NOT NULL)",
+        "INSERT INTO pyplay_schema VALUES (0)",
+        "CREATE TABLE pyplay_workspaces (workspace TEXT PRIMARY KEY, lineage TEXT NOT NULL, serial BIGINT NOT NULL)",
+        """CREATE TABLE pyplay_entries (workspace TEXT, scope TEXT, kind TEXT, name TEXT, version BIGINT NOT NULL,
+           body TEXT NOT NULL, PRIMARY KEY (workspace, scope, kind, name)) {clustered}""",
+        """CREATE TABLE pyplay_stacks (workspace TEXT, stack TEXT, scope TEXT,
+           PRIMARY KEY (workspace, stack, scope)) {clustered}""",
+        """CREATE TABLE pyplay_documents (workspace TEXT, kind TEXT, name TEXT, version BIGINT NOT NULL,
+           body TEXT NOT NULL, PRIMARY KEY (workspace, kind, name))""",
+        """CREATE TABLE pyplay_changes (workspace TEXT, run TEXT, serial BIGINT, position INTEGER, body TEXT NOT NULL,
+           PRIMARY KEY (workspace, run, serial, position))""",
+        "CREATE TABLE pyplay_blobs (workspace TEXT, digest TEXT, data {bytes}, PRIMARY KEY (workspace, digest))",
+        "CREATE TABLE pyplay_holders (id TEXT PRIMARY KEY, expires DOUBLE PRECISION NOT NULL, body TEXT NOT NULL)",
+        "CREATE TABLE pyplay_locks (workspace TEXT, name TEXT, holder TEXT NOT NULL, PRIMARY KEY (workspace, name))",
+    ),
+)
+"""The statements that lead to each version of the schema. A step that has been released is never edited."""
+
+
+def migrate(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> None:
+    """Run the steps that a `Database` lacks, in one transaction. Raises LedgerError if it is newer than all of them."""
+    if _version(database) == len(migrations):
+        return
+    with database.transaction():
+        version = _version(database)
+        if version > len(migrations):
+            message = f"the ledger {database.shown} has schema {version}; this pyplay knows up to {len(migrations)}"
+            raise LedgerError.of("ledger-newer", message, help="upgrade pyplay")
+        for statement in (statement for step in migrations[version:] for statement in step):
+            database.execute(statement.format(bytes=database.BYTES, clustered=database.CLUSTERED))
+        database.execute("UPDATE pyplay_schema SET version = ?", len(migrations))
+
+
+def _version(database: Any) -> int:
+    return database.query("SELECT version FROM pyplay_schema")[0][0] if database.query(database.HAS_SCHEMA) else 0

@@ -1,0 +1,209 @@
+"""The `Ledger` Protocol in the SQL that SQLite and PostgreSQL share."""
+
+# ruff: noqa: S608  # only constants are formatted into statements
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.ledger.codec import Codec, dumps
+from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.locks import WORKSPACE
+from pyplay.ledger.model import ChangeRecord, Document, Entry, Holder, Key, Unreadable
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping, Sequence
+
+    from pyplay.ledger.base import Batch
+    from pyplay.ledger.store.database import Database
+
+_LONGEST_NAME = 400  # characters; PostgreSQL cannot index much more
+
+
+class _Table(NamedTuple):
+    insert: str
+    delete: str
+
+
+_ENTRIES = _Table(
+    "INSERT INTO pyplay_entries VALUES (?, ?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+    "DELETE FROM pyplay_entries WHERE workspace = ? AND scope = ? AND kind = ? AND name = ? AND version = ?",
+)
+_DOCUMENTS = _Table(
+    "INSERT INTO pyplay_documents VALUES (?, ?, ?, ?, ?) ON CONFLICT DO NOTHING",
+    "DELETE FROM pyplay_documents WHERE workspace = ? AND kind = ? AND name = ? AND version = ?",
+)
+
+
+class SqlLedger:
+    """One workspace in `database`. See `base.Ledger`."""
+
+    def __init__(self, database: Database, workspace: str, codec: Codec) -> None:
+        self.database, self.workspace, self.codec = database, workspace, codec
+
+    def _select(self, columns: str, table: str, rest: str = "", *parameters: Any) -> list[tuple[Any, ...]]:
+        statement = f"SELECT {columns} FROM pyplay_{table} WHERE workspace = ? {rest}"
+        return self.database.query(statement, self.workspace, *parameters)
+
+    def workspaces(self) -> list[str]:
+        """Return all workspaces of the database."""
+        return sorted(name for (name,) in self.database.query("SELECT workspace FROM pyplay_workspaces"))
+
+    def lineage(self) -> str:
+        """Return the workspace's identifier, empty before its first write."""
+        return next((lineage for (lineage,) in self._select("lineage", "workspaces")), "")
+
+    def serial(self) -> int:
+        """Return how many batches were written to the workspace."""
+        return next((serial for (serial,) in self._select("serial", "workspaces")), 0)
+
+    def scopes(self, stack: str | None = None) -> list[str]:
+        """Return the scopes that have entries; with `stack`, those in which it has ever had a claim."""
+        used = "(SELECT 1 FROM pyplay_entries e WHERE e.workspace = s.workspace AND e.scope = s.scope LIMIT 1) = 1"
+        return sorted(scope for (scope,) in self._select("scope", "stacks s", f"AND stack = ? AND {used}", stack or ""))
+
+    def entries(self, scope: str) -> dict[Key, Entry]:
+        """Return all entries of a scope."""
+        rows = self._select("kind, name, version, body", "entries", "AND scope = ?", scope)
+        bodies = json.loads(f"[{','.join([row[3] for row in rows])}]")
+        entries = (
+            self.codec.read_entry(Key(scope, kind, body.get("name", name)), body, version)
+            for (kind, name, version, _), body in zip(rows, bodies, strict=True)
+        )
+        return {entry.key: entry for entry in entries}
+
+    def blob(self, digest: str) -> bytes | None:
+        """Return a blob as it is stored."""
+        return next((bytes(data) for (data,) in self._select("data", "blobs", "AND digest = ?", digest)), None)
+
+    def arguments(self, digest: str) -> dict[str, Any] | None:
+        """Return the arguments of a claim, None if they cannot be read."""
+        if (blob := self.blob(digest)) is None:
+            return None
+        arguments, _ = self.codec.read_arguments(blob)
+        return None if any(isinstance(value, Unreadable) for value in arguments.values()) else arguments
+
+    def content(self, digest: str) -> bytes | None:
+        """Return a kept content, None if it cannot be read."""
+        blob = self.blob(digest)
+        return None if blob is None else self.codec.read_content(blob)
+
+    def changes(self, run: str) -> list[ChangeRecord]:
+        """Return what a run changed, in order."""
+        rows = self._select("body", "changes", "AND run = ? ORDER BY serial, position", run)
+        return [self.codec.read_change(json.loads(body)) for (body,) in rows]
+
+    def document(self, kind: str, name: str) -> Document:
+        """Return a document, an empty one of version 0 if there is none."""
+        rows = self._select("body, version", "documents", "AND kind = ? AND name = ?", kind, name)
+        return Document(kind, name, json.loads(rows[0][0]), rows[0][1]) if rows else Document(kind, name)
+
+    def documents(self, kind: str) -> list[Document]:
+        """Return the documents of a kind, ordered by name."""
+        rows = sorted(self._select("name, body, version", "documents", "AND kind = ?", kind))
+        return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
+
+    def write(self, batch: Batch) -> None:
+        """Write all of `batch` or nothing. Raises ConflictError."""
+        if not (batch.put or batch.remove or batch.changes or batch.blobs):
+            return
+        database, workspace = self.database, self.workspace
+        with database.transaction(durable=batch.durable):
+            if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
+                database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
+            for table, kind in ((_ENTRIES, Entry), (_DOCUMENTS, Document)):
+                old = [each for each in (*batch.remove, *batch.put) if isinstance(each, kind) and each.version]
+                self._alter_each(table.delete, [self._stored_key(each) for each in old])
+                self._alter_each(table.insert, [self._row(each) for each in batch.put if isinstance(each, kind)])
+            self._index([each for each in batch.put if isinstance(each, Entry)])
+            self._add_changes(batch.changes)
+            blobs = [(workspace, *blob) for blob in batch.blobs.items()]
+            database.execute_many("INSERT INTO pyplay_blobs VALUES (?, ?, ?) ON CONFLICT DO NOTHING", blobs)
+
+    def _alter_each(self, statement: str, rows: Sequence[Sequence[Any]]) -> None:
+        if self.database.execute_many(statement, rows) != len(rows):
+            message = "somebody else changed the ledger meanwhile; nothing was written"
+            raise ConflictError.of("ledger-conflict", message, help="run the command again")
+
+    def _stored_key(self, row: Entry | Document) -> tuple[Any, ...]:
+        if isinstance(row, Document):
+            return self.workspace, row.kind, row.name, row.version
+        return self.workspace, row.key.scope, row.key.kind, _indexable(row.alias or row.key.identity), row.version
+
+    def _row(self, row: Entry | Document) -> tuple[Any, ...]:
+        if isinstance(row, Document):
+            return self.workspace, row.kind, row.name, row.version + 1, dumps(row.body)
+        name, body = self.codec.entry(row)
+        if (indexed := _indexable(name)) != name:
+            body["name"] = name
+        return self.workspace, row.key.scope, row.key.kind, indexed, row.version + 1, dumps(body)
+
+    def _index(self, entries: Sequence[Entry]) -> None:
+        """Note in which scopes each stack has claims; the empty stack lists all scopes."""
+        rows = {
+            (self.workspace, stack, entry.key.scope)
+            for entry in entries
+            for stack in ("", *(claim.stack for claim in entry.claims))
+        }
+        self.database.execute_many("INSERT INTO pyplay_stacks VALUES (?, ?, ?) ON CONFLICT DO NOTHING", list(rows))
+
+    def _add_changes(self, changes: Sequence[ChangeRecord]) -> None:
+        serial = self.serial() if changes else 0
+        rows = [
+            (self.workspace, record.entry.run, serial, position, dumps(self.codec.change(record)))
+            for position, record in enumerate(changes)
+        ]
+        self.database.execute_many("INSERT INTO pyplay_changes VALUES (?, ?, ?, ?, ?)", rows)
+
+    def lock(self, names: Collection[str], holder: Holder, lease: float) -> Mapping[str, Holder]:
+        """Take all these locks or none; return those of others that are in the way."""
+        database = self.database
+        with database.transaction():
+            database.execute(f"DELETE FROM pyplay_holders WHERE expires <= {database.NOW}")
+            database.execute("DELETE FROM pyplay_locks WHERE holder NOT IN (SELECT id FROM pyplay_holders)")
+            others = {
+                name: other
+                for name, other in self._locks("").items()
+                if other.id != holder.id and (name in names or name == WORKSPACE or WORKSPACE in names)
+            }
+            if not others:
+                insert = f"INSERT INTO pyplay_holders VALUES (?, {database.NOW} + ?, ?) ON CONFLICT DO NOTHING"
+                database.execute(insert, holder.id, lease, dumps(asdict(holder)))
+                rows = [(self.workspace, name, holder.id) for name in names]
+                database.execute_many("INSERT INTO pyplay_locks VALUES (?, ?, ?) ON CONFLICT DO NOTHING", rows)
+        return others
+
+    def renew(self, holder_id: str, lease: float) -> bool:
+        """Extend all locks of a holder; return whether it still had them."""
+        with self.database.transaction():
+            statement = f"UPDATE pyplay_holders SET expires = {self.database.NOW} + ? WHERE id = ?"
+            return bool(self.database.execute(statement, lease, holder_id))
+
+    def unlock(self, holder_id: str) -> None:
+        """Give up all locks of a holder."""
+        with self.database.transaction():
+            self.database.execute("DELETE FROM pyplay_locks WHERE holder = ?", holder_id)
+            self.database.execute("DELETE FROM pyplay_holders WHERE id = ?", holder_id)
+
+    def locks(self) -> Mapping[str, Holder]:
+        """Return the locks whose lease has not run out."""
+        return self._locks(f"AND expires > {self.database.NOW}")
+
+    def _locks(self, condition: str) -> Mapping[str, Holder]:
+        rows = self._select("name, body", "locks JOIN pyplay_holders ON holder = id", condition)
+        holders = {body: Holder(**json.loads(body)) for body in {body for _, body in rows}}
+        return {name: holders[body] for name, body in rows}
+
+    def close(self) -> None:
+        """Close the connection."""
+        self.database.close()
+
+
+def _indexable(name: str) -> str:
+    """Return `name`, or its digest if a database could not take it as a key: hosts choose these names."""
+    if len(name) <= _LONGEST_NAME and name.isprintable() and not name.startswith("#"):
+        return name
+    return "#" + hashlib.sha256(name.encode("utf-8", "surrogatepass")).hexdigest()

@@ -1,0 +1,90 @@
+"""The embedded ledger: one SQLite file with a write-ahead log."""
+
+from __future__ import annotations
+
+import os
+import sqlite3
+import time
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.store.database import Database
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+_BUSY = 60.0  # seconds that a write waits for another one
+_NETWORK = frozenset({
+    "nfs", "nfs4", "cifs", "smb3", "smbfs", "afs", "ceph", "lustre", "gpfs", "9p", "vboxsf",
+    "fuse.sshfs", "fuse.glusterfs", "fuse.s3fs", "fuse.rclone", "fuse.gcsfuse",
+})  # fmt: skip
+
+
+class Sqlite(Database):
+    """The file at `location`. It is made at the first write, for its owner alone."""
+
+    NOW = "((julianday('now') - 2440587.5) * 86400.0)"
+    BYTES = "BLOB"
+    CLUSTERED = "WITHOUT ROWID"
+    HAS_SCHEMA = "SELECT 1 FROM sqlite_master WHERE name = 'pyplay_schema'"
+    ERRORS = (sqlite3.Error, OSError)
+
+    def exists(self) -> bool:
+        """Whether the file is there, or may be."""
+        try:
+            return Path(self.location).exists()
+        except OSError:
+            return True
+
+    def _connect(self) -> sqlite3.Connection:
+        path, mounts = Path(self.location).resolve(), Path("/proc/self/mounts")
+        if mounts.exists():
+            check_local(path, mounts.read_text(errors="replace"))
+        if not path.exists():
+            _create(path)
+        connection = sqlite3.connect(path, timeout=_BUSY, isolation_level=None, check_same_thread=False)
+        try:
+            connection.execute("PRAGMA page_size = 8192")  # a usual entry then needs no overflow page
+            connection.execute("PRAGMA secure_delete = FAST")  # a value may be declared secret later
+            _use_log(connection)
+        except sqlite3.Error:
+            connection.close()
+            raise
+        return connection
+
+    def _begin(self, *, durable: bool) -> Iterable[str]:
+        return f"PRAGMA synchronous = {'FULL' if durable else 'NORMAL'}", "BEGIN IMMEDIATE"
+
+
+def check_local(path: Path, mounts: str) -> None:
+    """Raise LedgerError if the mount table puts `path` on a network file system.
+
+    The write-ahead log needs shared memory. Source: https://sqlite.org/wal.html
+    """
+    types = {words[1].replace("\\040", " "): words[2] for words in map(str.split, mounts.splitlines())}
+    kind = next((types[str(place)] for place in (path, *path.parents) if str(place) in types), "")
+    if kind in _NETWORK:
+        message = f"the ledger {path} is on a network file system ({kind}), where SQLite's locks do not hold"
+        raise LedgerError.of("ledger-network", message, help="set `ledger_url` to a local file or to postgresql://…")
+
+
+def _create(path: Path) -> None:
+    if not path.parent.exists():
+        path.parent.mkdir(0o700, parents=True, exist_ok=True)
+        (path.parent / ".gitignore").write_text("*\n")
+    os.close(os.open(path, os.O_CREAT | os.O_WRONLY, 0o600))
+
+
+def _use_log(connection: sqlite3.Connection) -> None:
+    """Switch to the write-ahead log. SQLite does not wait by itself when two processes do that at once."""
+    deadline = time.monotonic() + _BUSY
+    while True:
+        try:
+            connection.execute("PRAGMA journal_mode = WAL")
+        except sqlite3.OperationalError as error:
+            if error.sqlite_errorcode != sqlite3.SQLITE_BUSY or time.monotonic() > deadline:
+                raise
+            time.sleep(0.01)
+        else:
+            return
