@@ -1,0 +1,102 @@
+"""Calling modules on hosts without a playbook, with the workers and connections of a run."""
+
+from __future__ import annotations
+
+import copy
+import json
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.names import INTERRUPTED
+from pyplay.cli.running.run import run_playbooks
+from pyplay.cli.running.session import Session
+from pyplay.diagnostics.model import AD_HOC
+from pyplay.engine.context import Observer
+from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.report.names import Choice
+from pyplay.startup.dataclass import dataclass
+from pyplay.workers.planning.visits import ANSWER, Visit, VisitMode, as_options
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.playbook.model import Task
+    from pyplay.workers.contract.messages import TaskResult
+    from pyplay.workers.processes.zygote import Zygote
+
+_GROUP = "visited_by_pyplay"
+_SELECTING = ("limit", "tags", "skip_tags", "start_at_task", "step", "check", "flush_cache", "target", "planning")
+
+
+@dataclass(frozen=True, slots=True)
+class Missed:
+    """Stands for the answer of a visit that raised. `reason` may hold text from the host."""
+
+    reason: str
+    unreachable: bool = False
+
+
+def visit_hosts(
+    session: Session,
+    visits: Mapping[str, Visit],
+    *,
+    words: Mapping[str, Mapping[str, Any]] | None = None,
+    on_answer: Callable[[str, Any], None] | None = None,
+    early: Zygote | None = None,
+) -> dict[str, Any]:
+    """Run the visit of each host in a worker, and return its answer or `Missed`. Answers must be picklable.
+
+    `words` are the connection variables of hosts that the inventory does not have. `on_answer` is called as each visit
+    ends. `--limit` is left to the caller. Raises AuthorError as a run does, and KeyboardInterrupt.
+    """
+    if not visits:
+        return {}
+    own = _quiet_session(session)
+    names = {_add(own, name, (words or {}).get(name, {})): name for name in visits}
+    task = {"name": "Visit", "ansible.builtin.ping": {}, "tags": "always", "timeout": 0, "debugger": "never"}
+    play = {
+        "hosts": [_GROUP, *(name for name in names if name in LOCALHOST_NAMES)],
+        "gather_facts": False,
+        "strategy": "linear",
+        "any_errors_fatal": False,
+        "tasks": [task],
+    }
+    basedir = session.directories[0] if session.words.playbooks and session.directories else session.directory
+    plays = own.loader.load_text(json.dumps([play]), AD_HOC, basedir=basedir)
+    collector = _Collector(names, on_answer)
+    mode = VisitMode({host: visits[name] for host, name in names.items()})
+    if run_playbooks(own, [("", plays)], early, mode=mode, observer=collector) == INTERRUPTED:
+        raise KeyboardInterrupt
+    return {name: collector.answers.get(name, Missed("the host gave no answer")) for name in visits}
+
+
+def _quiet_session(session: Session) -> Session:
+    """Return a session that reports only warnings, with a copy of the inventory."""
+    params = {**session.words.given, **dict.fromkeys(_SELECTING)}
+    own = Session(params, choose_reporters=lambda _: Choice("null"), earlier=session)
+    own.settings = own.settings.changed(send_ahead=False, retry_files_enabled=False)
+    own.inventory = copy.deepcopy(session.inventory)
+    own.inventory.add_group(_GROUP)
+    return own
+
+
+def _add(session: Session, name: str, words: Mapping[str, Any]) -> str:
+    """Put a host into the group that is visited, and return its name in the inventory."""
+    host = session.inventory.get_host(name) or session.inventory.add_host(name, variables=as_options(words))
+    if not host.implicit:
+        session.inventory.join(_GROUP, (host.name,))
+    return host.name
+
+
+class _Collector(Observer):
+    def __init__(self, names: Mapping[str, str], on_answer: Callable[[str, Any], None] | None) -> None:
+        self._names, self._on_answer = names, on_answer
+        self.answers: dict[str, Any] = {}
+
+    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Take the answer out of a result, so that no reporter sees it."""
+        del iterator, task
+        name, reason = self._names[result.host], str(result.result.get("msg")).removeprefix("Task failed: ")
+        self.answers[name] = result.result.pop(ANSWER, Missed(reason, result.unreachable))
+        if self._on_answer is not None:
+            self._on_answer(name, self.answers[name])

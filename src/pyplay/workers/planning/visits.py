@@ -1,0 +1,101 @@
+"""The mode in which workers call modules without a playbook: each host has one coroutine, its visit."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable, Mapping
+from functools import partial
+from typing import TYPE_CHECKING, Any, Protocol, TypeAlias
+
+from pyplay.source.shapes import is_list
+from pyplay.source.text import Computed
+from pyplay.startup.dataclass import replace
+from pyplay.workers.task.context import RemoteRequest
+from pyplay.workers.task.item_run import ItemRun
+from pyplay.workers.task.mode import RunMode
+from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
+
+if TYPE_CHECKING:
+    from pyplay.actions.base import Remote
+    from pyplay.playbook.model import Task
+    from pyplay.workers.contract.messages import TaskResult
+    from pyplay.workers.task.context import TaskContext
+
+ANSWER = "answer"
+"""The key of a result that holds what the visit returned."""
+
+
+class Connect(Protocol):
+    """The way to the host of a visit."""
+
+    def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
+        """Return a Remote. `route` holds variables such as `ansible_become`, which win over the inventory's."""
+        ...
+
+
+Visit: TypeAlias = Callable[[Connect], Awaitable[Any]]
+
+
+def as_options(words: Mapping[str, Any]) -> dict[str, Any]:
+    """Return recorded connection variables so that they count as options, and never as templates."""
+    return {name: _as_option(value) for name, value in words.items()}
+
+
+def _as_option(value: Any) -> Any:
+    if is_list(value):
+        return [_as_option(member) for member in value]
+    return Computed(value) if isinstance(value, str) else value
+
+
+class VisitMode(RunMode):
+    """Runs the visit of each host in place of the only task of a play."""
+
+    def __init__(self, visits: Mapping[str, Visit]) -> None:
+        self._visits = visits
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+        """Return the run of the visit of `host`."""
+        return _VisitTask(context, task, host, gate, self._visits[host])
+
+
+class _VisitTask(TaskRun):
+    def __init__(self, context: TaskContext, task: Task, host: str, gate: TaskGate, visit: Visit) -> None:
+        super().__init__(context, task, host, gate)
+        self._visit = visit
+        self._answer: dict[str, Any] = {}  # kept out of the item's result, which must be plain data
+
+    def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
+        del item_vars
+        return partial(_VisitItem, visit=self._keep_answer)
+
+    async def _keep_answer(self, connect: Connect) -> None:
+        self._answer[ANSWER] = await self._visit(connect)
+
+    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
+        finished = await super()._finish(result, label)
+        return replace(finished, result=finished.result | self._answer)
+
+
+class _VisitItem(ItemRun):
+    def __init__(self, *args: Any, visit: Visit, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self._visit = visit
+
+    async def _call(self) -> dict[str, Any]:
+        await self._visit(self._connect)
+        return {"changed": False, "failed": False}
+
+    def _connect(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
+        return self._context.remote(
+            RemoteRequest(
+                owner=self._host,
+                target=self._host,
+                task=self._task,
+                play=self._play,
+                templar=self.templar(),
+                overlay=as_options(route),
+                check_mode=check_mode,
+                diff=False,
+                private=True,  # recorded arguments may be secret, and must not reach the host's syslog
+                gate=self._gate,
+            )
+        )
