@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any, NamedTuple
 
@@ -47,6 +48,7 @@ class Resource:
         reads: The real paths whose state decides the change. A trailing `/` stands for the whole tree.
         writes: The real paths that the change alters, written the same way.
         opaque: Whether the change has further effects that nobody can list, as a package's scripts have.
+        kept: What it takes to undo the change (`resources.kept`). It is secret, and never compared with a plan.
     """
 
     id: ResourceId
@@ -61,6 +63,7 @@ class Resource:
     reads: tuple[str, ...] = ()
     writes: tuple[str, ...] = ()
     opaque: bool = False
+    kept: Mapping[str, Any] = field(default_factory=dict[str, Any])
 
     @property
     def changes(self) -> bool:
