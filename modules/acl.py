@@ -38,7 +38,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["path", "etype", "entity"],
+    "resource": {"kind": "acl", "identity": ["path", "default", "etype", "entity"], "survey": "acl.Entry"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"acl": "The entries of the list.", "msg": "What was done."},

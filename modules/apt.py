@@ -79,7 +79,7 @@ OPTIONS = {
     "mutually_exclusive": [["deb", "name"]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name", "deb"],
+    "resource": {"kind": "package", "identity": ["name", "deb"], "survey": "deb.Packages"},
     "absent_undoes": True,
     "platforms": "debian",
     "finish": True,

@@ -20,7 +20,7 @@ OPTIONS = {
     "mutually_exclusive": [["data", "file", "keyserver", "url"]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["id", "keyring"],
+    "resource": {"kind": "apt_key", "identity": ["id", "keyring"], "survey": "repository.AptKey"},
     "absent_undoes": True,
     "platforms": "debian",
     "returns": {

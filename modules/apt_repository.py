@@ -32,7 +32,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": True,
-    "identity": ["repo"],
+    "resource": {"kind": "apt_repository", "identity": ["repo"], "survey": "repository.AptSource"},
     "absent_undoes": True,
     "platforms": "debian",
     "returns": {

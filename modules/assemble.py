@@ -20,7 +20,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["dest"],
+    "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Assemble"},
     "absent_undoes": False,
     "platforms": "posix",
     "shared": ["validate"],

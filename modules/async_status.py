@@ -13,7 +13,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["jid"],
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

@@ -20,7 +20,7 @@ OPTIONS = {
     "required_if": [["state", "present", ["count", "units"]]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["command", "script_file"],
+    "resource": {"kind": "at_job", "identity": ["command", "script_file"], "survey": "schedule.At"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {

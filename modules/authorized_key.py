@@ -21,7 +21,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": True,
-    "identity": ["user", "path", "key"],
+    "resource": {"kind": "authorized_key", "identity": ["user", "path", "key"], "survey": "ssh.AuthorizedKeys"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"keyfile": "The file.", "key": "The keys.", "exclusive": "As the option."},

@@ -32,7 +32,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["path", "marker", "marker_begin", "marker_end"],
+    "resource": {"kind": "part", "identity": ["path", "marker"], "survey": "part.Block"},
     "absent_undoes": True,
     "platforms": "posix",
     "shared": ["validate"],

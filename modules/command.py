@@ -24,7 +24,7 @@ OPTIONS = {
     "free_form": True,
     "check_mode": "partial",
     "diff": False,
-    "identity": ["_raw_params", "cmd", "argv"],
+    "resource": {"kind": "path", "identity": ["creates", "removes"], "survey": "reading.Conditions"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

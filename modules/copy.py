@@ -44,7 +44,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["dest"],
+    "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Copy"},
     "absent_undoes": False,
     "platforms": "posix",
     "shared": ["validate"],

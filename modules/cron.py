@@ -32,7 +32,7 @@ OPTIONS = {
     "required_if": [["state", "present", ["job"]]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name", "user", "cron_file", "env"],
+    "resource": {"kind": "cron", "identity": ["name", "user", "cron_file", "env"], "survey": "schedule.Cron"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"jobs": "Names of the entries.", "envs": "Names of the variables.", "backup_file": "The copy."},

@@ -45,7 +45,7 @@ OPTIONS = {
     "mutually_exclusive": [["include", "exclude"]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name"],
+    "resource": {"kind": "path", "identity": ["name"], "survey": "repository.Deb822"},
     "absent_undoes": True,
     "platforms": "debian",
     "returns": {"repo": "The source as written.", "dest": "Its file.", "key_filename": "The file of its key."},

@@ -28,7 +28,7 @@ OPTIONS = {
     "required_together": [["question", "vtype", "value"]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name", "question"],
+    "resource": {"kind": "debconf", "identity": ["name", "question"], "survey": "setting.Debconf"},
     "absent_undoes": False,
     "platforms": "debian",
     "returns": {

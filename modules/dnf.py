@@ -62,7 +62,7 @@ OPTIONS = {
     "mutually_exclusive": [["name", "list"], ["autoremove", "list"], ["best", "nobest"]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name"],
+    "resource": {"kind": "package", "identity": ["name"], "survey": "rpm.Packages"},
     "absent_undoes": True,
     "platforms": "redhat",
     "finish": True,

@@ -12,7 +12,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": True,
-    "identity": ["name"],
+    "resource": {"kind": "selection", "identity": ["name"], "survey": "deb.Selection"},
     "absent_undoes": False,
     "platforms": "debian",
     "returns": {"before": "The selection before.", "after": "The selection now."},

@@ -29,7 +29,6 @@ OPTIONS = {
     },
     "check_mode": "none",
     "diff": False,
-    "identity": [],
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

@@ -24,7 +24,6 @@ OPTIONS = {
     },
     "check_mode": "none",
     "diff": False,
-    "identity": ["src", "dest"],
     "absent_undoes": False,
     "platforms": "posix",
     "shared": [],

@@ -35,7 +35,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["path"],
+    "resource": {"kind": "path", "identity": ["path"], "survey": "path.File"},
     "absent_undoes": True,
     "platforms": "posix",
     "shared": [],

@@ -77,7 +77,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": [],
+    "resource": {"kind": "path", "identity": ["paths"], "survey": "reading.Trees"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

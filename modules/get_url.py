@@ -48,7 +48,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "partial",
     "diff": False,
-    "identity": ["dest"],
+    "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Download"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

@@ -50,7 +50,7 @@ OPTIONS = {
     "required_if": [["clone", True, ["dest"]]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["dest"],
+    "resource": {"kind": "checkout", "identity": ["dest"], "survey": "checkout.Git"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

@@ -17,7 +17,7 @@ OPTIONS = {
     "required_if": [["non_unique", True, ["gid"]]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["name"],
+    "resource": {"kind": "group", "identity": ["name"], "survey": "account.Group"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"gid": "The group's number.", "name": "Its name.", "state": "The state.", "system": "As the option."},

@@ -32,7 +32,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": True,
-    "identity": ["name"],
+    "resource": {"kind": "hostname", "identity": [], "survey": "setting.Hostname"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {"name": "The name.", "ansible_facts": "The facts that it changes."},

@@ -109,7 +109,7 @@ OPTIONS = {
     ],
     "check_mode": "full",
     "diff": False,
-    "identity": ["table", "chain", "ip_version"],
+    "resource": {"kind": "iptables", "identity": ["ip_version", "table", "chain"], "survey": "firewall.Rules"},
     "absent_undoes": True,
     "platforms": "linux",
     "returns": {

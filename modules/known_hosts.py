@@ -24,7 +24,7 @@ OPTIONS = {
     "required_if": [["state", "present", ["key"]]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name", "path"],
+    "resource": {"kind": "known_host", "identity": ["path", "name", "key"], "survey": "ssh.KnownHost"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"name": "The server.", "key": "The key.", "path": "The file."},

@@ -38,7 +38,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["path", "regexp", "search_string", "line"],
+    "resource": {"kind": "part", "identity": ["path", "regexp", "search_string", "line"], "survey": "part.Line"},
     "absent_undoes": True,
     "platforms": "posix",
     "shared": ["validate"],

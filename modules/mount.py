@@ -39,7 +39,7 @@ OPTIONS = {
     ],
     "check_mode": "full",
     "diff": True,
-    "identity": ["path", "fstab"],
+    "resource": {"kind": "mount", "identity": ["path", "fstab"], "survey": "mount.Mount"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"name": "The mount point.", "backup_file": "The kept file.", "fstab": "The file with the line."},

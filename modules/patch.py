@@ -22,7 +22,7 @@ OPTIONS = {
     "required_one_of": [["dest", "basedir"]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["src", "dest", "basedir"],
+    "resource": {"kind": "patch", "identity": ["dest", "basedir", "src"], "survey": "tree.Patch"},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {"changed": "Whether files were changed."},

@@ -10,7 +10,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": [],
     "absent_undoes": False,
     "platforms": "posix",
     "shared": [],

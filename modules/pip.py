@@ -39,7 +39,7 @@ OPTIONS = {
     "mutually_exclusive": [["name", "requirements"], ["executable", "virtualenv"]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["name", "requirements", "virtualenv"],
+    "resource": {"kind": "python_package", "identity": ["name", "virtualenv"], "survey": "pip.Packages"},
     "absent_undoes": True,
     "platforms": "posix",
     "finish": True,

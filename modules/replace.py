@@ -18,7 +18,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["path", "regexp"],
+    "resource": {"kind": "part", "identity": ["path", "regexp"], "survey": "part.Replace"},
     "absent_undoes": False,
     "platforms": "posix",
     "shared": ["validate"],

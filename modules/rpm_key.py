@@ -14,7 +14,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["key"],
+    "resource": {"kind": "rpm_key", "identity": ["key"], "survey": "repository.RpmKey"},
     "absent_undoes": True,
     "platforms": "redhat",
     "returns": {"changed": "Whether rpm's keys changed."},

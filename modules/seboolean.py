@@ -13,7 +13,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["name"],
+    "resource": {"kind": "seboolean", "identity": ["name"], "survey": "setting.Boolean"},
     "absent_undoes": False,
     "platforms": "linux",
     "returns": {"name": "The boolean.", "state": "Its value.", "persistent": "As the option."},

@@ -29,7 +29,7 @@ OPTIONS = {
     "required_if": [["state", "enforcing", ["policy"]], ["state", "permissive", ["policy"]]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["configfile"],
+    "resource": {"kind": "selinux", "identity": ["configfile"], "survey": "setting.Selinux"},
     "absent_undoes": False,
     "platforms": "linux",
     "returns": {

@@ -23,7 +23,7 @@ OPTIONS = {
     "required_one_of": [["state", "enabled"]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["name"],
+    "resource": {"kind": "service", "identity": ["name"], "survey": "service.Service"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {"name": "The service.", "state": "The state.", "enabled": "Whether it starts at boot."},

@@ -9,7 +9,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["src"],
+    "resource": {"kind": "path", "identity": ["src"], "survey": "reading.File"},
     "absent_undoes": False,
     "platforms": "posix",
     "shared": [],

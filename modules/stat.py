@@ -33,7 +33,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["path"],
+    "resource": {"kind": "path", "identity": ["path"], "survey": "reading.File"},
     "absent_undoes": False,
     "platforms": "posix",
     "shared": [],

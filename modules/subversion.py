@@ -26,7 +26,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "identity": ["dest"],
+    "resource": {"kind": "checkout", "identity": ["dest"], "survey": "checkout.Subversion"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {"before": "Revision and URL before.", "after": "Revision and URL now, or the newest one."},

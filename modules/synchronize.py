@@ -39,7 +39,7 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": True,
-    "identity": ["dest"],
+    "resource": {"kind": "tree", "identity": ["dest", "src"], "survey": "tree.Synchronize"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

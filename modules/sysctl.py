@@ -23,7 +23,7 @@ OPTIONS = {
     "required_if": [["state", "present", ["value"]]],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name", "sysctl_file"],
+    "resource": {"kind": "sysctl", "identity": ["sysctl_file", "name"], "survey": "sysctl.Parameter"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {"changed": "Whether the file or the kernel was changed."},

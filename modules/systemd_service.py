@@ -40,7 +40,7 @@ OPTIONS = {
     "required_by": {"state": ["name"], "enabled": ["name"], "masked": ["name"]},
     "check_mode": "full",
     "diff": False,
-    "identity": ["name", "scope"],
+    "resource": {"kind": "service", "identity": ["name", "scope"], "survey": "service.Service"},
     "absent_undoes": False,
     "platforms": "systemd",
     "returns": {"status": "The unit's properties, as systemctl show prints them."},

@@ -22,7 +22,7 @@ OPTIONS = {
     "required_one_of": [["state", "enabled"]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["name"],
+    "resource": {"kind": "service", "identity": ["name"], "survey": "service.Script"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {"name": "The service.", "status": "Whether it was enabled and running, and is."},

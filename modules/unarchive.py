@@ -44,7 +44,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "partial",
     "diff": False,
-    "identity": ["dest"],
+    "resource": {"kind": "archive", "identity": ["dest", "src"], "survey": "tree.Archive"},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

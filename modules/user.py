@@ -63,7 +63,7 @@ OPTIONS = {
     "required_if": [["append", True, ["groups"]]],
     "check_mode": "full",
     "diff": False,
-    "identity": ["name"],
+    "resource": {"kind": "user", "identity": ["name"], "survey": "account.User"},
     "absent_undoes": True,
     "platforms": "linux, freebsd",
     "returns": {

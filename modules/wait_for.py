@@ -37,7 +37,6 @@ OPTIONS = {
     "mutually_exclusive": [["port", "path"]],
     "check_mode": "none",
     "diff": False,
-    "identity": ["host", "port", "path"],
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {

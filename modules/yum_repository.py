@@ -86,7 +86,11 @@ OPTIONS = {
     ],
     "check_mode": "full",
     "diff": True,
-    "identity": ["name", "file", "reposdir"],
+    "resource": {
+        "kind": "yum_repository",
+        "identity": ["reposdir", "file", "name"],
+        "survey": "repository.YumRepository",
+    },
     "absent_undoes": True,
     "platforms": "redhat",
     "returns": {"repo": "The repository's id.", "state": "The state asked for."},

@@ -33,7 +33,7 @@ def _line(name: str) -> str:
     summary = table.get("doc") or (ast.get_docstring(ast.parse(_file(name).read_text())) or "").partition("\n")[0]
     summary = summary.removeprefix(f"{name}: ").replace("|", "\\|")
     shown = name if name in BUILTIN else f"ansible.posix.{name}"
-    identity = [option for option in table.get("identity", ()) if not option.startswith("_")]
+    identity = table.get("resource", {}).get("identity", ())
     cells = (
         f"`{shown}`" + ("¹" if name in ACTIONS or name in STATEMENTS else ""),
         summary[:1].upper() + summary[1:],

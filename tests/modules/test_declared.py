@@ -19,7 +19,7 @@ MODULES = sorted(path for path in (ROOT / "modules").glob("*.py"))
 HOST_CODE = [*MODULES, *sorted((ROOT / "src/pyplay/remote").rglob("*.py"))]
 KEYS = {
     "options", "mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by", "file_options",
-    "check_mode", "diff", "identity", "absent_undoes", "platforms", "needs_site", "returns", "free_form", "finish",
+    "check_mode", "diff", "resource", "absent_undoes", "platforms", "needs_site", "returns", "free_form", "finish",
     "shared",
 }  # fmt: skip
 STRICT = ("-W", "error", "-I")  # what a Python of tomorrow refuses, its warnings name today
@@ -47,7 +47,7 @@ def test_options_are_literal_data_that_hold_together(path: Path) -> None:
     assert set(spec) <= KEYS
     assert spec["check_mode"] in ("full", "partial", "none")
     options = options_of(spec)
-    assert set(spec["identity"]) <= set(options)
+    assert set(spec.get("resource", {}).get("identity", ())) <= set(options)
     names = [name for option in options.values() for name in option.get("aliases", ())] + list(options)
     assert len(names) == len(set(names)), "a name means two options"
     for name, option in walk(options):

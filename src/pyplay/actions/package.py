@@ -26,7 +26,7 @@ OPTIONS = {
     "others": "taken",  # options of that module
     "check_mode": "full",
     "diff": True,
-    "identity": ["name"],
+    "resource": {"kind": "package", "identity": ["name"]},
     "absent_undoes": True,
     "platforms": "posix",
     "returns": {},

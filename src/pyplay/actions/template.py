@@ -47,7 +47,7 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "full",
     "diff": True,
-    "identity": ["dest"],
+    "resource": {"kind": "path", "identity": ["dest"]},
     "absent_undoes": False,
     "platforms": "posix",
     "returns": {"dest": "The file that was written.", "checksum": "SHA-1 of the text.", "src": "The template."},

@@ -11,6 +11,11 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+FILE_CONTENT = "file_content"
+"""The attribute in which a part of a file has the digest of the whole file. That file is the first of its `writes`."""
+DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
+"""The attributes that are SHA-1 digests. They are never shown: a digest lets a short secret be guessed."""
+
 
 class Change(StrEnum):
     """What happens to a resource."""
@@ -43,11 +48,14 @@ class Resource:
         after: Its attributes after the call as far as they are known, None if it does not exist then.
         unknown: The attributes that are known only after apply.
         moving: The attributes whose wanted value changes with time: the version of `latest`, the head of a branch.
+        derived: The attributes of a predicted change that follow from the host's state, not from the arguments alone.
         needs: What must exist for it: the directory above it, its owner, the file that it is a part of.
         missing: Those of `needs` that did not exist when it was probed.
         reads: The real paths whose state decides the change. A trailing `/` stands for the whole tree.
         writes: The real paths that the change alters, written the same way.
         opaque: Whether the change has further effects that nobody can list, as a package's scripts have.
+        implied: Whether it only comes along, as a parent directory or a dependency does. It is reported when it
+            changes, and not by later calls.
         kept: What it takes to undo the change (`resources.kept`). It is secret, and never compared with a plan.
     """
 
@@ -58,11 +66,13 @@ class Resource:
     after: Mapping[str, Any] | None = None
     unknown: tuple[str, ...] = ()
     moving: tuple[str, ...] = ()
+    derived: tuple[str, ...] = ()
     needs: tuple[ResourceId, ...] = ()
     missing: tuple[ResourceId, ...] = ()
     reads: tuple[str, ...] = ()
     writes: tuple[str, ...] = ()
     opaque: bool = False
+    implied: bool = False
     kept: Mapping[str, Any] = field(default_factory=dict[str, Any])
 
     @property
