@@ -51,6 +51,11 @@ def about_as(program: Program) -> str:
     )
 
 
+def own_version() -> str:
+    """Return the version of pyplay."""
+    return _version("pyplay")
+
+
 def _version(distribution: str) -> str:
     from importlib.metadata import PackageNotFoundError, version  # noqa: PLC0415  # 12 ms, for this alone
 

@@ -33,6 +33,7 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
     ("module", None, False),
     ("plan", None, True),
     ("playbook", "ansible-playbook", True),
+    ("show", None, False),
     ("vault", "ansible-vault", False),
 )
 

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-import sys
 from typing import Any
 
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.commands.plan import OF_A_RUN, check_options, load
+from pyplay.cli.commands.plan import OF_A_RUN, check_options
 from pyplay.diagnostics.errors import OptionsError
 
 OWN = (
@@ -20,27 +19,27 @@ OWN = (
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
 @o.shared(OWN, *OF_A_RUN)
-@click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
+@click.argument("playbooks", nargs=-1, required=True, metavar="PLAN | PLAYBOOK...")
 def command(**params: Any) -> int:
-    """Make a plan, show it, ask, and do exactly what it shows."""
-    from pyplay.cli.planning import applying, making  # noqa: PLC0415  # --help needs none of it
-    from pyplay.cli.running.session import Session  # noqa: PLC0415
-    from pyplay.workers.planning.apply_mode import ApplyOptions  # noqa: PLC0415
+    """Do exactly what a saved plan shows; or plan playbooks, ask, and do that.
+
+    A saved plan is applied without asking. It takes only the options of applying, connections, passwords, forks and
+    output.
+    """
+    from pyplay.cli.planning import flow, making  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.planning.file_options import options_beside_file  # noqa: PLC0415
+    from pyplay.plan.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
-    if not params["auto_approve"] and not sys.stdin.isatty():
-        mend = "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
-        raise OptionsError.of("no-approval", "there is no terminal to ask for approval", help=mend)
-    planning = making.planning_session(params)
-    with planning.screen.keeping_faults():
-        plan = making.make_plan(planning, load(planning), o.running_program().zygote)
-        making.show(making.describe(planning, plan), planning.screen.output)
-    if plan.has_work and not params["auto_approve"]:
-        answer = planning.screen.terminal.ask("Apply this plan? Only 'yes' does: ", echo=True)
-        if (answer or "").strip() != "yes":
-            planning.screen.say("Nothing was applied.\n")
-            return 1
-    session = Session(params, earlier=planning)
-    with session.screen.keeping_faults():
-        options = ApplyOptions(strict=params["strict"], allow_newer=params["allow_newer"])
-        return applying.apply_plan(session, load(session), plan, options)
+    paths, early = params["playbooks"], o.running_program().zygote
+    if any(map(is_plan_file, paths)):
+        if len(paths) > 1:
+            raise OptionsError.of("plan-option", "a saved plan is applied alone; name no other plan or playbook")
+        options = options_beside_file(click.get_current_context(), OWN)
+        return flow.carry_out(flow.restore(paths[0]), options, early=early)
+    flow.check_can_ask(params)
+    proposal, planning = flow.propose(params, early)
+    making.show(proposal.document, planning.screen.output)
+    if proposal.plan.has_work and not flow.is_approved(planning):
+        return 1
+    return flow.carry_out(proposal, params, earlier=planning)

@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
+import shlex
 from typing import TYPE_CHECKING, Any
 
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.commands.playbook import PLAYBOOK, TAGS, load_together
+from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.cli.running.session import Session
-    from pyplay.engine.run import Loaded
 
 OF_A_RUN = (o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 OWN = (
+    o.option("-o", "--out", metavar="FILE", help="Save the plan, for `pyplay show` and `pyplay apply`."),
     o.option("--json", "as_json", is_flag=True, help="Show the plan as JSON."),
     o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do."),
 )
@@ -32,16 +32,20 @@ _REFUSED = {
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def command(**params: Any) -> int:
     """Show what a run would change, and change nothing."""
-    from pyplay.cli.planning import making  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.planning import flow, making  # noqa: PLC0415  # --help needs none of it
 
     check_options(params)
-    session = making.planning_session(params)
-    with session.screen.keeping_faults():
-        plan = making.make_plan(session, load(session), o.running_program().zygote)
-        making.show(making.describe(session, plan), session.screen.output, as_json=params["as_json"])
-    if not plan.is_complete:
+    if params["out"] is not None:
+        flow.check_can_save(params["out"])
+    proposal, session = flow.propose(params, o.running_program().zygote)
+    if params["out"]:
+        flow.save(proposal, params["out"])
+    making.show(proposal.document, session.screen.output, as_json=params["as_json"])
+    if params["out"]:
+        session.screen.add(f"Saved. To do exactly this: pyplay apply {shlex.quote(params['out'])}\n")
+    if not proposal.plan.is_complete:
         return 1
-    return 2 if params["detailed_exitcode"] and plan.has_work else 0
+    return 2 if params["detailed_exitcode"] and proposal.plan.has_work else 0
 
 
 def check_options(params: Mapping[str, Any]) -> None:
@@ -49,11 +53,3 @@ def check_options(params: Mapping[str, Any]) -> None:
     for name, mend in _REFUSED.items():
         if params[name]:
             raise OptionsError.of("plan-option", f"--{name} does not go with a plan", help=mend)
-
-
-def load(session: Session) -> list[Loaded]:
-    """Return the session's playbooks. Raises AuthorError with all that can be found before a host is touched."""
-    playbooks = load_together(session, run=True)
-    session.check_hosts()
-    session.check_limit()
-    return list(playbooks)

@@ -1,0 +1,92 @@
+"""From a command line to a changed host: `propose`, `save` and `restore`, `is_approved`, `carry_out`.
+
+`params` are a command's options by name; those that are missing count as not given.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import sys
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.about import own_version
+from pyplay.cli.commands.playbook import load_together
+from pyplay.cli.planning import applying, making
+from pyplay.cli.running.session import Session
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.plan.archive import check_destination
+from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
+from pyplay.source.sealing import ensure_key, find_key
+from pyplay.workers.planning.apply_mode import ApplyOptions
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.engine.run import Loaded
+    from pyplay.workers.processes.zygote import Zygote
+
+
+def propose(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[Proposal, Session]:
+    """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError."""
+    session = making.planning_session(params)
+    with session.screen.keeping_faults():
+        plan = making.make_plan(session, load(session), early)
+        document = making.describe(session, plan)
+    return Proposal(plan=plan, document=document, options=dict(params), directory=os.getcwd()), session  # noqa: PTH109
+
+
+def check_can_save(path: str) -> None:
+    """Raise AuthorError if saving at `path` would fail after all hosts were probed."""
+    check_destination(path)
+    ensure_key(os.environ)
+
+
+def save(proposal: Proposal, path: str) -> None:
+    """Write a plan file under the user's key. Raises AuthorError."""
+    write_proposal(path, proposal, ensure_key(os.environ), own_version())
+
+
+def restore(path: str) -> Proposal:
+    """Return the proposal in a plan file. Raises AuthorError unless the file is verified."""
+    return read_proposal(path, find_key(os.environ), own_version())
+
+
+def check_can_ask(params: Mapping[str, Any]) -> None:
+    """Raise OptionsError if approval is needed and nobody can give it."""
+    if not params.get("auto_approve") and not sys.stdin.isatty():
+        mend = "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
+        raise OptionsError.of("no-approval", "there is no terminal to ask for approval", help=mend)
+
+
+def is_approved(session: Session) -> bool:
+    """Whether the user says yes to the plan that was shown, or said so beforehand."""
+    if session.words.auto_approve:
+        return True
+    answer = session.screen.terminal.ask("Apply this plan? Only 'yes' does: ", echo=True)
+    if (answer or "").strip() == "yes":
+        return True
+    session.screen.say("Nothing was applied.\n")
+    return False
+
+
+def carry_out(
+    proposal: Proposal, params: Mapping[str, Any], *, earlier: Session | None = None, early: Zygote | None = None
+) -> int:
+    """Apply `proposal` and return the exit code. `params` replace the options of the plan. Raises AuthorError.
+
+    `earlier` is the session that made the proposal, if this command did.
+    """
+    with contextlib.chdir(proposal.directory):
+        session = Session({**proposal.options, **params}, earlier=earlier)
+        with session.screen.keeping_faults():
+            options = ApplyOptions(strict=bool(session.words.strict), allow_newer=bool(session.words.allow_newer))
+            return applying.apply_plan(session, load(session), proposal.plan, options, early)
+
+
+def load(session: Session) -> list[Loaded]:
+    """Return the session's playbooks. Raises AuthorError with all that can be found before a host is touched."""
+    playbooks = load_together(session, run=True)
+    session.check_hosts()
+    session.check_limit()
+    return list(playbooks)

@@ -1,0 +1,138 @@
+"""The container of a plan file: a zip with a signed manifest and encrypted entries. See `docs/plan-format.md`."""
+
+from __future__ import annotations
+
+import hashlib
+import hmac
+import json
+import os
+import tempfile
+import zipfile
+import zlib
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.source.paths import is_file
+from pyplay.source.sealing import KEY_FILE_VARIABLE, KEY_VARIABLE, BrokenSealError, Key
+from pyplay.source.shapes import is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+FORMAT, FORMAT_VERSION = "pyplay-plan", 1
+MANIFEST, SIGNATURE = "manifest.json", "signature"
+
+_PURPOSE = "plan file"
+_ZIP = b"PK\x03\x04"
+_MAX_MANIFEST, _MAX_ENTRY = 1 << 16, 1 << 30  # bytes
+_ZIP_ERRORS = (zipfile.BadZipFile, ValueError, KeyError, EOFError, RuntimeError, OSError, OverflowError, zlib.error)
+
+
+def is_plan_file(path: str) -> bool:
+    """Whether the file at `path` begins as a plan file does; no playbook can. Nothing is read from a pipe."""
+    if not is_file(path) or not os.access(path, os.R_OK):
+        return False
+    with Path(path).open("rb") as file:
+        return file.read(len(_ZIP)) == _ZIP
+
+
+def check_destination(path: str) -> None:
+    """Raise AuthorError if a plan cannot be saved at `path`, or would replace something that is not a plan."""
+    target = Path(path)
+    if os.path.lexists(target) and not is_plan_file(path) and not (is_file(path) and not target.stat().st_size):
+        raise refusal(path, "exists and is not a plan file", "remove it, or choose another name")
+    if not os.access(target.parent, os.W_OK | os.X_OK):
+        raise refusal(path, "cannot be written", "choose a directory that exists and is writable")
+
+
+def write_archive(path: str, key: Key, about: Mapping[str, str], entries: Mapping[str, bytes]) -> None:
+    """Write the file whole or not at all, for its owner alone; `about` goes into the manifest. Raises AuthorError."""
+    if any(len(data) > _MAX_ENTRY for data in entries.values()):
+        raise refusal(path, "would be too large", "plan fewer hosts at a time, with --limit")
+    own = key.derive(_PURPOSE)
+    sealed = {name: own.seal(zlib.compress(data, 1), name) for name, data in entries.items()}
+    digests = {name: hashlib.sha256(data).hexdigest() for name, data in sealed.items()}
+    fields = {"format": FORMAT, "format_version": FORMAT_VERSION, **about, "key": key.fingerprint, "entries": digests}
+    manifest = json.dumps(fields, indent=2).encode() + b"\n"
+    try:
+        _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: own.digest(manifest).encode(), **sealed})
+    except OSError as error:
+        raise refusal(path, f"cannot be written: {error.strerror}", "choose another place") from error
+
+
+def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
+    descriptor, beside = tempfile.mkstemp(dir=target.parent, prefix=".pyplay-")
+    try:
+        with os.fdopen(descriptor, "wb") as file, zipfile.ZipFile(file, "w") as archive:
+            for name, data in entries.items():
+                archive.writestr(name, data)
+        Path(beside).replace(target)
+    finally:
+        Path(beside).unlink(missing_ok=True)
+
+
+def read_archive(path: str, key: Key | None, version: str, names: Sequence[str]) -> list[bytes]:
+    """Verify the whole file, which this `version` of pyplay must have made, and return the entries `names`.
+
+    Raises AuthorError.
+    """
+    if not is_plan_file(path):
+        problem = "is not a plan file" if os.access(path, os.R_OK) else "does not exist or cannot be read"
+        raise refusal(path, problem, "save a plan with `pyplay plan -o FILE PLAYBOOK`")
+    try:
+        with zipfile.ZipFile(path) as archive:
+            manifest = _entry(archive, MANIFEST, _MAX_MANIFEST)
+            fields = json.loads(manifest)
+            own = _key_for(path, fields, key, version)
+            if not hmac.compare_digest(own.digest(manifest).encode(), _entry(archive, SIGNATURE, _MAX_MANIFEST)):
+                raise BrokenSealError  # noqa: TRY301  # one message for every broken seal
+            sealed = _listed_entries(archive, fields["entries"])
+        return [_inflated(own.unseal(sealed[name], name)) for name in names]
+    except BrokenSealError as error:
+        raise refusal(path, "was altered after it was saved") from error
+    except _ZIP_ERRORS as error:
+        raise refusal(path, "is damaged or incomplete", "copy it again, or make a new plan") from error
+
+
+def _key_for(path: str, fields: Any, key: Key | None, version: str) -> Key:
+    """Return the key that verifies a file with this manifest, which is not yet trusted. Raises AuthorError."""
+    if not is_map(fields) or fields.get("format") != FORMAT:
+        raise refusal(path, "is not a plan file")
+    maker, layout = fields.get("pyplay_version"), fields.get("format_version")
+    if (maker, layout) != (version, FORMAT_VERSION):
+        raise refusal(path, f"was made by pyplay {maker!a:.40} in format {layout!a:.10}, and this is pyplay {version}")
+    if key is None or fields.get("key") != key.fingerprint:
+        problem = "needs a key, and there is none" if key is None else "was made with another key"
+        raise refusal(path, problem, f"give the key that made it in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")
+    return key.derive(_PURPOSE)
+
+
+def _listed_entries(archive: zipfile.ZipFile, digests: Mapping[str, str]) -> dict[str, bytes]:
+    """Return the entries. Raises BrokenSealError unless they are exactly those of `digests`."""
+    if sorted(archive.namelist()) != sorted([MANIFEST, SIGNATURE, *digests]):
+        raise BrokenSealError
+    entries = {name: _entry(archive, name, _MAX_ENTRY) for name in digests}
+    if any(hashlib.sha256(data).hexdigest() != digests[name] for name, data in entries.items()):
+        raise BrokenSealError
+    return entries
+
+
+def _entry(archive: zipfile.ZipFile, name: str, limit: int) -> bytes:
+    info = archive.getinfo(name)
+    if info.compress_type != zipfile.ZIP_STORED or max(info.file_size, info.compress_size) > limit:
+        raise ValueError(name)
+    return archive.read(info)
+
+
+def _inflated(data: bytes) -> bytes:
+    stream = zlib.decompressobj()
+    plain = stream.decompress(data, _MAX_ENTRY + 1)
+    if not stream.eof:
+        raise EOFError
+    return plain
+
+
+def refusal(path: str, problem: str, mend: str = "make a new plan") -> AuthorError:
+    """Return the one line with which a plan file is refused."""
+    return AuthorError.of("plan-file", f"{path} {problem}; {mend}")

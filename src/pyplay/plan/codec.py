@@ -1,0 +1,172 @@
+"""Values as tagged JSON, one row per line. `docs/plan-format.md` lists the tags.
+
+Any dataclass, named tuple or enumeration of pyplay is written by its fields, so a new field needs no change here.
+Equal frozen dataclasses are written once, as a row that later rows refer to; the last row is the value itself.
+Decoding restores trust marks, so only verified text may be decoded.
+"""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import datetime as dt
+import importlib
+import json
+from collections.abc import Callable, Mapping
+from enum import Enum
+from functools import cache
+from typing import Any, NamedTuple
+
+from pyplay.plan.values import Pending
+from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
+from pyplay.source.vault import Secret, SecretFloat, SecretInt, VaultSecrets, VaultText
+from pyplay.templating.sealed import Opened
+from pyplay.templating.secrets import Word
+
+_TAG, _ROW = "$", "@"
+_SCALARS = frozenset({str, int, float, bool, type(None)})
+_dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
+_text = str.__str__
+
+
+class _Form(NamedTuple):
+    """How a type is written: `parts` takes a value apart, and `make` is called with those parts."""
+
+    tag: str
+    parts: Callable[[Any], list[Any]]
+    make: Callable[..., Any]
+
+
+def _pairs(mapping: Any) -> list[Any]:
+    return [list(pair) for pair in mapping.items()]
+
+
+def _secret(text: str, origin: Any, literal: Any) -> Secret:
+    return Secret(text, origin, literal=literal)
+
+
+_FORMS: Mapping[type, _Form] = {
+    Pending: _Form("unknown", lambda value: [value.reason, value.text], Pending),
+    tuple: _Form("tuple", lambda value: [list(value)], tuple),
+    set: _Form("set", lambda value: [list(value)], set),
+    frozenset: _Form("frozenset", lambda value: [list(value)], frozenset),
+    dict: _Form("map", lambda value: [_pairs(value)], dict),
+    bytes: _Form("bytes", lambda value: [base64.b64encode(value).decode()], base64.b64decode),
+    dt.datetime: _Form("datetime", lambda value: [value.isoformat()], dt.datetime.fromisoformat),
+    dt.date: _Form("date", lambda value: [value.isoformat()], dt.date.fromisoformat),
+    dt.time: _Form("time", lambda value: [value.isoformat()], dt.time.fromisoformat),
+    Trusted: _Form("trusted", lambda value: [_text(value), value.origin], Trusted),
+    Computed: _Form("computed", lambda value: [_text(value), value.origin], Computed),
+    TemplateKey: _Form("template-key", lambda value: [_text(value), value.origin], TemplateKey),
+    SourceMap: _Form("source-map", lambda value: [_pairs(value), value.origin, value.key_origins], SourceMap),
+    SourceList: _Form("source-list", lambda value: [list(value), value.origin], SourceList),
+    Secret: _Form("secret", lambda value: [_text(value), value.origin, value.literal], _secret),
+    SecretInt: _Form("secret-int", lambda value: [int(value)], SecretInt),
+    SecretFloat: _Form("secret-float", lambda value: [float(value)], SecretFloat),
+    Word: _Form("secret-word", lambda value: [_text(value)], Word),
+    VaultText: _Form("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords
+    Opened: _Form("opened", lambda value: [_text(value), value.sealed], Opened),
+}
+_MAKERS = {form.tag: form.make for form in _FORMS.values()}
+
+
+def encode(value: Any, *, share_maps: bool = False) -> str:
+    """Return `value` as text; with `share_maps`, equal mappings are written once, too.
+
+    Raises TypeError for a value of a type that has no form.
+    """
+    encoder = _Encoder(share_maps=share_maps)
+    last = _dumps(encoder.data(value))
+    return "\n".join([*encoder.rows, last])
+
+
+def decode(text: str, vault: VaultSecrets | None = None) -> Any:
+    """Return the value that `encode` made `text` of; `vault` opens its encrypted values. Raises ValueError."""
+    rows: list[Any] = []
+
+    def revive(data: dict[str, Any]) -> Any:
+        if _ROW in data:
+            return rows[data[_ROW]]
+        tag = data.pop(_TAG, None)
+        if tag is None:
+            return data
+        if tag == "vault":
+            return VaultText(*data["v"], secrets=vault)
+        return _MAKERS[tag](*data["v"]) if tag in _MAKERS else _class_named(tag)(**data)
+
+    decoder = json.JSONDecoder(object_hook=revive)
+    try:
+        for line in text.split("\n"):
+            rows.append(decoder.decode(line))  # noqa: PERF401  # each row may refer to those before it
+    except (TypeError, LookupError, ImportError, AttributeError) as error:
+        raise ValueError(str(error)) from error
+    return rows[-1]
+
+
+class _Encoder:
+    def __init__(self, *, share_maps: bool) -> None:
+        self.rows: dict[str, dict[str, int]] = {}  # the reference to each row, by its text
+        self._share_maps = share_maps
+        self._shared: dict[int, tuple[dict[str, int], Any]] = {}  # by identity; the value is kept so that its id is
+
+    def data(self, value: Any) -> Any:
+        """Return `value` as JSON data."""
+        kind: Any = value.__class__
+        if kind in _SCALARS:
+            return value
+        if kind is list:
+            return [self.data(member) for member in value]
+        if shared := self._shared.get(id(value)):
+            return shared[0]
+        if kind is dict and _TAG not in value and _ROW not in value and all(type(key) is str for key in value):
+            data = {key: each if each.__class__ in _SCALARS else self.data(each) for key, each in value.items()}
+            return self._share(value, data) if self._share_maps else data
+        if form := _FORMS.get(kind):
+            return {_TAG: form.tag, "v": self.data(form.parts(value))}
+        return self._record(value, kind) if _is_record(kind) else self.data(_as_builtin(value))
+
+    def _record(self, value: Any, kind: Any) -> Any:
+        data: dict[str, Any] = {_TAG: f"{kind.__module__}:{kind.__name__}"}
+        for name, default in _fields(kind):
+            if (member := getattr(value, name)) is not default:
+                data[name] = self.data(member)
+        return data if kind.__hash__ is None else self._share(value, data)
+
+    def _share(self, value: Any, data: Any) -> dict[str, int]:
+        reference = self.rows.setdefault(_dumps(data), {_ROW: len(self.rows)})
+        self._shared[id(value)] = reference, value
+        return reference
+
+
+def _as_builtin(value: Any) -> Any:
+    """Return an instance of a subclass as one of the built-in type. Raises TypeError."""
+    kind: type = value.__class__
+    bases: Any = ((str, _text), (Mapping, dict), (list, list), (tuple, tuple), (int, int), (float, float))
+    for base, convert in bases:
+        if issubclass(kind, base):
+            return convert(value)
+    raise TypeError(f"a plan cannot hold a {kind.__name__}")
+
+
+@cache
+def _is_record(kind: type) -> bool:
+    if not kind.__module__.startswith("pyplay.") or kind.__module__ == VaultSecrets.__module__:  # never passwords
+        return False
+    return issubclass(kind, Enum) or hasattr(kind, "_fields") or dataclasses.is_dataclass(kind)
+
+
+@cache
+def _fields(kind: Any) -> list[tuple[str, Any]]:
+    """Return the name and the default of each argument that makes a `kind`."""
+    if dataclasses.is_dataclass(kind):
+        return [(field.name, field.default) for field in dataclasses.fields(kind) if field.init]
+    return [(name, dataclasses.MISSING) for name in getattr(kind, "_fields", ("value",))]
+
+
+@cache
+def _class_named(tag: str) -> Callable[..., Any]:
+    module, _, name = tag.partition(":")
+    kind = getattr(importlib.import_module(module), name) if module.startswith("pyplay.") else None
+    if not isinstance(kind, type) or not _is_record(kind):
+        raise ValueError(f"unknown tag {tag}")
+    return kind

@@ -1,0 +1,71 @@
+"""A plan with all that showing and applying it needs, and the file that holds it."""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+import pwd
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.archive import read_archive, refusal, write_archive
+from pyplay.plan.codec import decode, encode
+from pyplay.startup.dataclass import dataclass, replace
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.plan.model import Plan
+    from pyplay.source.sealing import Key
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Proposal:
+    """What is approved.
+
+    Attributes:
+        plan: The steps.
+        document: The plan as it is shown, without secrets.
+        options: The command line that made it, by the names of its parameters. They hold no password.
+        directory: The working directory.
+    """
+
+    plan: Plan
+    document: Mapping[str, Any]
+    options: Mapping[str, Any]
+    directory: str
+
+
+def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
+    """Save `proposal`, which this `version` of pyplay made. Raises AuthorError."""
+    created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
+    entries = {
+        "document": encode(proposal.document, share_maps=True).encode(),
+        "plan": encode(replace(proposal, document={})).encode(),
+    }
+    write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, entries)
+
+
+def read_proposal(path: str, key: Key | None, version: str) -> Proposal:
+    """Return what was saved at `path`. Raises AuthorError."""
+    document, plan = read_archive(path, key, version, ("document", "plan"))
+    return replace(_decoded(path, plan), document=_decoded(path, document))
+
+
+def read_document(path: str, key: Key | None, version: str) -> Mapping[str, Any]:
+    """Return only the document of what was saved at `path`. Raises AuthorError."""
+    return _decoded(path, read_archive(path, key, version, ("document",))[0])
+
+
+def _decoded(path: str, data: bytes) -> Any:
+    try:
+        return decode(data.decode())
+    except ValueError as error:
+        raise refusal(path, "was made by another build of pyplay") from error
+
+
+def _author() -> str:
+    try:
+        user = pwd.getpwuid(os.getuid()).pw_name
+    except KeyError:
+        user = str(os.getuid())
+    return f"{user}@{os.uname().nodename}"
