@@ -182,6 +182,7 @@ def update_cache(task):
     if args["cache_valid_time"] and before + args["cache_valid_time"] >= time.time():
         return False
     if task.check:
+        task.module.notes["refreshes"] = True
         return True
     delay = 1.0
     for attempt in range(max(args["update_cache_retries"], 1)):
@@ -325,6 +326,7 @@ def install_file(task, path):
     if rc != 0:
         task.module.fail("%s is no package file: %s" % (path, err.strip()))
     name, architecture, version = out.split("\t")
+    task.module.notes["package"] = "%s:%s" % (name, architecture)
     have, status = apt.installed([name]).get(
         name if architecture == "all" else "%s:%s" % (name, architecture), ("", "")
     )

@@ -176,6 +176,7 @@ def run(module):
     target = os.path.realpath(path) if args["follow"] else path
     with open_directory(module, target) as directory:
         edited, before, after = update(module, target, entry, asked, directory)
+    module.notes["content"] = after
     changed = edited or prepared
     result = dict(args, changed=changed, keyfile=path)
     if args["path"] and os.path.exists(args["path"]):

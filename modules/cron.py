@@ -195,6 +195,7 @@ def run(module):
     else:
         set_entry(table, args)
     after = table.render() if table.lines != before.splitlines() else before
+    module.notes["content"] = after
     changed = before != after
     result = {"changed": changed}
     if args["cron_file"]:

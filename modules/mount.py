@@ -205,6 +205,7 @@ class Task:
                 self.result["backup_file"] = files.backup(path)
             files.make_directories(os.path.dirname(path))
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
+        self.module.notes["content"] = after
         self.line_changed = self.result["changed"] = True
         return True
 

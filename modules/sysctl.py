@@ -89,6 +89,7 @@ def run(module):
     before = original.text()
     after = edit(before, name, value)
     written = before.splitlines() != after.splitlines()
+    module.notes["content"] = after if written else before
     live = False
     if args["sysctl_set"] and value is not None:
         have = current(name)

@@ -175,6 +175,7 @@ def run(module):
     edit(parser, args)
     after = dump(parser)
     changed = before != after
+    module.notes["content"] = after if changed else original.data
     result = {"repo": args["name"], "state": args["state"]}
     if module.diff:
         told = {"before": before.replace("\n\t", "\n"), "after": after.replace("\n\t", "\n")}  # as values are given

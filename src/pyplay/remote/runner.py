@@ -36,6 +36,7 @@ PIECE = 1 << 17
 QUEUE = 1 << 20
 HELD = 1 << 18
 MISSING = 0xFFFFFFFF
+HALT = 93  # as in module_utils.module: later items of the same loop are held back, too
 WATCHED = (
     "/etc/passwd",
     "/etc/group",
@@ -609,7 +610,7 @@ class Runner:
         out, err = call.pipes[0].taken(), call.pipes[1].taken()
         code = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
         if code and call.lane:
-            self.stop(call.lane, call.group)
+            self.stop(call.lane, None if code == HALT else call.group)
         self.send(frame(RESULT, call.number, {"rc": code, "out": len(out), "used": call.used}, out + err))
 
     def release(self, call):

@@ -105,6 +105,7 @@ class ModuleBuilder:
         self._libraries: dict[tuple[str, ...], PartLibrary] = {(): self._library}
         self._found: dict[tuple[str, tuple[str, ...], tuple[str, ...]], ModuleFile] = {}
         self._built: dict[ModuleFile, BuiltModule] = {}
+        self._extended: dict[tuple[str, tuple[str, ...]], BuiltModule] = {}
 
     def build(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> BuiltModule:
         """Return the module that `name` names, never a file by its path: the name may be a host's word.
@@ -126,6 +127,18 @@ class ModuleBuilder:
         return self._build(
             ModuleFile(path.stem, str(path), builtin=False, utils=(str(utils),) if utils.is_dir() else ())
         )
+
+    def with_parts(self, module: BuiltModule, *names: str) -> BuiltModule:
+        """Return `module` with further parts of ours, and with all that they import."""
+        key = module.digest, names
+        if key not in self._extended:
+            closure = _Closure(self._library)
+            closure.add([Import(name, "", eager=True) for name in names])
+            parts = closure.parts | {part.name: part for part in module.parts}
+            self._extended[key] = _finished(
+                replace(module, parts=tuple(parts.values()), imports=(*module.imports, *closure.early()))
+            )
+        return self._extended[key]
 
     def _build(self, file: ModuleFile) -> BuiltModule:
         built = self._built.get(file)

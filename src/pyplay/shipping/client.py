@@ -162,13 +162,17 @@ class RunnerClient:
         environment: Mapping[str, str] | None = None,
         interpreters: Mapping[str, str] | None = None,
         job: AsyncJob | None = None,
+        terms: Mapping[str, Any] | None = None,
     ) -> ModuleCall:
         """Return the call of `module` with `args` (option values together with the `_ansible_*` ones).
 
         `blobs` are contents that the module may ask for by name: bytes, or the path of a local file. `sink` takes what
         it streams back, `on_line` lines to show while it runs. `environment` is the task's; `job` makes it an async
         job. `interpreters` says what runs programs in other languages instead of their first line (`ruby` → path).
+        With `terms` the call is examined: a module of ours takes them itself, any other is wrapped.
         """
+        if terms is not None and module.ours:
+            args = {**args, "_ansible_terms": terms}
         encoded = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode("utf-8", "surrogateescape")
         plain = _plain_arguments(module, args)
         options: dict[str, Any] = {"env": dict(environment)} if environment else {}
@@ -176,6 +180,10 @@ class RunnerClient:
             options["fresh"] = True
         if self._share and not environment and job is None and _may_share(module, args, len(encoded)):
             options["shared"] = True
+        if terms is not None and not module.ours:
+            options["terms"] = terms
+            if plain:
+                options["plain_check"] = _plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
         if interpreters:
             options["interpreters"] = dict(interpreters)
         if job is not None:

@@ -23,6 +23,13 @@ LACKS = "_lacks"
 
 Kinds are user, group, path, unit, program, library and package. `workers.task.predictions` reads it.
 """
+RESOURCES = "_resources"
+"""Key of the result of an examined call: what it manages. See the package `resources`."""
+CONTRADICTED = "_contradicted"
+"""Key of the result of a call that was not made, because the host is not as planned."""
+HALT = 93
+"""The exit status of such a call: the Runner starts nothing that was sent behind it."""
+_EXAMINATION = "pyplay.remote.module_utils.resources.examination"  # by name: plain calls do not ship it
 
 
 class ModuleFailed(Exception):
@@ -58,6 +65,8 @@ class Module:
         self.tmpdir = raw_args.get("_ansible_tmpdir") or None
         self.shell = raw_args.get("_ansible_shell_executable") or "/bin/sh"
         self.spec = spec
+        self.terms = raw_args.get("_ansible_terms")  # of an examined call
+        self.notes = {}  # what the module and the survey of its resources tell each other
         checked = options.validate(spec, raw_args)
         self.args = checked.args
         self.secrets = set(checked.secrets)
@@ -70,6 +79,12 @@ class Module:
             raise ModuleFailed(text.replace(options.UNKNOWN, "%s for (%s) module" % (options.UNKNOWN, self.name)), {})
         if self.check_mode and spec.get("check_mode", "full") == "none":
             raise ModuleSkipped("%s cannot tell in check mode what it would do" % self.name, {})
+
+    def but(self, **args: object) -> "Module":
+        """Return a copy with arguments and notes of its own, and with `args` changed."""
+        other = object.__new__(Module)
+        vars(other).update(vars(self), args=dict(self.args, **args), notes={})
+        return other
 
     def fail(self, msg: str, lacks: object = None, **result: object) -> None:
         """End the module as failed, with `msg` and further keys for its result; raises ModuleFailed.
@@ -219,18 +234,27 @@ def finish(result: dict, module: object, spec: dict, raw_args: dict) -> dict:
 
 def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
     """Run a module in this process and return its complete result, a failure included."""
-    module = None
+    module = attempt(Module, name, spec, raw_args)
+    if isinstance(module, dict):
+        return finish(module, None, spec, raw_args)
+    if module.terms is None:
+        return finish(attempt(run, module), module, spec, raw_args)
+    result = attempt(__import__(_EXAMINATION, None, None, ["examine"]).examine, run, module)
+    report = {key: result.pop(key) for key in (RESOURCES, CONTRADICTED) if key in result}
+    return dict(finish(result, module, spec, raw_args), **report)
+
+
+def attempt(function: object, *args: object) -> object:
+    """Return what `function` returns, or the result that stands for what it raises."""
     try:
-        module = Module(name, spec, raw_args)
-        result = run(module)
+        return function(*args) or {}
     except (ModuleFailed, ModuleSkipped) as ended:
-        result = ended.result
+        return ended.result
     except Exception as error:  # the edge: whatever went wrong in a module is its result
         import traceback  # noqa: PLC0415  # only on the way to a failure
 
         text = "%s (%s)" % (error, type(error).__name__) if str(error) else type(error).__name__
-        result = {"failed": True, "msg": "Task failed: Module failed: %s" % text, "exception": traceback.format_exc()}
-    return finish(result or {}, module, spec, raw_args)
+        return {"failed": True, "msg": "Task failed: Module failed: %s" % text, "exception": traceback.format_exc()}
 
 
 def _spell(value: object) -> object:
@@ -281,7 +305,7 @@ def _name_of(run: object) -> str:
 
 def _spelled(result: dict) -> tuple:
     failed = result["failed"] if "failed" in result else result.get("rc") not in (None, 0, "0")
-    return json_text.write(result, _spell).encode("ascii") + b"\n", 1 if failed else 0
+    return json_text.write(result, _spell).encode("ascii") + b"\n", HALT if CONTRADICTED in result else int(bool(failed))
 
 
 def main(run: object, spec: dict, raw_args: object = None) -> None:

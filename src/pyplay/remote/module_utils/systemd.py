@@ -122,12 +122,16 @@ def enable(systemd, wanted):
     return True
 
 
+def is_running(status):
+    """Whether a unit with these properties runs, or is about to."""
+    active = status.get("ActiveState")
+    return active in ("active", "reloading") or (active == "activating" and status.get("SubState") != "auto-restart")
+
+
 def bring(systemd, status, state):
     """Bring the unit into a state; returns whether that changes something."""
     active = status.get("ActiveState")
-    running = active in ("active", "activating", "reloading") and not (
-        active == "activating" and status.get("SubState") == "auto-restart"
-    )
+    running = is_running(status)
     if state == "started":
         verb = "" if running else "start"
     elif state == "stopped":
@@ -155,7 +159,7 @@ def run(module):
     wanted = {name: args[name] for name in ("state", "enabled", "masked") if args[name] is not None}
     if any(letter in systemd.unit for letter in "*?["):
         module.fail("%s is a pattern: this module works on one unit" % systemd.unit)
-    status = systemd.show()
+    status = module.notes.get("status") or systemd.show()
     result["status"] = status
     exists = status.get("LoadState") != "not-found" or bool(status.get("UnitFileState"))
     if wanted and not exists and args["scope"] != "global":

@@ -25,6 +25,7 @@ def finish(
     path, before = args["path"], original.data
     encoding = args.get("encoding") or "utf-8"
     wanted = files.Wanted.from_args(args)
+    module.notes["content"] = after
     changed = before is None or before != after
     if changed and not module.check_mode:
         if args["backup"] and before is not None:

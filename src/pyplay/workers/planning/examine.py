@@ -5,6 +5,9 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.remote.module_utils.options import options_of
+from pyplay.resources.entries import BadEntryError, entry_of, resources_of
+from pyplay.resources.observation import OBSERVE
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -13,6 +16,10 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
     from pyplay.plan.model import Call
     from pyplay.resources.model import Resource
+    from pyplay.shipping.build import BuiltModule, ModuleBuilder
+
+_HOST_SIDE = "pyplay.remote.module_utils.resources."
+_RESOURCES, _CONTRADICTED = "_resources", "_contradicted"  # as in `module_utils.module`
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -38,14 +45,64 @@ class Finding:
     """The result of a call as a plain run would see it, and its resources.
 
     If it is `contradicted`, nothing was changed, and `resources` are what the host found in place of the approved ones.
+    `secret_options` are the options that the module declares as secrets, aliases included.
     """
 
     result: dict[str, Any]
     resources: tuple[Resource, ...] = ()
     contradicted: bool = False
+    secret_options: tuple[str, ...] = ()
 
 
 async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
     """Call the module `name` on these `terms`. Takes `how` and raises as `Remote.module` does."""
-    del terms
-    return Finding(await remote.module(name, args, **how))
+    examiner = how["examiner"] = _Examiner(args, terms)
+    return examiner.finding(await remote.module(name, args, **how))
+
+
+class _Examiner:
+    """One examined call: what is sent along with it, and what is believed of its answer."""
+
+    def __init__(self, args: Mapping[str, Any], terms: Terms) -> None:
+        self._args, self._terms = args, terms
+        self._table: dict[str, Any] = {}
+
+    def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
+        self._table = module.options or {}
+        survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
+        if not module.ours or survey is None:
+            return module, None
+        sent = self._sent() | {"survey": _HOST_SIDE + survey, "observe": self._args.get(OBSERVE)}
+        return builder.with_parts(module, _HOST_SIDE + "examination", _HOST_SIDE + survey.partition(".")[0]), sent
+
+    def _sent(self) -> dict[str, Any]:
+        terms = self._terms
+        sent: dict[str, Any] = {"predicted": terms.predicted}
+        if terms.approved is not None:
+            sent["approved"] = {
+                "changed": terms.approved.changed,
+                "resources": list(map(entry_of, terms.approved.resources)),
+                "settled": terms.settled,
+                "allow_newer": terms.allow_newer,
+            }
+        return sent
+
+    def finding(self, result: dict[str, Any]) -> Finding:
+        """Take the report out of `result`. One that cannot be true fails the call."""
+        contradicted = bool(result.pop(_CONTRADICTED, False))
+        try:
+            resources = self._checked(resources_of(result.pop(_RESOURCES, [])), result)
+        except BadEntryError as error:
+            resources = ()
+            result.update(failed=True, msg=f"the resources that the module reports are not valid: {error}")
+        return Finding(result, resources, contradicted, self._secret_options())
+
+    def _checked(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
+        if not result.get("changed") and not result.get("failed") and any(each.changes for each in resources):
+            raise BadEntryError("one of them changes, but the result says 'changed: false'")
+        return resources
+
+    def _secret_options(self) -> tuple[str, ...]:
+        options: dict[str, Any] = self._table.get("options", {})
+        secret = [(name, *option.get("aliases", ())) for name, option in options.items() if option.get("no_log")]
+        return tuple(name for names in secret for name in names)

@@ -65,6 +65,14 @@ class HostServices(Protocol):
         ...
 
 
+class Examiner(Protocol):
+    """Prepares a call that reports its resources (`planning.examine`)."""
+
+    def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
+        """Return the module with the parts that this takes, and the terms for the host; None for a plain call."""
+        ...
+
+
 class TaskRemote:
     """One call's way to its host; variables are read and connections made when they are first needed."""
 
@@ -84,12 +92,14 @@ class TaskRemote:
         check_mode: bool | None = None,
         sink: Callable[[bytes], None] | None = None,
         main: bool = False,
+        examiner: Examiner | None = None,
     ) -> dict[str, Any]:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         task = self._request.task
         module = self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
         if main and module.half and find_action(task.resolved_action) is None:
             raise needs_action(module.name, module.half)
+        module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         destination = await self._prepare()
         self._check_lost()
         gate = self._request.gate
@@ -112,6 +122,7 @@ class TaskRemote:
             environment=self._environment,
             interpreters=interpreters,
             job=job,
+            terms=terms,
         )
         try:
             answer = await gate.call(runner, call)

@@ -1,0 +1,151 @@
+"""The kinds `user` and `group`, known by their names."""
+
+import os
+
+from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils.resources.path import path_target, with_parents
+from pyplay.remote.module_utils.resources.real_paths import tree
+from pyplay.remote.module_utils.resources.survey import Survey, digest, given
+from pyplay.remote.module_utils.resources.target import Target
+
+_GROUP_FILES = ["/etc/group", "/etc/gshadow"]
+_USER_FILES = ["/etc/passwd", "/etc/shadow", "/etc/subuid", "/etc/subgid"] + _GROUP_FILES
+_AGES = {
+    "password_expire_min": "minimum",
+    "password_expire_max": "maximum",
+    "password_expire_warn": "warn",
+    "password_expire_account_disable": "inactive",
+}
+_DAY = 86400
+
+
+def observe_group(name, local=False):
+    """Return the attributes of a group, None if there is none."""
+    entry = accounts.find_group(name, local)
+    return entry and {"gid": entry.gr_gid}
+
+
+def observe_user(name, local=False):
+    """Return the attributes of a user, None if there is none. They are named as the options of the module are."""
+    entry = accounts.find_user(name, local)
+    if entry is None:
+        return None
+    attributes = {"uid": entry.pw_uid, "comment": entry.pw_gecos, "home": entry.pw_dir, "shell": entry.pw_shell}
+    attributes.update(group=files.group_name(entry.pw_gid), groups=sorted(accounts.groups_of(name, entry.pw_gid, local)))
+    shadow = accounts.find_shadow(name)
+    if shadow is not None:
+        attributes.update(password=digest(shadow.hashed), password_lock=shadow.locked)
+        attributes["expires"] = -1 if shadow.expires is None else shadow.expires * _DAY
+        for option, field in _AGES.items():
+            attributes[option] = -1 if getattr(shadow, field) is None else getattr(shadow, field)
+    return attributes
+
+
+def _group(name, local, wanted, **how):
+    target = Target("group", name, lambda: observe_group(name, local), wanted, writes=_GROUP_FILES, **how)
+    target.unknown.append("gid")
+    return target
+
+
+def _default_home(name):
+    """Return where useradd puts a home. Source: useradd(8)."""
+    try:
+        lines = files.Original("/etc/default/useradd").text().splitlines()
+    except OSError:
+        lines = []
+    return os.path.join(next((line[5:].strip() for line in lines if line.startswith("HOME=")), "/home"), name)
+
+
+class Group(Survey):
+    """The module group."""
+
+    def targets(self):
+        """Return the group."""
+        return [_group(self.args["name"], self.args["local"], given(self.args, "gid") if self.present else None)]
+
+
+class User(Survey):
+    """The module user."""
+
+    def targets(self):
+        """Return the user, and the group, the home and the key that come or go with it."""
+        args, name = self.args, self.args["name"]
+        self.exact = not given(args, "seuser", "login_class")
+        user = Target("user", name, lambda: observe_user(name, args["local"]), None, writes=_USER_FILES)
+        if not self.present:
+            return [user] + (self._leaving(user.before) if user.before else [])
+        user.wanted = self._wanted(user.before is None)
+        self._want_groups(user)
+        along = []
+        if user.before is None:
+            user.unknown = ["uid"]
+            if args["group"] is None and observe_group(name, args["local"]) is None:
+                along.append(_group(name, args["local"], {}, implied=True))
+                user.need("group", name, exists=False)
+        return along + [user] + self._home(user)
+
+    def _wanted(self, new):
+        args = self.args
+        wanted = given(args, "uid", "comment", "home", "shell")
+        if accounts.may_read_shadow():
+            wanted.update(given(args, "password_lock", *_AGES))
+            if args["password"] is not None and (new or args["update_password"] == "always"):
+                wanted["password"] = digest(args["password"].lstrip("!"))
+            if args["expires"] is not None:
+                wanted["expires"] = -1 if args["expires"] < 0 else int(args["expires"] // _DAY) * _DAY
+        return wanted
+
+    def _want_groups(self, user):
+        args, before = self.args, user.before or {}
+
+        def needed(text):
+            entry = accounts.find_group(text, args["local"])
+            if entry is None and text.isdigit():
+                user.reads.append("/etc/group")
+            else:
+                user.need("group", entry.gr_name if entry else text, entry is not None)
+            return entry.gr_name if entry else text
+
+        if args["group"] is not None:
+            (user.foreseen if args["group"].isdigit() else user.wanted)["group"] = needed(args["group"])
+        if args["groups"] is not None:
+            groups = {needed(text.strip()) for text in args["groups"] if text.strip()}
+            groups.update(before.get("groups", ()) if args["append"] else ())
+            groups.discard(user.predicted().get("group") or before.get("group"))
+            derived = args["append"] or any(text.strip().isdigit() for text in args["groups"])
+            (user.foreseen if derived else user.wanted)["groups"] = sorted(groups)
+
+    def _home(self, user):
+        args, paths, old = self.args, self.paths, (user.before or {}).get("home")
+        home = paths.real(args["home"] or old or _default_home(args["name"]))
+        user.reads.append(home)
+        if old and any(user.predicted().get(key, user.before[key]) != user.before[key] for key in ("uid", "group")):
+            user.opaque = True  # any of its files may have another owner then
+        if old and args["move_home"]:
+            user.writes += [tree(paths.real(old)), tree(home)]
+        made = []
+        if args["create_home"] and paths.type(home) is None:
+            made = with_parents(paths, self._path(home, {"type": "directory"}))
+            made[-1].need("user", args["name"], user.before is not None)
+        if args["generate_ssh_key"]:
+            key = paths.real(os.path.join(home, args["ssh_key_file"] or ".ssh/id_" + args["ssh_key_type"]))
+            user.reads.append(key)
+            if paths.type(key) is None:
+                more = with_parents(paths, self._path(key, {"type": "file"}))
+                made += [each for each in more if each.identity not in {other.identity for other in made}]
+                made.append(self._path(key + ".pub", {"type": "file"}))
+        return made
+
+    def _leaving(self, before):
+        args, along = self.args, []
+        group = accounts.find_group(args["name"], args["local"])
+        if before["group"] == args["name"] and group is not None and not group.gr_mem:
+            along.append(_group(args["name"], args["local"], None, implied=True))
+        if args["remove"] and os.path.isdir(before["home"]):
+            along.append(self._path(self.paths.real(before["home"]), None))
+        return along
+
+    def _path(self, real, wanted):
+        target = path_target(self.paths, real, wanted, implied=True)
+        target.writes = [tree(real)]
+        return target

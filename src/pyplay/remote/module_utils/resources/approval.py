@@ -1,0 +1,82 @@
+"""Comparing what a host finds with the call that was approved."""
+
+from pyplay.remote.module_utils.resources.target import changes
+
+
+class Approval:
+    """A planned call: whether it `changed`, its `resources`, whether it is `settled`, and `allow_newer`."""
+
+    def __init__(self, terms):
+        self.changed, self.settled, self.allow_newer = terms["changed"], terms["settled"], terms["allow_newer"]
+        self.entries = _by_id(terms["resources"])
+
+    def pins(self):
+        """Return the moving values that the call must ask for: attributes by identity."""
+        if self.allow_newer:
+            return {}
+        return {entry["id"]: _moving(entry) for entry in self.entries.values() if _moving(entry)}
+
+    def permits(self, targets):
+        """Whether nothing speaks against the call that is known without running the module."""
+        for target in targets:
+            planned = self.entries.get((target.kind, target.identity))
+            if planned is None:
+                continue
+            if self.settled and planned["before"] != target.before:
+                return False
+            if changes(planned) and not _consistent(planned["after"], target.wanted):
+                return False
+            if not _consistent(planned["after"], target.wanted, ("content",)):  # arguments do not show a template's text
+                return False
+        return True
+
+    def is_proven_by(self, targets):
+        """Whether `targets` are the planned resources, and show every planned value that is not moving."""
+        predicted = {(target.kind, target.identity): target.predicted() for target in targets}
+        if set(predicted) != set(self.entries):
+            return False
+        for key, planned in self.entries.items():
+            after = predicted[key] or {}
+            promised = set(planned["after"] or ()).difference(planned.get("moving", ()))
+            if not _consistent(planned["after"], after) or (changes(planned) and not promised.issubset(after)):
+                return False
+        return True
+
+    def has_moved(self, entries):
+        """Whether a moving value of `entries` is not the approved one."""
+        return not self.allow_newer and any(
+            not _consistent(_moving(planned), entry["after"]) for planned, entry in self._pairs(entries)
+        )
+
+    def agrees(self, entries, changed):
+        """Whether the `entries` and `changed` of a run in check mode are what was approved."""
+        if not self.settled:
+            return not self.has_moved(entries)
+        pairs = self._pairs(entries)
+        if any(planned["before"] != entry["before"] for planned, entry in pairs):
+            return False
+        if self.allow_newer and any(entry.get("moving") for entry in entries):
+            return True
+        if changed != self.changed or set(_by_id(entries)) != set(self.entries):
+            return False
+        return all(
+            planned["change"] == entry["change"] and _consistent(planned["after"], entry["after"])
+            for planned, entry in pairs
+        )
+
+    def _pairs(self, entries):
+        return [(self.entries[key], entry) for key, entry in _by_id(entries).items() if key in self.entries]
+
+
+def _by_id(entries):
+    return {(entry["kind"], entry["id"]): entry for entry in entries}
+
+
+def _moving(entry):
+    return {name: value for name, value in (entry["after"] or {}).items() if name in entry.get("moving", ())}
+
+
+def _consistent(one, other, names=None):
+    """Whether the attributes that both sides have are equal; only `names`, if given."""
+    one, other = one or {}, other or {}
+    return all(one[name] == other[name] for name in names or one if name in one and name in other)

@@ -1,0 +1,141 @@
+"""Modules that manage the whole content of a file."""
+
+import os
+
+from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.resources.path import (
+    PathSurvey,
+    need_owners,
+    need_path,
+    path_target,
+    want_attributes,
+    with_parents,
+)
+from pyplay.remote.module_utils.resources.real_paths import tree
+from pyplay.remote.module_utils.resources.survey import digest, local_paths
+
+
+def file_target(survey, real):
+    """Return a regular file with the attributes that the arguments ask for, in a directory that must be there."""
+    target = path_target(survey.paths, real, {"type": "file"})
+    want_attributes(target, survey.args)
+    need_path(target, os.path.dirname(real))
+    return target
+
+
+class Copy(PathSurvey):
+    """The module copy, which template uses, too."""
+
+    def targets(self):
+        """Return the file or the tree, and the directories that are made for it."""
+        args, paths = self.args, self.paths
+        source = paths.real(args["src"]) if args["remote_src"] and args["content"] is None else None
+        if source and paths.type(source) == "directory":
+            return self._tree(source)
+        dest, name = args["dest"], args["_name"] or os.path.basename(args["src"] or "")
+        makes_parents = dest.endswith("/")
+        if name and (makes_parents or paths.is_directory(dest)):
+            dest = os.path.join(dest, name)
+        real = paths.real(dest, follow=args["follow"] and paths.type(paths.real(dest)) is not None)
+        if paths.predicted and not os.path.lexists(real) and not makes_parents:
+            args["dest"] = dest  # the module cannot see that it will be a directory
+        target = path_target(paths, real, {})
+        if args["force"] or target.before is None:
+            self._want(target, source)
+        if makes_parents:
+            return with_parents(paths, target, args=dict(args, mode=args["directory_mode"]))
+        need_path(target, os.path.dirname(real))
+        return [target]
+
+    def _want(self, target, source):
+        args = self.args
+        target.wanted["type"] = "file"
+        if args["mode"] == "preserve":
+            self.exact, args = False, dict(args, mode=None)
+            target.unknown.append("mode")
+        want_attributes(target, args)
+        if source is None:
+            target.wanted["content"] = args["checksum"] or digest(args["content"])
+        elif os.path.isfile(source):
+            target.foreseen["content"] = files.checksum(source)
+        elif not self.paths.type(source):  # it may turn out to be a directory
+            del target.wanted["type"]
+            target.writes = [tree(target.identity)]
+        if source:
+            target.reads.append(source)
+            target.unknown.append("content")
+        if not args["force"]:  # an earlier task may make the file, which then stays as it is
+            target.foreseen, target.wanted = target.predicted(), {}
+
+    def _tree(self, source):
+        self.exact = False
+        real = self.paths.real(os.path.join(self.args["dest"], os.path.basename(self.args["src"])))
+        target = path_target(self.paths, real, {"type": "directory"})
+        target.reads += [tree(real), tree(source)]
+        target.writes, target.unknown = [tree(real)], ["files"]
+        need_owners(target, self.args)
+        return with_parents(self.paths, target)
+
+
+class Assemble(PathSurvey):
+    """The module assemble."""
+
+    exact = False
+
+    def targets(self):
+        """Return the file."""
+        target = file_target(self, self.paths.real(self.args["dest"]))
+        target.reads.append(tree(self.paths.real(self.args["src"])))
+        target.unknown.append("content")
+        return [target]
+
+    def revise(self, targets, result):
+        """Add the content."""
+        targets[0].foreseen["content"] = result["checksum"]
+
+
+class Download(PathSurvey):
+    """The module get_url. Without a checksum, the content is moving."""
+
+    def targets(self):
+        """Return the file. In a directory the server names it; until it has answered, the URL does."""
+        dest = self.args["dest"]
+        self.into = self.paths.is_directory(dest)
+        if self.into:
+            self.exact, self.known = False, os.listdir(dest) if os.path.isdir(dest) else []
+            dest = os.path.join(dest, self.code["file_name"](self.args["url"], None))
+        self.fixed = bool(self.args["checksum"]) and "://" not in self.args["checksum"]
+        self.exact = self.exact and (self.fixed or not self.args["checksum"])
+        return [self._file(dest)]
+
+    def _file(self, path):
+        target = file_target(self, self.paths.real(path))
+        target.reads += local_paths(self.args["url"])
+        target.unknown.append("content")
+        if self.into and not os.path.isdir(self.args["dest"]):  # the name is only a guess
+            target.reads.append(os.path.dirname(target.identity))
+        return target
+
+    def revise(self, targets, result):
+        """Add the name and the content that the server gave."""
+        dest = result["dest"]
+        if self.into and dest != self.args["dest"] and self.paths.real(dest) != targets[0].identity:
+            targets[0] = self._file(dest)
+            if os.path.basename(dest) not in self.known:
+                targets[0].before = None
+        target = targets[0]
+        content = result["checksum_src"] or (target.before or {}).get("content")
+        if content and self.fixed:
+            target.wanted["content"] = content
+        elif content:
+            target.move("content", content, local=bool(local_paths(self.args["url"])))
+
+    def lacking(self, targets, result):
+        """Add the content, if only the directory was missing."""
+        if result.get("checksum_src"):
+            self.revise(targets, result)
+
+    def pin(self, values):
+        """Accept only the approved content."""
+        for attributes in values.values():
+            self.args["checksum"] = self.args["checksum"] or "sha1:" + attributes["content"]

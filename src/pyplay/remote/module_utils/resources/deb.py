@@ -1,0 +1,187 @@
+"""The kinds `package` and `selection` on Debian. The identity is `NAME:ARCHITECTURE`; `all` counts as the host's own."""
+
+import fnmatch
+import os
+import re
+
+from pyplay.remote.module_utils import apt, files
+from pyplay.remote.module_utils.module import LACKS
+from pyplay.remote.module_utils.resources.settings_files import SettingsFiles
+from pyplay.remote.module_utils.resources.survey import UNSURE, Survey
+from pyplay.remote.module_utils.resources.target import Target
+
+STATUS = "/var/lib/dpkg/status"
+SOURCES = ["/etc/apt/", apt.LISTS + "/", STATUS]
+_PREFERENCES = "/etc/apt/preferences"
+_STEP = re.compile(r"^(?:Inst (\S+) (?:\[\S+\] )?\((\S+)|(?:Remv|Purg) (\S+))", re.MULTILINE)
+_FIELD = re.compile(r"^(Package|Status|Architecture|Version|Provides): (.*)", re.MULTILINE)
+
+
+class Database:
+    """What dpkg knows at one moment. Its file is read directly: dpkg-query would double the cost of most calls."""
+
+    def __init__(self):
+        self.data = b"\n" + files.read_bytes(STATUS) + b"\n\n"
+        self.native = next(self._stanzas("dpkg\n"))["Architecture"]
+
+    def _stanzas(self, beginning):
+        head = b"\nPackage: " + beginning.encode()
+        start = self.data.find(head)
+        while start >= 0:
+            end = self.data.find(b"\n\n", start)
+            yield dict(_FIELD.findall(self.data[start:end].decode("utf-8", "replace")))
+            start = self.data.find(head, end)
+
+    def identity(self, name):
+        """Return the identity of `NAME` or `NAME:ARCHITECTURE`."""
+        name, _, architecture = name.partition(":")
+        return "%s:%s" % (name, self.native if architecture in ("", "all", "any", "native") else architecture)
+
+    def known(self, beginning=""):
+        """Return the fields of the packages whose names have this beginning, by identity."""
+        stanzas = self._stanzas(beginning)
+        return {self.identity("%s:%s" % (each["Package"], each.get("Architecture", ""))): each for each in stanzas}
+
+    def installed(self, beginning=""):
+        """Return the attributes of the installed packages whose names have this beginning, by identity."""
+        known = self.known(beginning).items()
+        return {name: {"version": each["Version"]} for name, each in known if each["Status"].endswith(" installed")}
+
+    def package(self, identity):
+        """Return the attributes of a package, None if it is not installed."""
+        return self.installed(identity.partition(":")[0] + "\n").get(identity)
+
+    def selection(self, identity):
+        """Return the attributes of a selection, None if dpkg does not know the package."""
+        fields = self.known(identity.partition(":")[0] + "\n").get(identity)
+        return fields and {"selection": fields["Status"].split()[0]}
+
+    def providers(self, name):
+        """Return the packages that provide a virtual one."""
+        return [key for key, each in self.known().items() if name in re.split(r"[ ,]", each.get("Provides", ""))]
+
+
+class Packages(Survey):
+    """The module apt."""
+
+    acts = True
+
+    def __init__(self, module, code, paths):
+        super().__init__(module, code, paths)
+        args = self.args
+        self.upgrades = args["upgrade"] != "no" or (args["name"] == ["*"] and args["state"] == "latest")
+        self.latest = self.upgrades or args["state"] == "latest"
+        self.open_ended = self.upgrades or args["state"] in ("build-dep", "fixed")
+        self.specs = [] if self.open_ended else [apt.Spec(text) for text in args["name"] or ()]
+        self.settings = SettingsFiles()
+
+    def targets(self):
+        """Return the packages that are named, and the package lists if they matter by themselves."""
+        args, self.database = self.args, Database()
+        named = {identity: spec for spec in self.specs for identity in self._matches(spec)}
+        targets = [self._named(identity, spec) for identity, spec in named.items()]
+        solves = self.open_ended or args["deb"] or args["autoremove"] or any(spec.globbed for spec in self.specs)
+        self.exact = not solves and not any(target.reads for target in targets)
+        if solves or args["update_cache"] or args["cache_valid_time"] or not targets:
+            reads = SOURCES + ([self.paths.real(args["deb"])] if args["deb"] and "://" not in args["deb"] else [])
+            targets.append(Target.read("path", apt.LISTS, reads=reads if solves else ()))
+        return targets
+
+    def _matches(self, spec):
+        identity = self.database.identity(spec.name)
+        return sorted(fnmatch.filter(self.database.installed(), identity)) if spec.globbed else [identity]
+
+    def _named(self, identity, spec):
+        target = self._package(identity, {} if self.present else None)
+        target.observe = lambda: Database().package(identity)
+        if self.present and spec.version and not spec.version_at_least and not re.search(r"[*?\[]", spec.version):
+            target.wanted["version"] = spec.version
+        met = target.before is not None and spec.accepts(target.before["version"])
+        if (met and not self.latest) if self.present else (target.before is None and not self.args["purge"]):
+            target.reads = []
+        return target
+
+    def _package(self, identity, after, implied=False):
+        how = {"reads": SOURCES, "writes": [STATUS], "opaque": True, "implied": implied}
+        target = Target.between("package", identity, self.database.package(identity), after, **how)
+        target.unknown.append("version")
+        return target
+
+    def revise(self, targets, result):
+        """Add the versions, and the packages that come or go along."""
+        check = self.module.check_mode
+        now = Database() if result["changed"] and not check else self.database
+        altered = self._simulated(result.get("stdout", "")) if check else self._altered(now)
+        named = {target.identity: target for target in targets if not target.read_only}
+        asked = self._asked(named, altered, now)
+        packages = []
+        for identity in asked + sorted(set(altered).difference(asked)):
+            after = altered[identity] if identity in altered else now.package(identity)
+            target = self._package(identity, after, implied=identity not in asked)
+            if identity in named:
+                target.reads = named[identity].reads
+            if after and identity in named and named[identity].wanted:
+                target.wanted, target.foreseen = named[identity].wanted, {}
+            elif after and (self.latest or identity in altered):
+                target.move("version", after["version"], local=not self.latest)
+            packages.append(target)
+        targets[: len(named)] = packages
+        self._note_refresh(targets, result)
+
+    def _asked(self, named, altered, now):
+        """Return the real packages behind the names, patterns and the file of the call."""
+        asked = []
+        for identity in named:
+            real = not self.present or identity in altered or now.package(identity)
+            asked += [identity] if real else filter(now.package, now.providers(identity.partition(":")[0]))
+        for spec in self.specs:
+            asked += sorted(fnmatch.filter(altered, now.identity(spec.name))) if spec.globbed else []
+        if "package" in self.module.notes:
+            asked.append(now.identity(self.module.notes["package"]))
+        return list(dict.fromkeys(asked))
+
+    def _simulated(self, out):
+        steps = _STEP.findall(out)
+        return {self.database.identity(new or old): {"version": to} if new else None for new, to, old in steps}
+
+    def _altered(self, now):
+        before, after = ({}, {}) if now is self.database else (self.database.installed(), now.installed())
+        return {name: after.get(name) for name in set(before).union(after) if before.get(name) != after.get(name)}
+
+    def _note_refresh(self, targets, result):
+        """Leave open what depends on package lists that the call fetches first."""
+        if not self.module.check_mode or not self.module.notes.get("refreshes"):
+            return
+        targets[-1].writes = [apt.LISTS + "/"]
+        if self.present and not self.exact and not self.module.terms.get("approved"):
+            result[UNSURE] = True
+
+    def lacking(self, targets, result):
+        """Expect an unknown package from the lists that the call fetches first."""
+        if result[LACKS][0] == "package":
+            self._note_refresh(targets, result)
+
+    def pin(self, values):
+        """Prefer the approved versions. Unlike `NAME=VERSION`, this keeps dependencies marked as automatic."""
+        versions = dict(self.database.installed() if self.upgrades else {}, **values)
+        stanza = "Package: %s\nPin: version %s\nPin-Priority: 999\n\n"  # apt_preferences(5): 1000 would downgrade
+        own = ":" + self.database.native
+        text = "".join(stanza % (name.replace(own, ""), each["version"]) for name, each in versions.items())
+        preferences = self.settings.write(text, _PREFERENCES)
+        config = self.settings.write('Dir::Etc::Preferences "%s";\n' % preferences, os.environ.get("APT_CONFIG"))
+        self.settings.export("APT_CONFIG", config)
+
+    def unpin(self):
+        """Remove the preferences."""
+        self.settings.close()
+
+
+class Selection(Survey):
+    """The module dpkg_selections."""
+
+    def targets(self):
+        """Return the selection of the package."""
+        identity, wanted = Database().identity(self.args["name"]), {"selection": self.args["selection"]}
+        target = Target("selection", identity, lambda: Database().selection(identity), wanted, writes=[STATUS])
+        target.need("package", identity, target.before is not None)
+        return [target]

@@ -1,0 +1,73 @@
+"""The kind `mount`. The identity is `FSTAB#POINT`; swap, which has no mount point, is known by its source."""
+
+import os
+import re
+
+from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.resources import part
+from pyplay.remote.module_utils.resources.path import path_target, with_parents
+from pyplay.remote.module_utils.resources.real_paths import tree
+from pyplay.remote.module_utils.resources.survey import without_login
+
+_NO_POINT = ("none", "swap")
+_MOUNTED = {"mounted": True, "ephemeral": True, "unmounted": False, "absent": False}
+
+
+def _fields(line):
+    return [re.sub(r"\\([0-7]{3})", lambda match: chr(int(match.group(1), 8)), word) for word in line.split()]
+
+
+def _select(point, lines):
+    for fields in map(_fields, lines):
+        if len(fields) < 4 or fields[0].startswith("#"):
+            continue
+        if point == (fields[0] if fields[1] in _NO_POINT else os.path.realpath(fields[1])):
+            return dict(part.content_of(fields), src=without_login(fields[0]), fstype=fields[2])
+    return None
+
+
+def _whole(line, mounted):
+    return dict(line or {}, in_fstab=line is not None, mounted=mounted) if line is not None or mounted else None
+
+
+def observe(identity):
+    """Return the attributes of a mount, None if it is neither in the table nor mounted."""
+    point = part.split(identity)[1]
+    lines = os.fsdecode(files.read_bytes("/proc/self/mountinfo")).splitlines()
+    return _whole(part.observe_with(_select, identity), any(_fields(line)[4] == point for line in lines))
+
+
+class Mount(part.PartSurvey):
+    """The module mount. Its options may hold passwords, so the line is reported as a digest."""
+
+    kind = "mount"
+    select = staticmethod(_select)
+    exact = False
+
+    def targets(self):
+        """Return the mount, and the directory that is made or removed for it. A remount is an action."""
+        args, paths, state = self.args, self.paths, self.args["state"]
+        if state == "remounted":
+            return []
+        point = (args["src"] or args["path"]) if args["path"] in _NO_POINT else paths.real(args["path"])
+        mount = self.part(paths.real(args["fstab"] or "/etc/fstab"), point)
+        mount.observe = lambda: observe(mount.identity)
+        mount.before = mount.observe()
+        targets = self.with_file([mount], True, makes_parents=True) if state in ("mounted", "present") else [mount]
+        if state not in _MOUNTED or args["path"] in _NO_POINT:
+            return targets
+        mount.reads.append(point)
+        mount.writes.append(tree(point))
+        if _MOUNTED[state] and paths.type(point) is None:
+            mount.need("path", point, exists=False)
+            return with_parents(paths, path_target(paths, point, {"type": "directory"}, implied=True)) + targets
+        return ([] if self.present else [path_target(paths, point, None, implied=True)]) + targets
+
+    def revise(self, targets, _result):
+        """Add the line of the table, and whether it will be mounted."""
+        for mount in targets[-1:]:
+            text, line = self.module.notes.get("content"), part.observe_with(_select, mount.identity)
+            if text is not None:
+                line = part.describe(_select, part.split(mount.identity)[1], text.encode("utf-8", "surrogateescape"))
+            after = _whole(line, _MOUNTED.get(self.args["state"], bool(mount.before and mount.before["mounted"])))
+            mount.wanted, mount.foreseen = None if after is None else {}, after or {}

@@ -1,0 +1,137 @@
+"""The kind `path`: a file, a directory or a link."""
+
+import os
+
+from pyplay.remote.module_utils import files, modes
+from pyplay.remote.module_utils.resources.real_paths import tree, type_of
+from pyplay.remote.module_utils.resources.survey import Survey, given
+from pyplay.remote.module_utils.resources.target import Target
+
+ATTRIBUTES = ("owner", "group", "mode")
+_UNOBSERVED = ("attributes", "seuser", "serole", "setype", "selevel", "modification_time", "access_time", "recurse")
+
+
+def observe(real, content=True):
+    """Return the attributes of a path, None if nothing is there. Raises OSError."""
+    status = files.lstat(real)
+    if status is None:
+        return None
+    kind = type_of(status)
+    attributes = {"type": kind, "owner": files.user_name(status.st_uid), "group": files.group_name(status.st_gid)}
+    if kind == "link":
+        return dict(attributes, target=os.readlink(real))
+    if kind == "file" and content and os.access(real, os.R_OK):
+        attributes["content"] = files.checksum(real)
+    return dict(attributes, mode=modes.spell_mode(status.st_mode))
+
+
+def path_target(paths, real, wanted, content=True, **how):
+    """Return the resource of a real path. Its `content` is left out where the module does not manage it."""
+    return Target("path", real, lambda: observe(real, content), wanted, [real] + paths.links, [real], **how)
+
+
+def need_path(target, real):
+    """Note that `target` needs something at a real path."""
+    target.need("path", real, os.path.lexists(real))
+
+
+def with_parents(paths, target, real=None, args=None):
+    """Return `target` after the directories that are made on the way to it; they get the attributes in `args`."""
+    real = real or target.identity
+    parents = [path_target(paths, each, {"type": "directory"}, implied=True) for each in paths.missing_above(real)]
+    for parent in parents:
+        need_path(parent, os.path.dirname(parent.identity))
+        want_attributes(parent, args or {})
+    if real != "/":
+        need_path(target, os.path.dirname(real))
+    return parents + [target]
+
+
+def need_owners(target, args):
+    """Note that `target` needs the owner and the group that `args` name."""
+    unknown = files.unknown_names(files.Wanted(args.get("owner"), args.get("group")))
+    for kind, name in (("user", args.get("owner")), ("group", args.get("group"))):
+        if name and not name.isdigit():
+            target.need(kind, name, (kind, name) not in unknown)
+
+
+def want_attributes(target, args):
+    """Add the owner, group and mode that `args` ask for."""
+    need_owners(target, args)
+    for option, name_of in (("owner", files.user_name), ("group", files.group_name)):
+        value = args.get(option)
+        if value and value.isdigit():
+            target.foreseen[option] = name_of(int(value))
+            target.reads.append("/etc/passwd" if option == "owner" else "/etc/group")
+        elif value:
+            target.wanted[option] = value
+    before, mode = target.before or {}, args.get("mode")
+    kind = target.wanted.get("type") or before.get("type")
+    if mode is None or kind == "link":
+        return
+    starts = (0, 0o7777, int(before.get("mode", "0"), 8))
+    least, most, actual = (modes.spell_mode(modes.parse_mode(mode, start, kind == "directory")) for start in starts)
+    if least == most:
+        target.wanted["mode"] = actual
+    elif "mode" in before:
+        target.foreseen["mode"] = actual
+    else:
+        target.unknown.append("mode")
+
+
+class PathSurvey(Survey):
+    """The base for modules with the common file options."""
+
+    def __init__(self, module, code, paths):
+        super().__init__(module, code, paths)
+        self.exact = self.exact and not any(map(self.args.get, _UNOBSERVED))
+
+
+class File(PathSurvey):
+    """The module file."""
+
+    def targets(self):
+        """Return the path, and the directories that are made for it."""
+        args, paths = self.args, self.paths
+        state, path = args["state"], args["path"]
+        if state == "hard" and paths.is_directory(path):
+            path = os.path.join(path, os.path.basename(args["src"]))
+        if state == "link" or (state is None and args["src"]):
+            return self._link(paths.real(path, follow=False))
+        real = paths.real(path, follow=args["follow"] and state not in ("absent", "hard"))
+        target = path_target(paths, real, {} if self.present else None, not self.present or not os.path.lexists(real))
+        if args["recurse"] or not self.present:
+            target.reads[0] = target.writes[0] = tree(real)
+        if not self.present:
+            return [target]
+        if state == "directory" or args["recurse"]:
+            target.wanted["type"] = "directory"
+            want_attributes(target, args)
+            return with_parents(paths, target, args=args)
+        if state == "hard":
+            self.exact = False
+            target.reads.append(paths.real(args["src"]))
+            target.writes += target.reads[-1:] if given(args, *ATTRIBUTES) else []
+        if state in ("hard", "touch") and paths.type(real) is None:
+            target.foreseen["type"] = "file"
+        if state == "touch" and args["modification_time"] in (None, "now"):
+            target.unknown.append("modification_time")
+        want_attributes(target, args)
+        need_path(target, os.path.dirname(real))
+        return [target]
+
+    def _link(self, real):
+        args, paths = self.args, self.paths
+        link = path_target(paths, real, {"type": "link", "target": args["src"]} if args["src"] else {})
+        need_path(link, os.path.dirname(real))
+        behind = paths.real(os.path.join(os.path.dirname(real), args["src"] or real))
+        if args["src"] and not args["force"]:
+            need_path(link, behind)
+            args["force"] = self.module.check_mode and link.before is None and bool(paths.predicted.get(behind))
+        if not args["follow"]:
+            want_attributes(link, args)
+        elif given(args, *ATTRIBUTES) and paths.type(behind):
+            target = path_target(paths, behind, {}, content=False)
+            want_attributes(target, args)
+            return [link, target]
+        return [link]

@@ -1,0 +1,89 @@
+"""The kind `python_package`. The identity is `ENVIRONMENT#NAME`: the environment's prefix and the normalised name."""
+
+import os
+import re
+import sys
+
+from pyplay.remote.module_utils.resources.part import identity_of, split
+from pyplay.remote.module_utils.resources.real_paths import tree
+from pyplay.remote.module_utils.resources.settings_files import SettingsFiles
+from pyplay.remote.module_utils.resources.survey import UNSURE, Survey
+from pyplay.remote.module_utils.resources.target import Target
+
+_NAME = re.compile(r"([A-Za-z0-9][\w.-]*)\s*(?:$|[\[<>=!~;@])")
+
+
+class Packages(Survey):
+    """The module pip. Versions and dependencies are asked of `pip install --dry-run`, which pip has since 22.2."""
+
+    exact = False
+
+    def __init__(self, module, code, paths):
+        super().__init__(module, code, paths)
+        self.settings = SettingsFiles()
+
+    def revise(self, targets, result):
+        """Add the packages that are named, and those that come along."""
+        matches = filter(None, map(_NAME.match, self.code["split_names"](self.args["name"] or [])))
+        named = sorted({self.code["canonical"](match.group(1)) for match in matches})
+        listings = self.module.notes.get("listings") or [{}]
+        before, after = listings[0], listings[-1]
+        if self.module.check_mode and (result.get("changed") or result.get("failed")):
+            after = self._foreseen(before, named, result)
+        along = sorted(name for name in set(before).union(after) - set(named) if before.get(name) != after.get(name))
+        environment = self._environment()
+        targets += [self._package(environment, name, before, after, name not in named) for name in named + along]
+        if self.args["requirements"]:
+            path = self.paths.real(os.path.join(self.args["chdir"] or "", self.args["requirements"]))
+            targets.append(Target.read("path", path, reads=[tree(os.path.dirname(path)), tree(environment)]))
+
+    lacking = revise
+
+    def _environment(self):
+        if self.args["virtualenv"]:
+            return self.paths.real(self.args["virtualenv"])
+        program = self.args["executable"] or sys.executable
+        program = program if os.path.isabs(program) else self.module.find_program(program) or sys.executable
+        return os.path.dirname(self.paths.real(os.path.dirname(program)))
+
+    def _foreseen(self, before, named, result):
+        """Return the versions after the call by name, "" for one that is not known."""
+        if not self.present:
+            return {name: version for name, version in before.items() if name not in named}
+        installed = self._dry_run() if before else None
+        if installed is None:
+            if not result.get("failed"):
+                result[UNSURE] = True
+            return dict(before, **dict.fromkeys(named, ""))
+        after = dict(before, **installed)
+        result["changed"] = after != before or self.args["state"] == "forcereinstall"
+        self.acts = bool(installed) and not result["changed"]  # a project is installed again in the same version
+        return after
+
+    def _dry_run(self):
+        argv = self.module.notes["command"] + ["--dry-run", "--no-cache-dir", "--disable-pip-version-check"]
+        if self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
+            return None  # it would write into the project, or say nothing
+        rc, out, _ = self.module.run_command(argv, cwd=self.args["chdir"])
+        pairs = [word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()]
+        return None if rc else {self.code["canonical"](name): version for name, _, version in pairs}
+
+    def _package(self, environment, name, before, after, implied):
+        old, new = ({"version": side[name]} if side.get(name) else {} if name in side else None for side in (before, after))
+        reads = [tree(environment + "/lib"), environment + "/bin/activate"]
+        how = {"reads": reads, "opaque": True, "implied": implied}
+        target = Target.between("python_package", identity_of(environment, name), old, new, **how)
+        target.unknown.append("version")
+        if new and (new != old or self.args["state"] == "latest"):
+            target.move("version", new["version"], local=self.args["state"] != "latest")
+        return target
+
+    def pin(self, values):
+        """Constrain pip to the approved versions."""
+        lines = ["%s==%s\n" % (split(identity)[1], attributes["version"]) for identity, attributes in values.items()]
+        paths = [self.settings.write("".join(lines))] + os.environ.get("PIP_CONSTRAINT", "").split()
+        self.settings.export("PIP_CONSTRAINT", " ".join(paths))
+
+    def unpin(self):
+        """Remove the constraints."""
+        self.settings.close()

@@ -1,0 +1,48 @@
+"""Modules that only look at paths."""
+
+import os
+
+from pyplay.remote.module_utils.resources.real_paths import tree
+from pyplay.remote.module_utils.resources.survey import Survey, given
+from pyplay.remote.module_utils.resources.target import Target
+
+
+class File(Survey):
+    """The modules stat and slurp."""
+
+    def targets(self):
+        """Return the path that is read."""
+        real = self.paths.real(self.args.get("path") or self.args.get("src") or "")
+        return [Target.read("path", real, reads=[real] + self.paths.links)]
+
+
+class Trees(Survey):
+    """The module find."""
+
+    def targets(self):
+        """Return the directories that are searched."""
+        tops = sorted({self.paths.real(os.path.expanduser(path)) for path in self.args["paths"]})
+        return [Target.read("path", top, reads=[tree(top)] + self.paths.links) for top in tops]
+
+
+class Conditions(Survey):
+    """The options `creates` and `removes` of commands."""
+
+    def targets(self):
+        """Return the paths that decide whether the command runs."""
+        patterns = given(self.args, "creates", "removes").values()
+        return [self._condition(os.path.join(self.args["chdir"] or "", pattern)) for pattern in patterns if pattern]
+
+    def _condition(self, pattern):
+        import glob  # noqa: PLC0415  # most commands have no such condition
+
+        real = top = self.paths.real(pattern, follow=False)
+        while glob.has_magic(top):
+            top = os.path.dirname(top)
+        reads = [real if top == real else tree(top)] + self.paths.links
+        return Target.read("path", real, {"exists": bool(glob.glob(pattern))}, reads=reads)
+
+    def lacking(self, targets, _result):
+        """Note that the directory to run in decides, too."""
+        for target in targets:
+            target.reads.append(self.paths.real(self.args["chdir"]))

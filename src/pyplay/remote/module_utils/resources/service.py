@@ -1,0 +1,104 @@
+"""The kind `service`. Under systemd the identity is the unit's own name, after `USER/` or `global/` for those scopes."""
+
+import os
+
+from pyplay.remote.module_utils import files, systemd
+from pyplay.remote.module_utils.module import LACKS, ModuleFailed
+from pyplay.remote.module_utils.resources.survey import Survey, UnobservableError, given
+from pyplay.remote.module_utils.resources.target import Target
+
+_DEFAULTS = {"scope": "system", "no_block": False, "force": False}
+_PLAIN_STATES = {"enabled": True, "static": True, "disabled": False, "masked": False}
+
+
+def _has_systemd():
+    return os.path.isdir("/run/systemd/system")
+
+
+def _attributes(manager, status):
+    if status.get("LoadState") == "not-found" and not status.get("UnitFileState") and not systemd.is_running(status):
+        return None
+    word = status.get("UnitFileState")
+    return {
+        "state": "started" if systemd.is_running(status) else "stopped",
+        "enabled": _PLAIN_STATES[word] if word in _PLAIN_STATES else systemd.is_enabled(manager),
+        "masked": "masked" in (status.get("LoadState"), word),
+    }
+
+
+def observe(module, identity):
+    """Return the attributes of a unit of the system. Raises UnobservableError for other services."""
+    if "/" in identity or not _has_systemd():
+        raise UnobservableError
+    manager = systemd.Systemd(module.but(name=identity, **_DEFAULTS))
+    return _attributes(manager, manager.show())
+
+
+class Service(Survey):
+    """The modules service, systemd and systemd_service. A restart or a reload alone manages nothing."""
+
+    acts = True
+
+    def targets(self):
+        """Return the service."""
+        args = self.args
+        if not args["name"]:
+            return []
+        wanted = given(args, "enabled", "masked")
+        if args["state"] in ("started", "stopped"):
+            wanted["state"] = args["state"]
+        target = self.service(wanted)
+        if not wanted:
+            return [Target.read("service", target.identity, reads=target.reads)]
+        target.opaque = args["state"] is not None
+        return [target]
+
+    def service(self, wanted):
+        """Return the service as its manager sees it."""
+        if "scope" in self.args or _has_systemd():
+            return self._unit(wanted)
+        return self.script(self.code["initscripts"].choose, wanted)
+
+    def _unit(self, wanted):
+        module = self.module.but(**dict(_DEFAULTS, **self.args))
+        manager, scope = systemd.Systemd(module), module.args["scope"]
+        status = manager.show()
+        if not self.args.get("daemon_reload") and not self.args.get("daemon_reexec"):
+            self.module.notes["status"] = status
+        self.exact = scope != "global"
+        unit = status.get("Id") or manager.unit
+        prefix = {"system": "", "global": "global/"}.get(scope, files.user_name(os.geteuid()) + "/")
+        target = Target("service", prefix + unit, lambda: _attributes(manager, status), wanted)
+        target.observe = lambda: _attributes(manager, manager.show())
+        folder = "system" if scope == "system" else "user"
+        tops = ["/etc", "/run", "/lib", "/usr/lib"] + ([] if scope == "system" else [os.path.expanduser("~/.config")])
+        target.reads = ["%s/systemd/%s/%s" % (top, folder, unit) for top in tops]
+        link = "/etc/systemd/%s/multi-user.target.wants/%s" % (folder, unit)
+        target.writes = [link] + (target.reads[:1] if "masked" in wanted else [])
+        target.reads.append(link)
+        return target
+
+    def script(self, choose, wanted):
+        """Return the service of the init script that `choose(module)` finds."""
+
+        def look():
+            try:
+                script = choose(self.module)
+            except ModuleFailed:
+                return None
+            return {"state": "started" if script.running() else "stopped", "enabled": script.enabled()}
+
+        name = self.args["name"]
+        return Target("service", name + (".service" if _has_systemd() else ""), look, wanted, ["/etc/init.d/" + name])
+
+    def lacking(self, _targets, result):
+        """Note that a restart or a reload happens in any case, once the service is there."""
+        result["changed"] = result[LACKS][0] == "unit" and self.args["state"] in ("restarted", "reloaded")
+
+
+class Script(Service):
+    """The module sysvinit."""
+
+    def service(self, wanted):
+        """Return the service as its script sees it."""
+        return self.script(self.code["Script"], wanted)

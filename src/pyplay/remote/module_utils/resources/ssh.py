@@ -1,0 +1,88 @@
+"""The kinds `authorized_key` (`FILE#FINGERPRINT`) and `known_host` (`FILE#HOST TYPE`)."""
+
+import base64
+import hashlib
+import os
+
+from pyplay.remote.module_utils import accounts, files
+from pyplay.remote.module_utils.resources import part
+from pyplay.remote.module_utils.resources.path import path_target, want_attributes, with_parents
+from pyplay.remote.module_utils.resources.survey import local_paths
+
+
+def _fingerprint(line):
+    """Return the fingerprint of the key in a line as ssh-keygen shows it, None if it has none."""
+    words = [] if line.lstrip().startswith("#") else line.split()
+    keys = [data for kind, data in zip(words, words[1:]) if kind.startswith(("ssh-", "ecdsa-", "sk-"))]
+    if not keys:
+        return None
+    text = next((key for key in keys if key.startswith("AAAA")), keys[0])
+    try:
+        data = base64.b64decode(text)
+    except ValueError:
+        data = text.encode("utf-8", "surrogateescape")
+    return "SHA256:" + base64.b64encode(hashlib.sha256(data).digest()).decode().rstrip("=")
+
+
+def select_key(fingerprint, lines):
+    """Return the attributes of the key with this fingerprint."""
+    return part.content_of([line for line in lines if _fingerprint(line) == fingerprint])
+
+
+class AuthorizedKeys(part.PartSurvey):
+    """The module authorized_key. A user's usual file is spelled with `~`, so that it has a name before the user exists."""
+
+    kind = "authorized_key"
+    select = staticmethod(select_key)
+    exact = False
+
+    def targets(self):
+        """Return the keys, those that `exclusive` removes, and the file and its directory where they change."""
+        args, entry = self.args, accounts.find_user(self.args["user"])
+        usual = os.path.join(entry.pw_dir if entry else "/home/" + args["user"], ".ssh/authorized_keys")
+        real = self.paths.real(args["path"] or usual, args["follow"])
+        shown = "~%s/.ssh/authorized_keys" % args["user"] if real == self.paths.real(usual, args["follow"]) else real
+        asked = sorted({_fingerprint(key.line()) for key in self.code["asked_keys"](self.module)})
+        keys = [self.part(real, fingerprint, shown) for fingerprint in asked]
+        if args["exclusive"] and self.present:
+            for other in sorted(set(map(_fingerprint, files.Original(real).text().splitlines())) - {None, *asked}):
+                keys.append(self.part(real, other, shown))
+                keys[-1].wanted, keys[-1].implied = None, True
+        for key in keys:
+            key.need("user", args["user"], entry is not None)
+            key.reads += local_paths(args["key"]) + ([] if entry else ["/etc/passwd"])
+        if entry is None or not self.present or not keys:
+            return keys
+        if not args["manage_dir"]:
+            return self.with_file(keys, creates=True)
+        directory = path_target(self.paths, os.path.dirname(real), {"type": "directory"}, implied=True)
+        want_attributes(directory, {"owner": args["user"], "group": files.group_name(entry.pw_gid), "mode": "0700"})
+        keys[0].reads.append(directory.identity)
+        return with_parents(self.paths, directory) + self.with_file(keys, creates=True)
+
+
+class KnownHost(part.PartSurvey):
+    """The module known_hosts."""
+
+    kind = "known_host"
+    exact = False
+
+    def select(self, selector, lines):
+        """Return the attributes of a host's keys of one type, or of all if the selector names none."""
+        name, _, kind = selector.partition(" ")
+        rows = [row for row in map(self.code["parse"], lines) if row and self.code["fits"](row[1], self.args["name"])]
+        return part.content_of([" ".join((row[0], name, row[3])) for row in rows if kind in ("", row[2])])
+
+    def targets(self):
+        """Return the host's key, and the file if that is new."""
+        row = self.code["parse"](self.args["key"] or "")
+        selector = self.args["name"].lower() + (" " + row[2] if row else "")
+        target = self.part(self.paths.real(self.args["path"]), selector)
+        return self.with_file([target], creates=self.present, makes_parents=True)
+
+    def revise(self, targets, result):
+        """Add what the file will hold, unless a random salt goes into it."""
+        self.module.notes["content"] = result["diff"]["after"]
+        super().revise(targets, result)
+        if self.args["hash_host"]:
+            targets[-1].foreseen.pop("file_content", None)

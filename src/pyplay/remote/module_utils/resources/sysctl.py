@@ -1,0 +1,53 @@
+"""The kind `sysctl`: a kernel parameter in a file. The identity is `FILE#NAME`, with dots in the name."""
+
+from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.resources import part
+
+_SWAP = str.maketrans("./", "/.")
+
+
+def _dotted(name):
+    """Return a name with dots as separators. Source: sysctl.d(5)."""
+    return name.translate(_SWAP) if "/" in name.partition(".")[0] else name
+
+
+def _select(name, lines):
+    settings = [line.partition("=") for line in lines]
+    values = [value.strip() for key, equals, value in settings if equals and _dotted(key.strip().lstrip("-")) == name]
+    return {"value": values[-1]} if values else None
+
+
+def _proc_path(name):
+    return "/proc/sys/" + name.translate(_SWAP)
+
+
+def observe(identity):
+    """Return the `value` in the file and the `live` one of the kernel, None if the file does not set it."""
+    attributes = part.observe_with(_select, identity)
+    try:
+        live = files.read_bytes(_proc_path(part.split(identity)[1])).decode("utf-8", "replace")
+    except OSError:
+        return attributes
+    return attributes and dict(attributes, live=" ".join(live.split()))
+
+
+class Parameter(part.PartSurvey):
+    """The module sysctl. The kernel's value is an attribute only with `sysctl_set`."""
+
+    kind = "sysctl"
+    select = staticmethod(_select)
+
+    def targets(self):
+        """Return the parameter, and its file if that is new."""
+        args, name = self.args, _dotted(self.args["name"])
+        target = self.part(self.paths.real(args["sysctl_file"]), name)
+        target.writes.append("/proc/sys/" if args["reload"] else _proc_path(name))
+        if self.present:
+            target.wanted["value"] = self.code["plain"](args["value"])
+        if self.present and args["sysctl_set"]:
+            target.observe = lambda: observe(target.identity)
+            target.before = target.observe()
+            target.reads.append(_proc_path(name))
+            if not args["ignoreerrors"]:
+                target.wanted["live"] = " ".join(target.wanted["value"].split())
+        return self.with_file([target], creates=self.present)

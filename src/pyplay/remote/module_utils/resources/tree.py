@@ -1,0 +1,91 @@
+"""What brings many files at once: the kinds `archive`, `patch` and `tree`. The identity is `DESTINATION#SOURCE`."""
+
+import os
+
+from pyplay.remote.module_utils.resources.part import identity_of
+from pyplay.remote.module_utils.resources.path import need_owners, need_path, observe, path_target
+from pyplay.remote.module_utils.resources.real_paths import tree
+from pyplay.remote.module_utils.resources.survey import Survey, digest, local_paths
+from pyplay.remote.module_utils.resources.target import Target
+
+_MOST_MEMBERS = 20000
+_MOST_TOPS = 100
+
+
+def _outcome(kind, identity, existed, differences, check):
+    """Return a resource whose `content` stands for what `differences` there are between source and destination."""
+    before = {"content": digest("\n".join(differences))} if existed else None
+    return Target.between(kind, identity, before, {"content": digest("")} if existed or not check else {})
+
+
+class Archive(Survey):
+    """The module unarchive. A plan lists the outermost new members; a run reports all of them."""
+
+    exact = False
+
+    def revise(self, targets, result):
+        """Add the archive, and the paths that it creates."""
+        args, paths, notes, check = self.args, self.paths, self.module.notes, self.module.check_mode
+        real = paths.real(notes.get("directory", args["dest"]))
+        names, different = notes.get("members", ()), notes.get("different", {})
+        new = sorted(name for name, status in different.items() if status is None)
+        whole = bool(result.get("failed") or (new and len(new) == len(names)))
+        states = ["%s %s" % (name, status and (status.st_size, status.st_mtime_ns)) for name, status in different.items()]
+        identity = identity_of(real, os.path.basename(args["src"].partition("?")[0]))
+        archive = _outcome("archive", identity, not whole, states, check)
+        tops = sorted({tree(os.path.join(real, name.partition("/")[0])) for name in names})
+        archive.writes = tops if 0 < len(tops) <= _MOST_TOPS else [tree(real)]
+        archive.reads = [paths.real(args["creates"])] if args["creates"] else []
+        if not result.get("skipped"):
+            remote = args["remote_src"] or not args["copy"]
+            archive.reads += archive.writes + paths.links + (local_paths(args["src"]) if remote else [])
+            need_path(archive, real)
+            need_owners(archive, args)
+        targets.append(archive)
+        made = {os.path.join(real, name) for name in new[:_MOST_MEMBERS]}
+        targets += [self._member(path) for path in sorted(made) if not check or os.path.dirname(path) not in made]
+
+    lacking = revise
+
+    def _member(self, path):
+        member = Target.between("path", path, None, {} if self.module.check_mode else observe(path), implied=True)
+        member.need("path", os.path.dirname(path), exists=True)
+        return member
+
+
+class Patch(Survey):
+    """The module patch."""
+
+    exact = False
+
+    def targets(self):
+        """Return the file that is patched as a read, so that a guard sees it."""
+        args = self.args
+        self.real = self.paths.real(os.path.join(args["basedir"] or "", args["dest"] or ""))
+        return [Target.read("path", self.real, observe(self.real))] if args["dest"] else []
+
+    def revise(self, targets, result):
+        """Add the patch."""
+        args, writes = self.args, [tree(self.real)]
+        reads = writes + self.paths.links + ([] if args["_content"] else [self.paths.real(args["src"])])
+        identity = identity_of(self.real, os.path.basename(args["src"]))
+        targets.append(Target.inferred("patch", identity, self.present, result, reads=reads, writes=writes))
+
+    lacking = revise
+
+
+class Synchronize(Survey):
+    """The module synchronize, where both ends are on the machine that runs it. Any other transfer is an action."""
+
+    exact = False
+
+    def revise(self, targets, result):
+        """Add the tree."""
+        src, dest = self.args["src"], self.args["dest"]
+        if any(":" in end.partition("/")[0] for end in (src, dest)):
+            return
+        src, dest = self.paths.real(src), self.paths.real(dest)
+        lines = result["stdout_lines"] if result["changed"] else []
+        target = _outcome("tree", identity_of(dest, src), True, lines, self.module.check_mode)
+        target.reads, target.writes = [tree(src), tree(dest)] + self.paths.links, [tree(dest)]
+        targets.append(target)

@@ -1,0 +1,132 @@
+"""Resources as they travel between host and controller. What a host sends is hostile, so every field is checked."""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING, Any
+
+from pyplay.resources.model import Change, Resource, ResourceId
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+MOST_RESOURCES = 100_000
+MOST_MEMBERS = 1_000
+LONGEST_TEXT = 8_192
+LONGEST_NAME = 64
+
+_SIDES = {  # whether the resource exists before and after
+    "none": ((True, True), (False, False)),
+    "read": ((True, True), (False, False)),
+    "create": ((False, True),),
+    "update": ((True, True),),
+    "replace": ((True, True),),
+    "remove": ((True, False),),
+}
+
+
+class BadEntryError(ValueError):
+    """A host's report of resources cannot be true. The message repeats nothing that the host said."""
+
+
+def entry_of(resource: Resource) -> dict[str, Any]:
+    """Return as much of an approved resource as a guard compares."""
+    return {
+        "kind": resource.id.kind,
+        "id": resource.id.identity,
+        "change": resource.change.value,
+        "before": None if resource.before is None else dict(resource.before),
+        "after": None if resource.after is None else dict(resource.after),
+        "moving": resource.moving,
+    }
+
+
+def resources_of(entries: Any) -> tuple[Resource, ...]:
+    """Return the resources that a host reported. Raises BadEntryError."""
+    if not is_list(entries) or len(entries) > MOST_RESOURCES:
+        raise BadEntryError(f"they must be a list of at most {MOST_RESOURCES}")
+    return tuple(map(_resource, entries))
+
+
+def is_name(value: Any) -> bool:
+    """Whether `value` can name a kind or an attribute."""
+    return isinstance(value, str) and len(value) <= LONGEST_NAME and value.isascii() and value.isidentifier()
+
+
+def _resource(entry: Any) -> Resource:
+    if not is_map(entry):
+        raise BadEntryError("each must be a mapping")
+    change, before, after = entry.get("change"), _attributes(entry.get("before")), _attributes(entry.get("after"))
+    if not isinstance(change, str) or change not in _SIDES:
+        raise BadEntryError(f"'change' must be one of {', '.join(_SIDES)}")
+    if (before is not None, after is not None) not in _SIDES[change]:
+        raise BadEntryError(f"'before' and 'after' do not fit the change '{change}'")
+    lists: dict[str, Any] = {name: _list(entry[name], member) for name, member in _LISTS.items() if name in entry}
+    return Resource(
+        id=_id([entry.get("kind"), entry.get("id")]),
+        change=Change(change),
+        before=before,
+        after=before if after == before else after,
+        opaque=bool(entry.get("opaque")),
+        implied=bool(entry.get("implied")),
+        **lists,
+    )
+
+
+def _list(value: Any, member: Callable[[Any], Any]) -> tuple[Any, ...]:
+    if not is_list(value) or len(value) > MOST_MEMBERS:
+        raise BadEntryError(f"a list of at most {MOST_MEMBERS} members was expected")
+    return tuple(map(member, value))
+
+
+def _attributes(value: Any) -> dict[str, Any] | None:
+    if value is None:
+        return None
+    if not is_map(value) or len(value) > MOST_MEMBERS:
+        raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {MOST_MEMBERS} attributes")
+    return {
+        _name(name): list(_list(each, _scalar)) if isinstance(each, list) else _scalar(each)
+        for name, each in value.items()
+    }
+
+
+def _scalar(value: Any) -> Any:
+    if isinstance(value, str):
+        fits = len(value) <= LONGEST_TEXT
+    else:
+        fits = value is None or (isinstance(value, (int, float)) and abs(value) < math.ldexp(1, 64))
+    if not fits:
+        raise BadEntryError(f"an attribute must be a number, a text of up to {LONGEST_TEXT} characters, or a list of them")
+    return value
+
+
+def _name(value: Any) -> str:
+    if not is_name(value):
+        raise BadEntryError("names of kinds and attributes consist of letters, digits and underscores")
+    return value
+
+
+def _text(value: Any) -> str:
+    if not isinstance(value, str) or not 0 < len(value) <= LONGEST_TEXT or "\0" in value:
+        raise BadEntryError(f"an identity or a path must be a text of 1 to {LONGEST_TEXT} characters")
+    return value
+
+
+def _path(value: Any) -> str:
+    if not _text(value).startswith("/"):
+        raise BadEntryError("paths must be absolute")
+    return value
+
+
+def _id(pair: Any) -> ResourceId:
+    if not is_list(pair) or len(pair) != 2:
+        raise BadEntryError("a resource is named by its kind and its identity")
+    return ResourceId(_name(pair[0]), _path(pair[1]) if pair[0] == "path" else _text(pair[1]))
+
+
+_LISTS: dict[str, Callable[[Any], Any]] = {
+    **dict.fromkeys(("unknown", "moving", "derived"), _name),
+    **dict.fromkeys(("needs", "missing"), _id),
+    **dict.fromkeys(("reads", "writes"), _path),
+}
