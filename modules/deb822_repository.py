@@ -114,7 +114,7 @@ def keep_key(module, base):
     value = module.args["signed_by"]
     if value is None or not re.match(r"[a-z][a-z+.-]*://", value):
         return value, None, False
-    data = fetch_key(module, value)
+    data = module.notes["key"] = fetch_key(module, value)
     path = os.path.join(KEYRINGS, base + (".asc" if openpgp.is_armored(data) else ".gpg"))
     original = read(module, path)
     wanted = files.Wanted(mode="0644")

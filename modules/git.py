@@ -78,6 +78,7 @@ class Repository:
         self.environment = {"GIT_TERMINAL_PROMPT": "0", "GIT_SSH_COMMAND": ssh_command(args)}
         self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # looking at a work tree writes nothing, and waits for nobody
         self.bare = args["bare"]
+        self.behind = False  # whether `version` has moved on since the commit was approved
 
     def there(self):
         """Whether a repository is at `dest`."""
@@ -118,6 +119,13 @@ class Repository:
         return {name: commit for commit, name in rows}
 
     def wanted(self, heads):
+        """Return the commit to check out and the kind of `version`. A commit that a plan approved comes first."""
+        commit, kind = self._resolve(heads)
+        approved = self.module.notes.get("commit", commit)
+        self.behind = approved != commit
+        return approved, kind
+
+    def _resolve(self, heads):
         """Return (commit, kind) that the version means at the remote; kind is branch, tag, commit or other."""
         version = self.args["version"]
         if version == "HEAD":
@@ -161,6 +169,8 @@ def clone(repository, kind):
         words += ["--depth", str(args["depth"])]
     if kind in ("branch", "tag") and args["version"] != "HEAD":
         words += ["--branch", args["version"]]
+    if repository.behind:
+        words.append("--no-checkout")
     if args["single_branch"]:
         words.append("--single-branch")
     if args["reference"]:
@@ -190,6 +200,12 @@ def fetch(repository, kind):
     repository.do(*words + [args["remote"]] + refspecs)
 
 
+def ensure_commit(repository, commit):
+    """Fetch a commit that is not there yet."""
+    if repository.ask("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
+        repository.do("fetch", repository.args["remote"], commit)
+
+
 def check_out(repository, commit, kind):
     """Put the version into the working tree."""
     args = repository.args
@@ -199,11 +215,15 @@ def check_out(repository, commit, kind):
         name = args["version"] if args["version"] != "HEAD" else repository.default_branch()
         if name:
             start = "%s/%s" % (args["remote"], name)
+            if repository.behind:
+                ensure_commit(repository, commit)
+                repository.do("checkout", "--force", "-B", name, commit)
+                repository.do("branch", "--set-upstream-to", start)
+                return
             repository.do("checkout", "--force", "-B", name, "--track", start)
             repository.do("reset", "--hard", start, "--")
             return
-    if repository.ask("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
-        repository.do("fetch", args["remote"], commit)
+    ensure_commit(repository, commit)
     repository.do("checkout", "--force", "--detach", commit)
 
 
@@ -316,7 +336,7 @@ def run(module):
         result.update(changed=True, after=commit)
         if not module.check_mode:
             clone(repository, kind)
-            if kind != "branch" or args["refspec"]:
+            if kind != "branch" or args["refspec"] or repository.behind:
                 fetch(repository, kind)
                 check_out(repository, commit, kind)
             submodules(repository)

@@ -187,7 +187,9 @@ class Pip:
             self.module.fail("pip cannot list the packages: %s" % err.strip(), rc=rc)
         self.asked = {"cmd": " ".join(self.command + ["list", "--format=freeze"]), "stdout": out, "stderr": err}
         rows = (line.partition("==") for line in out.splitlines())
-        return {canonical(name): version for name, equals, version in rows if equals}
+        versions = {canonical(name): version for name, equals, version in rows if equals}
+        self.module.notes.setdefault("listings", []).append(versions)
+        return versions
 
 
 def words_for(args, names):
@@ -253,7 +255,7 @@ def run(module):
         names = [_REQUIREMENT.match(name).group(1) if _REQUIREMENT.match(name) else name for name in names]
     have = pip.installed()
     todo = needed(args, names, have)
-    argv = pip.command + words_for(args, names)
+    argv = module.notes["command"] = pip.command + words_for(args, names)
     result = {"name": named or None, "requirements": args["requirements"], "state": args["state"], "cmd": argv}
     result.update(version=args["version"], virtualenv=args["virtualenv"], changed=made)
     if module.check_mode:

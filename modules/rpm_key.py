@@ -73,6 +73,7 @@ def run(module):
         except ValueError as error:
             module.fail("%s is no public key: %s" % (args["key"], error))
         wanted = keys[0].fingerprint if keys[0].version > 4 else keys[0].key_id
+    module.notes["key"] = wanted
     have = installed(module, rpm, wanted)
     if args["state"] == "absent":
         if have and not module.check_mode:

@@ -516,6 +516,12 @@ def bring(module, archive, members, there):
     """Unpack what differs and set attributes; returns whether anything changed, and the beginning of the result."""
     below = [member for member in members if member.name not in ("", ".", "./")]
     different = [member for member in below if differs(member, there, module.args)]
+    if module.terms is not None:
+        module.notes.update(
+            directory=there.tree.path,
+            members={os.path.normpath(member.name) for member in below},
+            different={os.path.normpath(member.name): there.status(member.name) for member in different},
+        )
     result = {}
     if module.diff and different:
         result["diff"] = {"prepared": "".join(itemized(member, there) for member in different)}

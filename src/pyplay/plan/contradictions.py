@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.resources.model import DIGESTS
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
@@ -31,11 +33,15 @@ def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[
         lines.append(f"the planned change is '{planned.change}', the host needs '{actual.change}'")
     if settled and planned.before is not None and actual.before is not None:
         lines += [
-            f"{name} was {old} in the plan, is {new} now" for name, old, new in _pairs(planned.before, actual.before)
+            f"{name} has changed since the plan" if name in DIGESTS else f"{name} was {old} in the plan, is {new} now"
+            for name, old, new in _pairs(planned.before, actual.before)
         ]
-    if planned.after is not None and actual.after is not None:
+    if not lines and planned.after is not None and actual.after is not None:
         lines += [
-            f"{name} was to become {old}, would become {new}" for name, old, new in _pairs(planned.after, actual.after)
+            f"{name} would not become what was planned"
+            if name in DIGESTS
+            else f"{name} was to become {old}, would become {new}"
+            for name, old, new in _pairs(planned.after, actual.after)
         ]
     return lines
 

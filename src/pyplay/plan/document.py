@@ -9,7 +9,7 @@ from typing import Any
 
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.plan.values import Pending
-from pyplay.resources.model import Change, Resource
+from pyplay.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 
 FORMAT_VERSION = 1
 TOTALS = ("create", "update", "replace", "remove", "unsettled", "may_change", "undecided", "actions", "unchanged")
@@ -89,12 +89,13 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
     attributes = [
         {
             "name": hide(name),
-            "before": None if name == "content" else hide(before.get(name)),  # a digest lets short secrets be guessed
-            "after": None if name == "content" else hide(after.get(name)),
+            "before": None if name in DIGESTS else hide(before.get(name)),  # a digest lets short secrets be guessed
+            "after": None if name in DIGESTS else hide(after.get(name)),
             "unknown": name in resource.unknown,
             "moving": name in resource.moving,
         }
         for name in (dict.fromkeys((*names, *resource.unknown)) if resource.changes else ())
+        if name != FILE_CONTENT
     ]
     return entry | {"id": hide(resource.id.identity), "endpoint": hide(resource.endpoint), "attributes": attributes}
 

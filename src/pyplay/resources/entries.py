@@ -97,7 +97,9 @@ def _scalar(value: Any) -> Any:
     else:
         fits = value is None or (isinstance(value, (int, float)) and abs(value) < math.ldexp(1, 64))
     if not fits:
-        raise BadEntryError(f"an attribute must be a number, a text of up to {LONGEST_TEXT} characters, or a list of them")
+        raise BadEntryError(
+            f"an attribute must be a number, a text of up to {LONGEST_TEXT} characters, or a list of them"
+        )
     return value
 
 

@@ -305,7 +305,9 @@ def _name_of(run: object) -> str:
 
 def _spelled(result: dict) -> tuple:
     failed = result["failed"] if "failed" in result else result.get("rc") not in (None, 0, "0")
-    return json_text.write(result, _spell).encode("ascii") + b"\n", HALT if CONTRADICTED in result else int(bool(failed))
+    return json_text.write(result, _spell).encode("ascii") + b"\n", HALT if CONTRADICTED in result else int(
+        bool(failed)
+    )
 
 
 def main(run: object, spec: dict, raw_args: object = None) -> None:

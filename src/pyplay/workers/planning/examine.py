@@ -5,7 +5,6 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.remote.module_utils.options import options_of
 from pyplay.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.resources.observation import OBSERVE
 from pyplay.startup.dataclass import dataclass
@@ -19,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
 
 _HOST_SIDE = "pyplay.remote.module_utils.resources."
-_RESOURCES, _CONTRADICTED = "_resources", "_contradicted"  # as in `module_utils.module`
+_RESOURCES, _CONTRADICTED, _UNSURE = "_resources", "_contradicted", "_unsure"  # as on the host
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -45,13 +44,15 @@ class Finding:
     """The result of a call as a plain run would see it, and its resources.
 
     If it is `contradicted`, nothing was changed, and `resources` are what the host found in place of the approved ones.
-    `secret_options` are the options that the module declares as secrets, aliases included.
+    `secret_options` are the options that the module declares as secrets, aliases included. A probe is `unsure` if
+    the call itself alters what the prediction rests on, as apt does when it first fetches the package lists.
     """
 
     result: dict[str, Any]
     resources: tuple[Resource, ...] = ()
     contradicted: bool = False
     secret_options: tuple[str, ...] = ()
+    unsure: bool = False
 
 
 async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
@@ -95,7 +96,7 @@ class _Examiner:
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the resources that the module reports are not valid: {error}")
-        return Finding(result, resources, contradicted, self._secret_options())
+        return Finding(result, resources, contradicted, self._secret_options(), bool(result.pop(_UNSURE, False)))
 
     def _checked(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
         if not result.get("changed") and not result.get("failed") and any(each.changes for each in resources):

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionCall, ActionFailed, Remote
@@ -40,7 +41,7 @@ from pyplay.workers.planning import traits
 from pyplay.workers.planning.conditions import truth_of, weigh
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.facts import foreseen_facts
-from pyplay.workers.planning.probes import Judgement, judge
+from pyplay.workers.planning.probes import Judgement, judge, unsettled
 from pyplay.workers.planning.recording import RecordedItem, stored, talks
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
@@ -70,6 +71,7 @@ class PlannedItem(RecordedItem):
         self._journal, self._doubt, self._guarded = journal, doubt, guarded
         self._planned: Step | None = None
         self._only_looks = False  # a run would do no more than the probe does
+        self._unsure = False  # as in Finding
         self._detached = False  # async without polling
         self._content: Unknown | None = None  # what a file will hold, if that is not known
 
@@ -211,7 +213,15 @@ class PlannedItem(RecordedItem):
         return not runs, flag(templar, task.diff, "diff", default=True) and not self._outcome.private, None
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
-        return await examine(remote, name, args, Terms(predicted=self._forecast.along(traits.paths_in(args))), **how)
+        """Probe with the predicted paths; again if the host led `~` or a link to other predicted ones."""
+        forecast = self._forecast
+        predicted = forecast.along(traits.paths_in(args))
+        finding = await examine(remote, name, args, Terms(predicted=predicted), **how)
+        reached = forecast.along(each.id.identity for each in finding.resources if each.id.kind == "path")
+        if reached.keys() - predicted.keys():
+            finding = await examine(remote, name, args, Terms(predicted=predicted | reached), **how)
+        self._unsure |= finding.unsure
+        return finding
 
     async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
         del background  # a job is probed in the foreground
@@ -226,7 +236,9 @@ class PlannedItem(RecordedItem):
             self._excuse(error)
             raise
         resources = [resource for made in self._calls for resource in made.resources]
-        judgement = judge(call.task, args, answer, resources, self._forecast, only_looks=self._only_looks)
+        judgement = judge(
+            call.task, args, answer, resources, self._forecast, only_looks=self._only_looks, unsure=self._unsure
+        )
         answer.pop(LACKS, None)
         return self._conclude(args, answer, judgement)
 
@@ -298,7 +310,10 @@ class PlannedItem(RecordedItem):
         if self._content is not None:
             self._calls = [_without_content(made) for made in self._calls]
             reason = self._content.reason
-        if answer.get("skipped"):  # there is nothing that a guard could compare
+        if cause:
+            blur = partial(unsettled, forecast=self._forecast, unsure=self._unsure)
+            self._calls = [replace(made, resources=tuple(map(blur, made.resources))) for made in self._calls]
+        if answer.get("skipped") and verdict is Verdict.ACTION:  # there is nothing that a guard could compare
             self._calls.clear()
         harmless = verdict is Verdict.ACTION and traits.is_harmless(self._task, args)
         self._planned = step = self._step(
@@ -307,6 +322,8 @@ class PlannedItem(RecordedItem):
         if not harmless:
             self._note_effect(step, args)
         if verdict is Verdict.NONE and step.settled and not self._detached:
+            if answer.get("skipped") and not step.calls:  # no guard could keep it from running
+                self._planned = replace(step, answer=stored(answer))
             return answer
         return self._foreseen_answer(step, args, answer)
 
@@ -338,12 +355,15 @@ class PlannedItem(RecordedItem):
     def _note_effect(self, step: Step, args: Mapping[str, Any]) -> None:
         managed = [each for each in step.resources if each.change is not Change.READ]
         changing = tuple(each for each in managed if each.changes or not step.settled)
+        refreshed = tuple(path for each in step.resources if each.change is Change.READ for path in each.writes)
+        if refreshed:
+            self._journal.add(self._machine(), Effect(task=step.name, paths=refreshed))
         if changing:
             marks = (OPAQUE,) if any(each.opaque for each in changing) else ()
             self._journal.add(self._machine(), Effect(task=step.name, resources=changing, marks=marks))
             if any(each.endpoint for each in changing):
                 self._mark(CONTROLLER, PROVISIONS)
-        elif step.verdict is Verdict.ACTION or not step.settled:
+        elif (step.verdict is Verdict.ACTION and not refreshed) or not step.settled:
             self._note_possible_effect(args)
 
     def _foreseen_answer(self, step: Step, args: Mapping[str, Any], answer: Mapping[str, Any]) -> dict[str, Any]:

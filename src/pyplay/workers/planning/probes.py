@@ -8,8 +8,8 @@ from pyplay.plan.forecast import OPAQUE, Forecast, first_cause
 from pyplay.plan.model import Verdict
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.shapes import is_list
-from pyplay.startup.dataclass import dataclass
-from pyplay.workers.planning.traits import disturbance, is_read
+from pyplay.startup.dataclass import dataclass, replace
+from pyplay.workers.planning.traits import disturbance, is_held_back, is_read
 from pyplay.workers.task.predictions import LACKS, Made
 
 if TYPE_CHECKING:
@@ -35,10 +35,13 @@ def judge(
     forecast: Forecast,
     *,
     only_looks: bool,
+    unsure: bool = False,
 ) -> Judgement:
     """Judge the `answer` that `task` gave in check mode. If it `only_looks`, a run would do no more than the probe."""
     managed = [resource for resource in resources if resource.change is not Change.READ]
     cause = forecast.marked(OPAQUE) or first_cause(map(forecast.disturbs, resources))
+    if unsure:
+        cause = cause or task.label
     if not managed:
         cause = cause or disturbance(task, args, forecast)
     if answer.get("failed"):
@@ -49,15 +52,34 @@ def judge(
     if answer.get("failed"):
         if not cause:
             return Judgement(Verdict.FAILURE, problem=str(answer.get("msg")))
-        return Judgement(Verdict.CHANGE if changes else Verdict.UNDECIDED, cause)
+        otherwise = Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED
+        return Judgement(Verdict.CHANGE if changes else otherwise, cause)
     if (needed := _unmet_need(managed, forecast)) is not None:
         problem = f"it needs the {needed.kind} {needed.identity}, which will not exist: no earlier task makes it"
         return Judgement(Verdict.FAILURE, problem=problem)
     if changes:
         return Judgement(Verdict.CHANGE, cause)
-    if answer.get("skipped"):
+    if answer.get("skipped") and not managed and not is_held_back(task, args):
         return Judgement(Verdict.ACTION)
     return Judgement(Verdict.ACTION if answer.get("changed") else Verdict.NONE, cause)
+
+
+def unsettled(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resource:
+    """Return the resource of an unsettled probe without the values that may be stale by the time it is applied."""
+    if resource.after is None:
+        return resource
+    stale = {*resource.derived, *(resource.moving if unsure or _source_changes(resource, forecast) else ())}
+    moving = tuple(name for name in resource.moving if name not in stale)
+    if not resource.changes:
+        return replace(resource, moving=moving)
+    after = {name: value for name, value in resource.after.items() if name not in stale}
+    return replace(resource, after=after, moving=moving, derived=(), unknown=(*resource.unknown, *sorted(stale)))
+
+
+def _source_changes(resource: Resource, forecast: Forecast) -> bool:
+    """Whether an earlier task changes the resource itself, or what decides its moving values."""
+    sources = tuple(path for path in resource.reads if path not in resource.writes)
+    return bool(forecast.disturbs(replace(resource, reads=sources)))
 
 
 def _unmet_need(resources: Sequence[Resource], forecast: Forecast) -> ResourceId | None:

@@ -53,6 +53,11 @@ def always_runs(task: Task, args: Mapping[str, Any]) -> bool:
     return traits_of(task.resolved_action).text == "command" and "creates" not in args and "removes" not in args
 
 
+def is_held_back(task: Task, args: Mapping[str, Any]) -> bool:
+    """Whether a probe of `task` that was skipped means that a run would skip it, too."""
+    return traits_of(task.resolved_action).name == "script" and bool(args.get("creates") or args.get("removes"))
+
+
 def never_changed(task: Task) -> bool:
     """Whether `task` has a literal `changed_when: false`."""
     return any(each is False or each in ("false", "False") for each in task.changed_when)

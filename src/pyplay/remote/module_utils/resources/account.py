@@ -31,7 +31,9 @@ def observe_user(name, local=False):
     if entry is None:
         return None
     attributes = {"uid": entry.pw_uid, "comment": entry.pw_gecos, "home": entry.pw_dir, "shell": entry.pw_shell}
-    attributes.update(group=files.group_name(entry.pw_gid), groups=sorted(accounts.groups_of(name, entry.pw_gid, local)))
+    attributes.update(
+        group=files.group_name(entry.pw_gid), groups=sorted(accounts.groups_of(name, entry.pw_gid, local))
+    )
     shadow = accounts.find_shadow(name)
     if shadow is not None:
         attributes.update(password=digest(shadow.hashed), password_lock=shadow.locked)
@@ -111,7 +113,7 @@ class User(Survey):
         if args["groups"] is not None:
             groups = {needed(text.strip()) for text in args["groups"] if text.strip()}
             groups.update(before.get("groups", ()) if args["append"] else ())
-            groups.discard(user.predicted().get("group") or before.get("group"))
+            groups.discard(user.predicted().get("group") or before.get("group", args["name"]))
             derived = args["append"] or any(text.strip().isdigit() for text in args["groups"])
             (user.foreseen if derived else user.wanted)["groups"] = sorted(groups)
 

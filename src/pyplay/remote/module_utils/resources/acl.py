@@ -31,7 +31,9 @@ class Entry(Survey):
         if self.present and set(permissions) <= set("rwx-"):
             wanted["permissions"] = "".join(letter if letter in permissions else "-" for letter in "rwx")
         reads = touched + self.paths.links
-        target = Target("acl", identity_of(real, selector), lambda: self._observe(real, selector), wanted, reads, touched)
+        target = Target(
+            "acl", identity_of(real, selector), lambda: self._observe(real, selector), wanted, reads, touched
+        )
         target.unknown.append("permissions")
         need_path(target, real)
         need_owners(target, {"owner" if kind == "user" else kind: name})

@@ -26,7 +26,9 @@ class Approval:
                 return False
             if changes(planned) and not _consistent(planned["after"], target.wanted):
                 return False
-            if not _consistent(planned["after"], target.wanted, ("content",)):  # arguments do not show a template's text
+            if not _consistent(
+                planned["after"], target.wanted, ("content",)
+            ):  # arguments do not show a template's text
                 return False
         return True
 

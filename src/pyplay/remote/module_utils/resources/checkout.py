@@ -50,10 +50,12 @@ class Git(Checkout):
         targets = self.checkout(self._observe, "commit") if args["dest"] else []
         if not targets or (targets[-1].before is None and not args["clone"]):
             return []
+        self.exact = not args["archive"] and not args["bare"]
         if args["archive"]:
-            self.exact = False
             targets[-1].reads.append(self.paths.real(args["archive"]))
-        targets[-1].writes += [tree(self.paths.real(args[name])) for name in ("archive", "separate_git_dir") if args[name]]
+        targets[-1].writes += [
+            tree(self.paths.real(args[name])) for name in ("archive", "separate_git_dir") if args[name]
+        ]
         return targets
 
     def _observe(self):
@@ -71,8 +73,8 @@ class Git(Checkout):
             result[UNSURE] = True
 
     def pin(self, values):
-        """Have the branch or the tag stand for the approved commit."""
-        for attributes in values.values():
+        """Have the branch or the tag stand for the approved commit. A bare repository takes all that there is."""
+        for attributes in () if self.args["bare"] else values.values():
             self.module.notes["commit"] = attributes["commit"]
 
 
@@ -97,7 +99,11 @@ class Subversion(Checkout):
             return
         target, line = targets[-1], result.get("after") or self.code["Svn"](self.module).remote()
         self.want(target, "revision", str(self.code["number"](line)), self.fixed)
-        if target.before and self.args["switch"] and target.before["repo"] != without_login(self.args["repo"]).rstrip("/"):
+        if (
+            target.before
+            and self.args["switch"]
+            and target.before["repo"] != without_login(self.args["repo"]).rstrip("/")
+        ):
             result[UNSURE] = True
 
     def pin(self, values):

@@ -1,4 +1,4 @@
-"""The kinds `package` and `selection` on Debian. The identity is `NAME:ARCHITECTURE`; `all` counts as the host's own."""
+"""The kinds `package` and `selection` on Debian. The identity is `NAME:ARCHITECTURE`; `all` counts as native."""
 
 import fnmatch
 import os
@@ -153,7 +153,7 @@ class Packages(Survey):
         if not self.module.check_mode or not self.module.notes.get("refreshes"):
             return
         targets[-1].writes = [apt.LISTS + "/"]
-        if self.present and not self.exact and not self.module.terms.get("approved"):
+        if self.present and not self.exact:
             result[UNSURE] = True
 
     def lacking(self, targets, result):

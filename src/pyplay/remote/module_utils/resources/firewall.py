@@ -24,7 +24,9 @@ class Rules(Survey):
             return getattr(self.code["Tables"](self.module.but(numeric=True), _PROGRAMS[version]), question)(*words)
 
         if args["policy"]:
-            return [Target("iptables", chain + " policy", lambda: {"policy": ask("policy")}, {"policy": args["policy"]})]
+            return [
+                Target("iptables", chain + " policy", lambda: {"policy": ask("policy")}, {"policy": args["policy"]})
+            ]
         words = self.code["words_of"](dict(args, wait=None), version)
         own = Target("iptables", chain, lambda: {} if ask("has_chain") else None, wanted)
         if not words:

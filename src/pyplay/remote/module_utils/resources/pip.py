@@ -21,6 +21,9 @@ class Packages(Survey):
     def __init__(self, module, code, paths):
         super().__init__(module, code, paths)
         self.settings = SettingsFiles()
+        self.acts = bool(self.args["requirements"]) or any(
+            "/" in name or name == "." for name in self.args["name"] or ()
+        )
 
     def revise(self, targets, result):
         """Add the packages that are named, and those that come along."""
@@ -57,19 +60,25 @@ class Packages(Survey):
             return dict(before, **dict.fromkeys(named, ""))
         after = dict(before, **installed)
         result["changed"] = after != before or self.args["state"] == "forcereinstall"
-        self.acts = bool(installed) and not result["changed"]  # a project is installed again in the same version
         return after
 
     def _dry_run(self):
         argv = self.module.notes["command"] + ["--dry-run", "--no-cache-dir", "--disable-pip-version-check"]
-        if self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
+        projects = [
+            name for name in self.args["name"] or () if os.path.isdir(os.path.join(self.args["chdir"] or "/", name))
+        ]
+        if projects or self.args["editable"] or any(word.startswith(("-q", "--quiet")) for word in argv):
             return None  # it would write into the project, or say nothing
         rc, out, _ = self.module.run_command(argv, cwd=self.args["chdir"])
-        pairs = [word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()]
+        pairs = [
+            word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()
+        ]
         return None if rc else {self.code["canonical"](name): version for name, _, version in pairs}
 
     def _package(self, environment, name, before, after, implied):
-        old, new = ({"version": side[name]} if side.get(name) else {} if name in side else None for side in (before, after))
+        old, new = (
+            {"version": side[name]} if side.get(name) else {} if name in side else None for side in (before, after)
+        )
         reads = [tree(environment + "/lib"), environment + "/bin/activate"]
         how = {"reads": reads, "opaque": True, "implied": implied}
         target = Target.between("python_package", identity_of(environment, name), old, new, **how)

@@ -19,7 +19,9 @@ class Packages(Survey):
     def targets(self):
         """Note what is asked for; the module's result tells the rest."""
         args = self.args
-        self.names = [part.strip() for name in args["name"] for part in name.split(",") if part.strip() not in ("", "*")]
+        self.names = [
+            part.strip() for name in args["name"] for part in name.split(",") if part.strip() not in ("", "*")
+        ]
         self.present, self.latest = args["state"] not in ("absent", "removed"), args["state"] == "latest"
         self.acts = args["update_cache"] or args["download_only"]
         self.root = "" if args["installroot"] == "/" else self.paths.real(args["installroot"]) + "#"
@@ -37,7 +39,9 @@ class Packages(Survey):
         if self.args["list"] is not None or self.args["download_only"]:
             return
         lines = [line.partition(": ") for line in result.get("results", ())]
-        new, old = (self._packages(text for word, _, text in lines if word == verb) for verb in ("Installed", "Removed"))
+        new, old = (
+            self._packages(text for word, _, text in lines if word == verb) for verb in ("Installed", "Removed")
+        )
         manager, there, asked = dnf.Dnf(self.module, "", five=False), {}, set()
         for name in self.names:
             installed = self._packages(manager.installed(name))
@@ -74,5 +78,5 @@ class Packages(Survey):
         pinned = {self._name(key): "%s-%s" % (self._name(key), each["version"]) for key, each in values.items()}
         if self.args["name"] == ["*"]:
             self.args.update(name=sorted(pinned.values()), state="present")
-        elif not self.latest or (set(self.names) <= set(pinned)):
+        elif set(self.names) <= set(pinned) or not (self.latest or self.args["update_only"]):
             self.args.update(name=[pinned.get(name, name) for name in self.names], state="present", update_only=False)

@@ -1,4 +1,4 @@
-"""The kinds `cron` and `at_job`. A cron entry is `TABLE#job:NAME` or `TABLE#env:NAME`; the table is a file or a user."""
+"""The kinds `cron` and `at_job`. A cron entry is `TABLE#job:NAME` or `TABLE#env:NAME`; TABLE is a file or a user."""
 
 import os
 

@@ -1,4 +1,4 @@
-"""The kind `service`. Under systemd the identity is the unit's own name, after `USER/` or `global/` for those scopes."""
+"""The kind `service`. Under systemd the identity is the unit's own name, after `USER/` or `global/` if so scoped."""
 
 import os
 

@@ -30,7 +30,7 @@ def select_key(fingerprint, lines):
 
 
 class AuthorizedKeys(part.PartSurvey):
-    """The module authorized_key. A user's usual file is spelled with `~`, so that it has a name before the user exists."""
+    """The module authorized_key. A user's usual file is spelled with `~`: the user may not exist yet."""
 
     kind = "authorized_key"
     select = staticmethod(select_key)

@@ -3,7 +3,7 @@
 import os
 
 from pyplay.remote.module_utils.resources.part import identity_of
-from pyplay.remote.module_utils.resources.path import need_owners, need_path, observe, path_target
+from pyplay.remote.module_utils.resources.path import need_owners, need_path, observe
 from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import Survey, digest, local_paths
 from pyplay.remote.module_utils.resources.target import Target
@@ -30,7 +30,9 @@ class Archive(Survey):
         names, different = notes.get("members", ()), notes.get("different", {})
         new = sorted(name for name, status in different.items() if status is None)
         whole = bool(result.get("failed") or (new and len(new) == len(names)))
-        states = ["%s %s" % (name, status and (status.st_size, status.st_mtime_ns)) for name, status in different.items()]
+        states = [
+            "%s %s" % (name, status and (status.st_size, status.st_mtime_ns)) for name, status in different.items()
+        ]
         identity = identity_of(real, os.path.basename(args["src"].partition("?")[0]))
         archive = _outcome("archive", identity, not whole, states, check)
         tops = sorted({tree(os.path.join(real, name.partition("/")[0])) for name in names})
