@@ -16,6 +16,7 @@ ORDER = (
     "report",
     "engine",
     "workers",
+    "graph",
     "plan",
     "actions",
     "shipping",

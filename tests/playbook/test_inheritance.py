@@ -35,7 +35,14 @@ def test_the_innermost_value_wins(project: Project, name: str) -> None:
 def test_the_table_and_these_tests_agree() -> None:
     replaced = {row.name for row in TABLE if row.inherited and not row.adds}
     assert replaced == {*VALUES, "notify"}
-    assert {row.name for row in TABLE if row.adds} == {"collections", "environment", "module_defaults", "tags", "when"}
+    assert {row.name for row in TABLE if row.adds} == {
+        "collections",
+        "depends_on",
+        "environment",
+        "module_defaults",
+        "tags",
+        "when",
+    }
     fields = set(Task.__dataclass_fields__)
     assert {row.field for row in INHERITED.values()} <= fields
     assert {row.field for row in keywords_of("handler").values()} - fields == {"local_action"}

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook.keywords import LOOP_CONTROL, TASK, Takes, keywords_of
-from pyplay.playbook.model import LoopControl
+from pyplay.playbook.model import DependsOn, LoopControl
 from pyplay.playbook.workspace import is_template
 from pyplay.source.booleans import read_boolean
 from pyplay.source.reserved import RESERVED_TAGS, reserved_variables
@@ -228,6 +228,12 @@ def _texts(value: Any) -> tuple[Any, ...]:
     return tuple(_text(item) for item in _list(value) if item is not None)
 
 
+def _task_names(value: Any) -> tuple[DependsOn]:
+    if any(map(is_map, _list(value))):
+        raise BadValueError("takes names of tasks, not a mapping", "write role:NAME without a blank, or quote the name")
+    return (DependsOn(_texts(value)),)
+
+
 def _tags(value: Any) -> tuple[Any, ...]:
     """Return single tags. Commas separate in text, not in the items of a list (observed with ansible-core 2.21)."""
     if isinstance(value, str) and not is_template(value):
@@ -326,6 +332,7 @@ READERS: Mapping[Takes, Callable[[Any], Any]] = {
     Takes.LIST: _plain_list,
     Takes.TEXTS: _texts,
     Takes.TAGS: _tags,
+    Takes.TASK_NAMES: _task_names,
     Takes.MAP: _map,
     Takes.MAPS: _maps,
     Takes.CONDITIONS: _conditions,

@@ -29,6 +29,7 @@ class Takes(StrEnum):
     LIST = "list"
     TEXTS = "list of texts"
     TAGS = "tags"
+    TASK_NAMES = "names of tasks"
     MAP = "mapping"
     MAPS = "mapping or list of mappings"
     CONDITIONS = "conditions"
@@ -153,6 +154,9 @@ TABLE: tuple[Keyword, ...] = (
             doc="Facts belong to the host that the task is delegated to."),
     Keyword("delegate_to", Takes.TEXT, BELOW_PLAY, When.ITEM, inherited=True, allows=_WAITS,
             doc="The host to run on in place of the one the task is for."),
+    Keyword("depends_on", Takes.TASK_NAMES, BLOCKS | {TASK}, When.NEVER, inherited=True, adds=True, on_include=True,
+            allows=_ALL, described=False,
+            doc="Tasks, blocks and roles (role:NAME) that must have ended before. Ansible does not know it."),
     Keyword("diff", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
             doc="Whether differences are shown, whatever the run does."),
     Keyword("environment", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL, bad_value="dropped",

@@ -46,6 +46,15 @@ class LoopControl:
     origin: Origin | None = None
 
 
+class DependsOn:
+    """One `depends_on` as it was written. The tasks of a block share the block's object, and are a group by that."""
+
+    __slots__ = ("names",)
+
+    def __init__(self, names: tuple[str, ...]) -> None:
+        self.names = names
+
+
 @dataclass(slots=True, kw_only=True, eq=False, repr=False)
 class Role:
     """One use of a role in a play: its variables and where its files are.
@@ -104,6 +113,7 @@ class Task:
     arg_origins: Mapping[str, Origin] = field(default_factory=dict[str, "Origin"])
     role: Role | None = None
     implicit: bool = False  # put in by compile (flush points, end of role), never printed
+    depends_on: tuple[DependsOn, ...] = ()  # outermost first
     # variables
     vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
     block_vars: tuple[Mapping[str, Any], ...] = ()

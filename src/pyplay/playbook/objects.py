@@ -24,6 +24,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.context import Context
     from pyplay.playbook.workspace import Workspace
 
+_DEPENDS_ON = "pyplay_depends_on"
 STRUCTURE = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
 _TEXTS = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
 KINDS = ("play", "block", "task", "handler", "role")
@@ -56,7 +57,20 @@ def read_keywords(
         if row.name == "module_defaults":
             check_defaults(space, parsed, context)
         values[row.name] = parsed
+    if _DEPENDS_ON in values.get("vars", ()):
+        _add_depends_on(space, values, kind)
     return values
+
+
+def _add_depends_on(space: Workspace, values: dict[str, Any], kind: str) -> None:
+    """Add the `depends_on` that stands in `vars`, where ansible-core accepts it."""
+    written = values["vars"][_DEPENDS_ON]
+    origin = origin_of(written) or origin_of(values["vars"])
+    if kind in (keywords.PLAY, keywords.HANDLER):
+        mend = "write it on a task, block or role"
+        space.fault("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, mend=mend)
+    elif written is not None and (parsed := read_field(space, keywords.KEYWORDS["depends_on"], written, origin)):
+        values["depends_on"] = (*values.get("depends_on", ()), *parsed)
 
 
 def _render_tags(space: Workspace, tags: tuple[Any, ...], context: Context | None) -> tuple[Any, ...]:

@@ -31,6 +31,7 @@ _KINDS: Mapping[Takes, Schema] = {
     Takes.TEXT: {"type": _SCALAR},
     Takes.NAME: {"type": ["string", "object", "null"], "pattern": _VARIABLE, "propertyNames": {"pattern": _VARIABLE}},
     Takes.LIST: {"type": [*_SCALAR, "array"]},
+    Takes.TASK_NAMES: {"type": [*_SCALAR, "array"], "items": {"type": _SCALAR}},
     Takes.TEXTS: {"type": [*_SCALAR, "array"], "items": {"type": _SCALAR}},
     Takes.TAGS: {"type": [*_SCALAR, "array"], "items": {"type": _SCALAR}},
     Takes.MAP: {"type": ["object", "string", "null"]},

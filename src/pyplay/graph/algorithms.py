@@ -1,0 +1,107 @@
+"""Algorithms on graphs of numbers: `needs[n]` are the nodes that node `n` waits for."""
+
+from __future__ import annotations
+
+import heapq
+from collections import deque
+from typing import TYPE_CHECKING, TypeAlias
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Sequence
+
+Needs: TypeAlias = "Sequence[Collection[int]]"
+
+
+def dependents(needs: Needs) -> list[list[int]]:
+    """Return the reverse graph: for each node, those that wait for it."""
+    reverse: list[list[int]] = [[] for _ in needs]
+    for node, needed in enumerate(needs):
+        for other in needed:
+            reverse[other].append(node)
+    return reverse
+
+
+def sort(needs: Needs, wishes: Needs | None = None) -> list[int]:
+    """Return the nodes, each after those it needs and otherwise lowest first; none that waits for a cycle.
+
+    `wishes` are further edges, which give way where they would close a cycle. With them, `needs` must have none.
+    """
+    edges = needs if wishes is None else [{*hard, *soft} for hard, soft in zip(needs, wishes, strict=True)]
+    reverse, missing = dependents(edges), [len(needed) for needed in edges]
+    ready = [node for node, count in enumerate(missing) if not count]
+    done: dict[int, None] = {}
+    while ready or (wishes is not None and len(done) < len(needs)):
+        node = heapq.heappop(ready) if ready else _first_needed(needs, done)
+        done[node] = None
+        for other in reverse[node]:
+            missing[other] -= 1
+            if not missing[other] and other not in done:
+                heapq.heappush(ready, other)
+    return list(done)
+
+
+def _first_needed(needs: Needs, done: Collection[int]) -> int:
+    """Return a node that needs nothing more, and that the lowest remaining node waits for."""
+    node = next(node for node in range(len(needs)) if node not in done)
+    while missing := [other for other in needs[node] if other not in done]:
+        node = min(missing)
+    return node
+
+
+def cycles(needs: Needs) -> list[list[int]]:
+    """Return cycles that share no node, the shortest first. Each node of one needs the next, and the last the first."""
+    suspects = set(range(len(needs))).difference(sort(needs))
+    if suspects:
+        suspects.difference_update(sort(dependents(needs)))
+    shortest = (_shortest_cycle(needs, node, suspects) for node in sorted(suspects))
+    disjoint: list[list[int]] = []
+    for cycle in sorted(filter(None, shortest), key=len):
+        if suspects.issuperset(cycle):
+            suspects.difference_update(cycle)
+            disjoint.append(cycle)
+    return disjoint
+
+
+def _shortest_cycle(needs: Needs, start: int, within: Collection[int]) -> list[int]:
+    """Return the shortest cycle whose lowest node is `start`, or nothing."""
+    parents, queue = {start: start}, deque([start])
+    while queue:
+        node = queue.popleft()
+        if start in needs[node]:
+            path = [node]
+            while path[-1] != start:
+                path.append(parents[path[-1]])
+            return path[::-1]
+        for other in needs[node]:
+            if other > start and other in within and other not in parents:
+                parents[other] = node
+                queue.append(other)
+    return []
+
+
+def ancestors(needs: Needs) -> list[int]:
+    """Return for each node all that it waits for, directly or not, as the bits of a number."""
+    bits = [0] * len(needs)
+    for node in sort(needs):
+        for other in needs[node]:
+            bits[node] |= bits[other] | 1 << other
+    return bits
+
+
+def essential_edges(needs: Needs) -> Iterator[tuple[int, int]]:
+    """Yield the transitive reduction: each pair of a node and one it needs that no longer path implies."""
+    bits = ancestors(needs)
+    for node, needed in enumerate(needs):
+        implied = 0
+        for other in needed:
+            implied |= bits[other]
+        yield from ((node, other) for other in needed if not implied >> other & 1)
+
+
+def heights(needs: Needs) -> list[int]:
+    """Return for each node the length of the longest chain that waits for it."""
+    lengths = [0] * len(needs)
+    for node in reversed(sort(needs)):
+        for other in needs[node]:
+            lengths[other] = max(lengths[other], lengths[node] + 1)
+    return lengths

@@ -1,0 +1,138 @@
+"""All dependencies among some tasks of a play, for each group of equal hosts."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from itertools import chain
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.graph.barriers import barrier_dependencies
+from pyplay.graph.model import Dependency, Reason
+from pyplay.graph.names import TaskNames
+from pyplay.graph.ordering import reordered
+from pyplay.graph.preview import Preview
+from pyplay.graph.profiles import Profiles
+from pyplay.graph.references import forward_references, named_dependencies, variable_dependencies
+from pyplay.graph.resources import Use, resource_dependencies, uses_of
+from pyplay.graph.units import Unit, members_of, tasks_of
+from pyplay.graph.variables import PlayVariables, Templars
+from pyplay.playbook.compile import compile_play
+from pyplay.playbook.model import Block, Play, Task
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+
+
+class HostGroup(NamedTuple):
+    """Hosts on which the tasks touch the same things. `preview` renders for them."""
+
+    hosts: Sequence[str | None]
+    uses: Mapping[Task, Sequence[Use]]
+    preview: Preview
+
+
+class Analysis:
+    """What the tasks of `items` need of each other. Raises PlaybookError for unknown names and cycles.
+
+    `wanted` says which tasks of the play run at all. `guarded` says that a `rescue` stands around all of `items`.
+    `symbolic` is for the time before a run (see `Preview`). `unseen` says whether a variable may have been set by then
+    although `profiles` does not show it.
+    """
+
+    def __init__(
+        self,
+        items: Sequence[Unit],
+        profiles: Profiles,
+        names: TaskNames,
+        *,
+        wanted: Callable[[Task], bool] = lambda _: True,
+        guarded: bool = False,
+        symbolic: bool = False,
+        unseen: Callable[[str], bool] = lambda _: False,
+    ) -> None:
+        self.items, self.profiles, self._guarded, self._symbolic = items, profiles, guarded, symbolic
+        self.tasks = tasks_of(items)
+        self._changing = {name for task in self.tasks for name in profiles[task].sets}
+        named, here = named_dependencies(self.tasks, names, wanted), set(self.tasks)
+        _refuse(each for each in named if each.needs not in here and names.is_before(each.task, each.needs))
+        self._named = [each for each in named if each.needs in here]
+        forward = forward_references(self.tasks, profiles, {task for body in self._bodies(items) for task in body})
+        self.ordered = self._ordered([*self._named, *(each for each in forward if not unseen(each.detail))])
+        """The units in an order in which they can run one at a time: `items` itself, unless a task had to move."""
+
+    def groups(self) -> Iterator[HostGroup]:
+        """Yield the groups of equal hosts."""
+        first, *others = self.profiles.variables.equal_hosts(self._first.preview.consulted)
+        yield self._first._replace(hosts=first)
+        yield from map(self._group, others)
+
+    def dependencies(self, group: HostGroup | None = None) -> list[Dependency]:
+        """Return the dependencies on the hosts of `group`, or on the first host. One pair may have several."""
+        by_name, barriers = self._common
+        return [*by_name, *resource_dependencies(tasks_of(self.ordered), (group or self._first).uses), *barriers]
+
+    @cached_property
+    def _common(self) -> tuple[list[Dependency], list[Dependency]]:
+        tasks = tasks_of(self.ordered)
+        barriers = [*self._fences(tasks), *barrier_dependencies(tasks, lambda task: self.profiles[task].barrier)]
+        for body in self._bodies(self.ordered):
+            barriers += barrier_dependencies(body, lambda _: "a rescue expects its failure")
+        return [*self._named, *variable_dependencies(tasks, self.profiles)], barriers
+
+    @cached_property
+    def _first(self) -> HostGroup:
+        return self._group(self.profiles.variables.hosts[:1])
+
+    def _group(self, hosts: Sequence[str | None]) -> HostGroup:
+        preview = Preview(self.profiles.variables, hosts[0], self._changing, symbolic=self._symbolic)
+        return HostGroup(hosts, {task: uses_of(task, preview) for task in self.tasks}, preview)
+
+    def _ordered(self, needs: list[Dependency]) -> Sequence[Unit]:
+        if not _forward(self.tasks, needs):
+            return self.items
+        variables = list(variable_dependencies(self.tasks, self.profiles))
+        needs += chain((each for each in variables if each.reason is Reason.REFERENCE), self._fences(self.tasks))
+        ordered = reordered(self.items, needs, [*variables, *resource_dependencies(self.tasks, self._first.uses)])
+        _refuse(_forward(tasks_of(ordered), self._named))  # from one section of a block to a later one
+        return ordered
+
+    def _fences(self, tasks: Sequence[Task]) -> Iterator[Dependency]:
+        return barrier_dependencies(tasks, lambda task: self.profiles[task].fence, absolute=True)
+
+    def _bodies(self, items: Sequence[Unit]) -> list[list[Task]]:
+        """Return the lists of tasks whose failure a `rescue` takes."""
+        bodies = [tasks_of(each.tasks) for each in members_of(items) if isinstance(each, Block) and each.rescue]
+        return [tasks_of(items), *bodies] if self._guarded else bodies
+
+
+def direct_dependencies(play: Play, templars: Templars, host: str | None = None) -> dict[Task, list[Dependency]]:
+    """Return for each static task of `play` what it waits for directly, on `host` or as far as is known without one.
+
+    Raises PlaybookError for unknown names and cycles.
+    """
+    blocks = compile_play(play)
+    profiles = Profiles(PlayVariables(templars, play, () if host is None else (host,)))
+    analysis = Analysis(blocks, profiles, TaskNames(blocks), symbolic=True, unseen=lambda _: True)
+    by_task: dict[Task, list[Dependency]] = {task: [] for task in analysis.tasks}
+    for dependency in analysis.dependencies():
+        by_task[dependency.task].append(dependency)
+    return by_task
+
+
+def _forward(tasks: Sequence[Task], dependencies: Iterable[Dependency]) -> list[Dependency]:
+    positions = {task: position for position, task in enumerate(tasks)}
+    return [each for each in dependencies if positions[each.needs] >= positions[each.task]]
+
+
+def _refuse(dependencies: Iterable[Dependency]) -> None:
+    faults = [
+        Diagnostic(
+            "later-task", f"'{each.task.label}' waits for '{each.needs.label}', which cannot run first", each.origin,
+            help="move that task up; no task moves out of an include or a section of a block, or past a repeated role",
+        )
+        for each in dependencies
+    ]  # fmt: skip
+    if faults:
+        raise PlaybookError(faults)

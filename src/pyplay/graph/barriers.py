@@ -1,0 +1,41 @@
+"""Dependencies around tasks of which nobody can tell what they need or change."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.graph.model import Dependency, Reason
+from pyplay.graph.units import label_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from pyplay.playbook.model import DependsOn, Task
+
+
+def barrier_dependencies(
+    tasks: Sequence[Task], why: Callable[[Task], str], *, absolute: bool = False
+) -> Iterator[Dependency]:
+    """Yield what lets each barrier wait for all before it, and all after it wait for it.
+
+    `why` says why a task is a barrier, or nothing. Unless it is `absolute`, a barrier holds only among the tasks that
+    share its innermost `depends_on`: the commands of a block stay in order, and a task with its own is no barrier.
+    """
+    last: dict[DependsOn | None, tuple[Task, str]] = {}
+    since: defaultdict[DependsOn | None, list[Task]] = defaultdict(list)
+    for task in tasks:
+        groups = (None,) if absolute else (None, *task.depends_on)
+        reason = why(task)
+        for group in groups:
+            if group in last:
+                barrier, detail = last[group]
+                yield Dependency(task, barrier, Reason.BARRIER, barrier.origin, detail)
+            if reason and group is groups[-1]:
+                detail = f"'{label_of(task)}' is a barrier: {reason}"
+                yield from (
+                    Dependency(task, each, Reason.BARRIER, task.origin, detail) for each in since.pop(group, ())
+                )
+                last[group] = task, detail
+            else:
+                since[group].append(task)

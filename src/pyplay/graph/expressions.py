@@ -1,0 +1,100 @@
+"""What one template or expression reads, found in its syntax tree without rendering it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+import jinja2
+from jinja2 import nodes
+
+from pyplay.templating.compiler.codegen import parse_expression
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+PURE_LOOKUPS = frozenset({
+    "config", "dict", "env", "indexed_items", "items", "list", "nested", "sequence", "subelements", "together",
+})  # fmt: skip
+"""Lookups whose answers no task can change."""
+
+_LOOKUPS = frozenset({"lookup", "query", "q"})
+_BY_NAME = frozenset({"hostvars", "vars", *_LOOKUPS})
+_FILE_CALLS = frozenset({
+    "directory", "exists", "file", "fileglob", "is_dir", "is_file", "is_link", "is_mount", "is_same_file", "link",
+    "link_exists", "mount", "realpath", "same_file",
+})  # fmt: skip
+_GUARDS = frozenset({"d", "default", "defined", "undefined", "select", "reject", "ternary", "type_debug"})
+_BRANCHES = (nodes.If, nodes.CondExpr, nodes.And, nodes.Or, nodes.For, nodes.Macro, nodes.Assign, nodes.AssignBlock)
+_IMPORTS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
+
+
+class Reading(NamedTuple):
+    """What a text reads.
+
+    Attributes:
+        names: The variables that it may read.
+        files: The template files that it includes.
+        opaque: Why it may read more than that; empty if it cannot.
+        strict: It fails unless all its variables are defined.
+        random: Rendering it twice may give two values.
+    """
+
+    names: tuple[str, ...] = ()
+    files: tuple[str, ...] = ()
+    opaque: str = ""
+    strict: bool = False
+    random: bool = False
+
+
+def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> Reading:
+    """Return what the template `text` reads; `bare` says that it is an expression without delimiters."""
+    try:
+        parts = list((parse_expression(jinja, text) if bare else jinja.parse(text)).find_all(nodes.Node))
+    except (jinja2.TemplateSyntaxError, RecursionError):
+        return Reading(opaque="a template of it cannot be read")
+    names = [part.name for part in parts if isinstance(part, nodes.Name) and part.ctx == "load"]
+    calls = {part.name.rpartition(".")[2] for part in parts if isinstance(part, nodes.Filter | nodes.Test)}
+    by_name = not _BY_NAME.isdisjoint(names)
+    return Reading(
+        names=tuple(dict.fromkeys([*names, *(_words(parts) if by_name else ())])),
+        files=tuple(filter(None, map(_file, parts))),
+        opaque="it looks at files of the controller" if calls & _FILE_CALLS else next(_opaque(parts), ""),
+        strict=not (by_name or calls & _GUARDS or any(isinstance(part, _BRANCHES) for part in parts)),
+        random="now" in names or any("random" in call or call in ("shuffle", "strftime") for call in calls),
+    )
+
+
+def _words(parts: list[nodes.Node]) -> Iterator[str]:
+    """Yield all that may be the name of a variable in `hostvars[x].name` or `lookup('vars', 'name')`."""
+    for part in parts:
+        word = part.attr if isinstance(part, nodes.Getattr) else _constant(part)
+        if word.isidentifier():
+            yield word
+
+
+def _opaque(parts: list[nodes.Node]) -> Iterator[str]:
+    for part in parts:
+        if isinstance(part, nodes.Name) and part.name == "vars":
+            yield "it computes names of variables"
+        elif isinstance(part, _IMPORTS) and not _file(part):
+            yield "it computes the name of a template"
+        elif "{{" in _constant(part):
+            yield "it has a template within a template"
+        elif (lookup := _lookup(part)) is not None and lookup not in PURE_LOOKUPS:
+            yield f"it calls the lookup '{lookup}'"
+
+
+def _file(part: nodes.Node) -> str:
+    if isinstance(part, nodes.Call) and _lookup(part) == "template":
+        return _constant(part.args[-1])
+    return _constant(part.template) if isinstance(part, _IMPORTS) else ""
+
+
+def _lookup(part: nodes.Node) -> str | None:
+    if isinstance(part, nodes.Call) and isinstance(part.node, nodes.Name) and part.node.name in _LOOKUPS:
+        return _constant(part.args[0]).removeprefix("ansible.builtin.") if part.args else ""
+    return None
+
+
+def _constant(part: nodes.Node) -> str:
+    return part.value if isinstance(part, nodes.Const) and isinstance(part.value, str) else ""

@@ -1,0 +1,83 @@
+"""Finding the tasks that a reference names: a name, an id, a block, an address or `role:NAME`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from itertools import takewhile
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.graph.units import Unit, members_of, tasks_of
+from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+_ROLE = "role:"
+_HELP = "write the name or id of a task or block of this play, or role:NAME; for an included task, name the include"
+
+
+class TaskNames:
+    """The tasks of one play, by all that they may be called. Names count as they are written, untemplated."""
+
+    def __init__(self, items: Iterable[Unit]) -> None:
+        self._tasks: defaultdict[str, dict[Task, None]] = defaultdict(dict)
+        self._positions: dict[Task, tuple[int, ...]] = {}
+        self.add(items)
+
+    def add(self, items: Iterable[Unit], include: Task | None = None) -> None:
+        """Add the tasks that `include` brought."""
+        around = () if include is None else self._positions.get(include, ())
+        for member in members_of(items):
+            if isinstance(member, Block):
+                if member.name:
+                    self._tasks[str(member.name)].update(dict.fromkeys(tasks_of([member])))
+            elif not member.implicit and member not in self._positions:
+                self._positions[member] = (*around, len(self._positions))
+                for name in names_of(member):
+                    self._tasks[name][member] = None
+
+    def is_before(self, task: Task, other: Task) -> bool:
+        """Whether `task` is written before `other`."""
+        return self.position(task) < self.position(other)
+
+    def position(self, task: Task) -> tuple[int, ...]:
+        """Return a key that sorts tasks as they are written, included ones after their include."""
+        return self._positions.get(task, ())
+
+    def resolve(self, reference: object, user: Task, keyword: str = "depends_on") -> list[Task]:
+        """Return the tasks that `user` means by `reference`. Raises PlaybookError if there is none.
+
+        Of several with one name, those in the same file or use of a role count, and of these the earlier ones.
+        """
+        name = str(reference)
+        if name not in self._tasks:
+            raise PlaybookError.of(
+                "unknown-task", f"{keyword} names '{name}', which is not in this play",
+                origin_of(reference) or user.origin, length=len(name), help=did_you_mean(name, self._tasks) or _HELP,
+            )  # fmt: skip
+        tasks = [task for task in self._tasks[name] if task is not user] or list(self._tasks[name])
+        if len(tasks) > 1 and not name.startswith(_ROLE):
+            nearest = max(_common_steps(task, user) for task in tasks)
+            tasks = [task for task in tasks if _common_steps(task, user) == nearest]
+        return [task for task in tasks if self.is_before(task, user)] or tasks
+
+
+def names_of(task: Task) -> Iterator[str]:
+    """Yield all that `task` may be called."""
+    yield task.address
+    if task.name:
+        yield from (str(task.name), str(task.label))
+    if own_id := task.own_id or task.vars.get("pyplay_id"):
+        yield from (str(own_id), f"id:{own_id}")
+    for role in (task.role, *task.role.parents) if task.role else ():
+        yield from (_ROLE + role.name, _ROLE + role.fqcn)
+    if task.kind is TaskKind.INCLUDE_ROLE:
+        yield f"{_ROLE}{task.args.get('name')}"
+
+
+def _common_steps(task: Task, other: Task) -> int:
+    equal = map(str.__eq__, task.address.split(" > ")[:-1], other.address.split(" > ")[:-1])
+    return sum(takewhile(bool, equal))

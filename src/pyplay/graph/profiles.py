@@ -1,0 +1,222 @@
+"""What each task reads and sets, and whether it may overlap with others. A profile holds for all hosts.
+
+A *barrier* waits for all before it on its host, and all after it waits for it. A *fence* does so across all hosts.
+"""
+
+from __future__ import annotations
+
+from functools import cached_property
+from operator import attrgetter
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.diagnostics.model import Origin
+from pyplay.graph.expressions import PURE_LOOKUPS
+from pyplay.graph.kinds import kind_of
+from pyplay.graph.preview import UNKNOWN, Preview, loop_variables
+from pyplay.graph.variables import PlayVariables, Reads, templates_in
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.arguments import RAW, VARIABLE
+from pyplay.playbook.keywords import LOOP_CONTROL, TASK_FIELDS, Takes, When
+from pyplay.playbook.model import Task, TaskKind
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import Trusted, may_be_evaluated
+from pyplay.templating.syntax import has_template
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+_keywords = attrgetter(*(
+    row.field for row in TASK_FIELDS if row.when is not When.NEVER and row.takes not in (Takes.CONDITIONS, Takes.VARS)
+))  # fmt: skip
+_OF_THE_ENGINE = (
+    "hostvars", "ansible_play_hosts", "ansible_play_batch", "play_hosts",
+    "ansible_failed_task", "ansible_failed_result",
+)  # fmt: skip
+_CONNECTION = (
+    "[ansible_connection, ansible_host, ansible_ssh_host, ansible_port, ansible_user, ansible_password, "
+    "ansible_ssh_pass, ansible_ssh_private_key_file, ansible_private_key_file, ansible_ssh_common_args, "
+    "ansible_python_interpreter, ansible_become, ansible_become_user, ansible_become_password, ansible_become_pass]"
+)
+_LOADERS = frozenset({"add_host", "gather_facts", "getent", "group_by", "include_vars", "setup"})
+_FENCES = frozenset({"hostname", "pause", "reboot", "set_stats", "shutdown", "validate_argument_spec"})
+_EXPRESSION_OPTIONS = {"assert": "that", "debug": "var"}
+_TEMPLATE_BYTES = 1 << 20
+
+
+class Profile(NamedTuple):
+    """The variables that a task `reads`, fails without, and `sets`; why it is a `barrier` or `fence`, if it is one."""
+
+    reads: Mapping[str, Origin | None]
+    required: set[str]
+    sets: tuple[str, ...]
+    barrier: str
+    fence: str
+
+
+class Profiles(dict[Task, Profile]):
+    """The profiles of tasks; each is made when it is first asked for. `changing` is all that these tasks set."""
+
+    def __init__(self, variables: PlayVariables) -> None:
+        super().__init__()
+        self.variables = variables
+        self.changing: set[str] = set()
+
+    def __missing__(self, task: Task) -> Profile:
+        reads, sets = self._reads(task), names_set_by(task)
+        for name in loop_variables(task):
+            reads.names.pop(name, None)
+        fence = fence_of(task) or next((f"it reads {name}" for name in _OF_THE_ENGINE if name in reads.names), "")
+        if not fence and self.steers(task):
+            fence = "it sets a variable of the connection or of vars_files"
+        self.changing.update(sets)
+        self[task] = Profile(reads.names, reads.required, sets, _barrier_of(task) or reads.opaque, fence)
+        return self[task]
+
+    def steers(self, task: Task) -> bool:
+        """Whether `task` sets a variable that counts for later tasks although they do not name it."""
+        return any(name.startswith("ansible_") or name in self._steering for name in names_set_by(task))
+
+    @cached_property
+    def _steering(self) -> Mapping[str, Origin | None]:
+        reads = Reads()
+        self.variables.follow(_CONNECTION, None, reads, bare=True)
+        for text in templates_in(self.variables.play.vars_files):
+            self.variables.follow(text, None, reads)
+        return reads.names
+
+    def _reads(self, task: Task) -> Reads:
+        reads, follow = Reads(), self.variables.follow
+        for each in (task, *_actions(task)):
+            sure = each is task and not task.when and not task.ignore_errors and task.loop_with is None
+            for text in templates_in((each.args, each.loop)):
+                follow(text, each, reads, sure=sure and (task.loop is None or text is task.loop))
+            for text in filter(may_be_evaluated, _expressions(each)):
+                first = bool(task.when) and text is task.when[0] and not task.ignore_errors and task.loop is None
+                follow(text, each, reads, bare=not has_template(text), sure=first)
+                reads.opaque = reads.opaque or ("it computes an expression" if has_template(text) else "")
+            for text in templates_in(_other_values(each)):
+                follow(text, each, reads)
+            if traits_of(each.resolved_action).name == "template":
+                reads.files += self._sources(each)
+        self._read_files(task, reads)
+        return reads
+
+    def _sources(self, task: Task) -> list[str]:
+        """Return the template files that `task` renders on any host."""
+        if any(option.endswith("_string") for option in task.args):  # its own delimiters
+            return [UNKNOWN]
+        first, source = Preview(self.variables, self.variables.hosts[0], self.changing), task.args.get("src")
+        names = first.texts(source, task)
+        for hosts in self.variables.equal_hosts(first.consulted)[1:]:
+            names += Preview(self.variables, hosts[0], self.changing).texts(source, task)
+        return names
+
+    def _read_files(self, task: Task, reads: Reads) -> None:
+        if not reads.files:
+            return
+        templar, seen = self.variables.templar(None, task), set[str | None]()
+        while reads.files:
+            name = reads.files.pop()
+            path = None if UNKNOWN in name else templar.find_template(name)
+            if path in seen:
+                continue
+            seen.add(path)
+            if path is None or (text := _template_text(path)) is None:
+                reads.opaque = reads.opaque or "its template cannot be read beforehand"
+            else:
+                templar = templar.searching_first(str(Path(path).parent))
+                self.variables.follow(Trusted(text, Origin(path)), task, reads)
+
+
+def names_set_by(task: Task) -> tuple[str, ...]:
+    """Return the variables that `task` sets by name."""
+    names: list[Any] = list(task.register) if is_map(task.register) else [task.register] if task.register else []
+    if traits_of(task.resolved_action).name == "set_fact":
+        names += (name for name in task.args if name != "cacheable")
+    return tuple(map(str, names))
+
+
+def loads_variables(task: Task) -> bool:
+    """Whether `task` is there to set variables whose names it does not show."""
+    if traits_of(task.resolved_action).name in _LOADERS or task.resolved_action.endswith("_facts"):
+        return True
+    return any(name in (RAW, VARIABLE) or has_template(name) for name in names_set_by(task))
+
+
+def fence_of(task: Task) -> str:
+    """Return why all hosts meet at `task`, as far as that shows without variables; empty if they need not."""
+    traits = traits_of(task.resolved_action)
+    if task.kind is not TaskKind.TASK:
+        return {TaskKind.META: "it steers the play", TaskKind.HANDLER: "it is a handler"}.get(task.kind, "it includes")
+    if loads_variables(task):
+        return "it may set any variable"
+    if traits.name in _FENCES or has_template(task.action):
+        return f"it runs {task.action}"
+    if task.run_once or task.delegate_facts:
+        return "its result is for other hosts, too"
+    if not task.depends_on and task.delegate_to:
+        return "it is delegated"
+    return "it writes on the controller" if traits.writes_here and not task.depends_on else ""
+
+
+def _barrier_of(task: Task) -> str:
+    kind = kind_of(task)
+    if not kind.independent:
+        return f"it runs {task.action}"
+    if RAW in task.args or VARIABLE in task.args or any(_may_default(each, task) for each in task.module_defaults):
+        return "its options are not known beforehand"
+    if task.loop_with is not None and task.loop_with not in PURE_LOOKUPS:
+        return f"it calls the lookup '{task.loop_with}'"
+    if task.async_seconds or "validate" in task.args or _actions(task):
+        return "it runs other programs or tasks"
+    waits = (task.until or task.retries) and not (kind.writes or kind.database)
+    return "it checks something" if waits or any(each is not False for each in task.failed_when) else ""
+
+
+def _may_default(defaults: Any, task: Task) -> bool:
+    short = task.resolved_action.rpartition(".")[2]
+    return not is_map(defaults) or any(str(name).rpartition(".")[2] == short for name in defaults)
+
+
+def _expressions(task: Task) -> Iterator[Any]:
+    """Yield what `task` writes without delimiters."""
+    yield from (*task.when, *task.until, *task.changed_when, *task.failed_when)
+    yield from task.loop_control.break_when if task.loop_control else ()
+    yield from task.register.values() if is_map(task.register) else ()
+    written = [task.args.get(_EXPRESSION_OPTIONS.get(traits_of(task.resolved_action).name, ""))]
+    if (rules := getattr(task, "lifecycle", None)) is not None:
+        written += (rule.condition for rule in (*rules.precondition, *rules.postcondition, *rules.action_trigger))
+    for each in written:
+        yield from each if is_list(each) else (each,)
+
+
+def _other_values(task: Task) -> list[Any]:
+    values: list[Any] = [task.action, task.outer, task.apply, *filter(None, _keywords(task))]
+    values += (each[name] for each in (task.vars, *task.block_vars) for name in each if name.startswith("ansible_"))
+    if task.loop_control is not None:
+        values += (getattr(task.loop_control, name) for name in LOOP_CONTROL)
+    if (rules := getattr(task, "lifecycle", None)) is not None:
+        values += (rules.prevent_destroy, rules.create_before_destroy, rules.destroy, rules.ignore_changes)
+        values += (check.error_message for check in (*rules.precondition, *rules.postcondition))
+        values += ((each.task, each.item, each.attribute) for each in rules.replace_triggered_by)
+        values += ((each.events, each.on_failure) for each in rules.action_trigger)
+    return values
+
+
+def _actions(task: Task) -> list[Task]:
+    rules = getattr(task, "lifecycle", None)
+    return [] if rules is None else [action for trigger in rules.action_trigger for action in trigger.actions]
+
+
+def _template_text(path: str) -> str | None:
+    """Return the text of a template file; None if it is unreadable, huge, encrypted or has its own delimiters."""
+    try:
+        if not Path(path).is_file() or Path(path).stat().st_size > _TEMPLATE_BYTES:
+            return None
+        text = Path(path).read_text("utf-8", "replace")
+    except OSError:
+        return None
+    first = text.partition("\n")[0]
+    own_syntax = first.startswith("#jinja2:") and ("_string" in first or "_prefix" in first)
+    return None if own_syntax or first.startswith("$ANSIBLE_VAULT") else text

@@ -1,0 +1,103 @@
+"""Dependencies by name: on the tasks that `depends_on` names, and on those that set a variable."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.graph.model import Dependency, Reason
+from pyplay.graph.profiles import Profiles, loads_variables
+from pyplay.playbook.model import Task, TaskKind
+from pyplay.source.text import origin_of
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.graph.names import TaskNames
+
+
+def named_dependencies(tasks: Sequence[Task], names: TaskNames, wanted: Callable[[Task], bool]) -> list[Dependency]:
+    """Return what `tasks` name. A task that is not `wanted` stands for what it names in turn.
+
+    Raises PlaybookError with all names that are unknown.
+    """
+    dependencies: list[Dependency] = []
+    faults: list[Diagnostic] = []
+    for task in tasks:
+        pending, seen = [task], {task}
+        while pending:
+            for dependency in _named_by(pending.pop(), names, faults):
+                if wanted(dependency.needs):
+                    dependencies.append(dependency._replace(task=task))
+                elif dependency.needs not in seen:
+                    seen.add(dependency.needs)
+                    pending.append(dependency.needs)
+    if faults:
+        raise PlaybookError(dict.fromkeys(faults))
+    return dependencies
+
+
+def _named_by(task: Task, names: TaskNames, faults: list[Diagnostic]) -> Iterator[Dependency]:
+    if task.kind is TaskKind.HANDLER or task.implicit:  # they only inherit it from their role
+        return
+    written = [(name, Reason.DEPENDS_ON, "") for each in task.depends_on for name in each.names]
+    if (rules := getattr(task, "lifecycle", None)) is not None:
+        triggers = (each.task for each in rules.replace_triggered_by if not is_template(each.task))
+        written += ((name, Reason.REFERENCE, "replace_triggered_by") for name in triggers)
+    for name, reason, detail in written:
+        try:
+            for other in names.resolve(name, task, detail or "depends_on"):
+                yield Dependency(task, other, reason, origin_of(name) or task.origin, detail)
+        except PlaybookError as error:
+            faults += error.diagnostics
+
+
+def variable_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator[Dependency]:
+    """Yield what lets each task see the values that it would see if `tasks` ran one after another."""
+    writers: dict[str, Task] = {}
+    readers: defaultdict[str, list[Task]] = defaultdict(list)
+    for task in tasks:
+        profile = profiles[task]
+        for name, origin in profile.reads.items():
+            if name in writers:
+                yield Dependency(task, writers[name], Reason.REFERENCE, origin or task.origin, name)
+            readers[name].append(task)
+        for name in profile.sets:
+            earlier = [*readers.pop(name, ()), writers.get(name, task)]
+            if name in writers and name != task.register and writers[name] is not task and (task.when or task.loop):
+                yield Dependency(task, earlier.pop(), Reason.REFERENCE, task.origin, name)  # the old value may stay
+            detail = f"it overwrites {name}"
+            yield from (
+                Dependency(task, each, Reason.ORDER, task.origin, detail) for each in earlier if each is not task
+            )
+            writers[name] = task
+
+
+def forward_references(tasks: Sequence[Task], profiles: Profiles, rescued: Collection[Task]) -> Iterator[Dependency]:
+    """Yield the references to variables that only a later task sets.
+
+    They count only where the task would fail in its written place, and no `rescue` expects that. So a play that works
+    from top to bottom is never reordered.
+    """
+    waiting: defaultdict[str, list[Task]] = defaultdict(list)
+    defined: set[str] = set()
+    for task in tasks:
+        profile = profiles[task]
+        if profile.fence:
+            if task.kind in (TaskKind.INCLUDE_ROLE, TaskKind.INCLUDE_TASKS) or _loads_any_name(task):
+                return
+            waiting.clear()
+        for name in profile.sets:
+            for reader in waiting.pop(name, ()):
+                if not profiles.variables.is_defined(name, reader):
+                    yield Dependency(reader, task, Reason.REFERENCE, profiles[reader].reads.get(name), name)
+        defined.update(profile.sets)
+        for name in () if profile.fence or task in rescued else profile.required - defined:
+            waiting[name].append(task)
+
+
+def _loads_any_name(task: Task) -> bool:
+    return loads_variables(task) and not task.resolved_action.endswith((".setup", ".gather_facts"))

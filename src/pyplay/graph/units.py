@@ -1,0 +1,49 @@
+"""Units: tasks, and blocks with `rescue` or `always`. Other blocks only hand keywords down, and play no part.
+
+A block is one unit because what is outside of it can tell only at its end whether a failure was rescued.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, TypeAlias
+
+from pyplay.playbook.model import Block, Task
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+Unit: TypeAlias = Task | Block
+
+
+def units_of(items: Iterable[Unit]) -> Iterator[Unit]:
+    """Yield the units that stand directly in `items`."""
+    for item in items:
+        if isinstance(item, Block) and not item.guarded:
+            yield from units_of(item.tasks)
+        elif not _marks_end_of_role(item):
+            yield item
+
+
+def members_of(items: Iterable[Unit]) -> Iterator[Unit]:
+    """Yield all blocks and tasks, however deep, in the order in which they are written."""
+    for item in items:
+        if not _marks_end_of_role(item):
+            yield item
+        if isinstance(item, Block):
+            yield from members_of((*item.tasks, *item.rescue, *item.always))
+
+
+def tasks_of(items: Iterable[Unit]) -> list[Task]:
+    """Return all tasks, however deep, in the order in which they are written."""
+    return [member for member in members_of(items) if isinstance(member, Task)]
+
+
+def label_of(unit: Unit) -> str:
+    """Return what messages and pictures call `unit`."""
+    if isinstance(unit, Block):
+        return str(unit.name or "block")
+    return "flush_handlers" if unit.implicit else str(unit.label)
+
+
+def _marks_end_of_role(item: Unit) -> bool:
+    return isinstance(item, Task) and item.implicit and item.args.get("_raw_params") != "flush_handlers"

@@ -1,0 +1,55 @@
+"""The faults of a graph: cycles, and more or less than one root."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.cycles import arrows
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.graph.algorithms import cycles
+from pyplay.graph.model import Graph, Reason
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+
+def check_cycles(graph: Graph) -> None:
+    """Raise PlaybookError with the cycles of `graph`, the shortest first."""
+    if faults := [_fault(graph, [*cycle, cycle[0]]) for cycle in cycles(graph.needs)]:
+        raise PlaybookError(faults)
+
+
+def validate(graph: Graph) -> None:
+    """Raise PlaybookError for cycles, and ValueError unless there is exactly one root, which would be our bug."""
+    check_cycles(graph)
+    if (count := len(roots(graph))) != 1:
+        raise ValueError(f"the graph has {count} roots")
+
+
+def roots(graph: Graph) -> list[int]:
+    """Return the nodes that nothing waits for."""
+    needed = {other for edges in graph.needs for other in edges}
+    return [node for node in range(len(graph.nodes)) if node not in needed]
+
+
+def _fault(graph: Graph, path: Sequence[int]) -> Diagnostic:
+    edges = [graph.needs[node][other] for node, other in pairwise(path)]
+    fixed = any(edge.reason in (Reason.BARRIER, Reason.BLOCK) for edge in edges)
+    return Diagnostic(
+        "cycle",
+        f"Cycle: {arrows([graph.nodes[node].label for node in path])}",
+        edges[0].origin,
+        help="move the task that is needed above the one that needs it"
+        if fixed
+        else "remove one of these dependencies",
+        notes=tuple(_steps(graph, path)),
+    )
+
+
+def _steps(graph: Graph, path: Sequence[int]) -> Iterator[str]:
+    for node, other in pairwise(path):
+        edge = graph.needs[node][other]
+        why = edge.detail if edge.reason is Reason.BARRIER else f"{edge.reason} {edge.detail}".strip()
+        yield f"'{graph.nodes[node].label}' waits for '{graph.nodes[other].label}' ({why}) at {edge.origin}"
