@@ -88,6 +88,12 @@ class Forecast:
         earlier = self._changed.get((resource.endpoint, resource.id))
         return earlier[0] if earlier else first_cause(map(self.writes, resource.reads))
 
+    def rewrites(self, path: str) -> str:
+        """Return a task that gives the file `path` another content as a whole."""
+        task, file = self._changed.get(("", ResourceId("path", path)), ("", None))
+        old = file and file.before and file.before.get("content")
+        return task if file and file.after and old and file.after.get("content") != old else ""
+
     def provides(self, needed: ResourceId) -> bool:
         """Whether `needed`, which is missing now, is predicted."""
         earlier = self._changed.get(("", needed))

@@ -10,6 +10,7 @@ from pyplay.remote.module_utils import json_text
 JSON_ARGS = b"<<INCLUDE_ANSIBLE_MODULE_JSON_ARGS>>"
 CHANNEL = "pyplay.remote.module_utils.channel"
 API = "pyplay.remote.module_utils.module"
+WRAPPER = "pyplay.remote.module_utils.resources.wrapper"
 
 
 def become_module(runner, call, module, pipes):
@@ -38,7 +39,10 @@ def perform(runner, call, module, pipes):
     """Be the module from here on; exits with its status."""
     status = 1
     try:
-        if module.style in ("pyplay", "python") and not call.header.get("fresh"):
+        if "terms" in call.header:
+            runner.sources.table = module.table
+            status = __import__(WRAPPER, None, None, ["wrap"]).wrap(call, lambda: perform(runner, call, module, pipes))
+        elif module.style in ("pyplay", "python") and not call.header.get("fresh"):
             status = run_python(runner, call, module, pipes)
         else:
             run_program(call, module, runner.sources, pipes)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 from typing import TYPE_CHECKING, Any
 
 from pyplay.resources.model import Change, Resource, ResourceId
@@ -66,6 +65,7 @@ def _resource(entry: Any) -> Resource:
     return Resource(
         id=_id([entry.get("kind"), entry.get("id")]),
         change=Change(change),
+        endpoint=_text(entry["endpoint"]) if entry.get("endpoint") else "",
         before=before,
         after=before if after == before else after,
         opaque=bool(entry.get("opaque")),
@@ -95,7 +95,7 @@ def _scalar(value: Any) -> Any:
     if isinstance(value, str):
         fits = len(value) <= LONGEST_TEXT
     else:
-        fits = value is None or (isinstance(value, (int, float)) and abs(value) < math.ldexp(1, 64))
+        fits = value is None or (isinstance(value, (int, float)) and abs(value) < 1 << 64)
     if not fits:
         raise BadEntryError(
             f"an attribute must be a number, a text of up to {LONGEST_TEXT} characters, or a list of them"

@@ -22,6 +22,7 @@ from pyplay.startup.dataclass import dataclass, replace
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from pyplay.resources.declarations import Declarations
     from pyplay.shipping.module_text import Style
     from pyplay.shipping.search import ModuleSearch
 
@@ -127,6 +128,13 @@ class ModuleBuilder:
         return self._build(
             ModuleFile(path.stem, str(path), builtin=False, utils=(str(utils),) if utils.is_dir() else ())
         )
+
+    @cached_property
+    def declarations(self) -> Declarations:
+        """What modules of others manage. Raises PlaybookError."""
+        from pyplay.resources.declarations import Declarations  # noqa: PLC0415  # only examined calls ask
+
+        return Declarations.load(self.search.playbook_directories)
 
     def with_parts(self, module: BuiltModule, *names: str) -> BuiltModule:
         """Return `module` with further parts of ours, and with all that they import."""

@@ -136,6 +136,11 @@ class ModuleSearch:
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], Canonical] = {}
         self._members: dict[str, frozenset[str]] = {}
 
+    @property
+    def playbook_directories(self) -> Sequence[str]:
+        """The directories of the playbooks, in the order in which they are searched."""
+        return self._beside
+
     def add_playbook(self, directory: str) -> None:
         """Search beside the playbook in `directory`, too, after those known before."""
         if directory not in self._beside:

@@ -17,6 +17,7 @@ from pyplay.report.diffs import diff_text
 from pyplay.report.masking import masked
 from pyplay.report.names import Choice
 from pyplay.report.plan_text import PlanText
+from pyplay.resources.declarations import own_declarations
 from pyplay.workers.planning.plan_mode import PlanMode
 
 if TYPE_CHECKING:
@@ -35,6 +36,7 @@ def planning_session(params: Mapping[str, Any]) -> Session:
 
 def make_plan(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> Plan:
     """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
+    own_declarations(session.all_directories)  # for their mistakes, before a host is touched
     builder = PlanBuilder()
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as journal:
         code = run_playbooks(session, playbooks, early, mode=PlanMode(journal.name), observer=Planner(builder))

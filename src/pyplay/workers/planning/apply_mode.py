@@ -6,12 +6,13 @@ import copy
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
+from pyplay.actions.registry import action_of
 from pyplay.plan.approvals import Approvals
 from pyplay.plan.contradictions import both_sides
 from pyplay.plan.model import Call, HostStatus, Plan, Step, Verdict
 from pyplay.plan.values import differences, is_known
 from pyplay.source.shapes import is_map
-from pyplay.startup.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract import outcome
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.recording import RecordedItem, RecordedTask, stored, talks
@@ -79,6 +80,7 @@ class AppliedItem(RecordedItem):
         self._guarding: Call | None = None
         self._settled = True
         self._attempted = False
+        self._halt: _HaltError | None = None
 
     async def run(self) -> ItemOutcome:
         """Run the item to its end. No keyword covers a contradiction."""
@@ -100,12 +102,21 @@ class AppliedItem(RecordedItem):
             return await super()._act(call, background)
         if step.answer is not None and is_known(step.answer):
             return copy.deepcopy(dict(step.answer))
+        if step.verdict is Verdict.NONE and self._settled and not step.calls:
+            return await self._unchanged(call)
         self._unmade = {_target(made.module, made.args): made for made in step.calls}
         answer = await super()._act(call, background)
         if step.answer is not None and is_map(answer.get("ansible_facts")):  # those that the plan relied on
             answer["ansible_facts"] |= {
                 name: fact for name, fact in step.answer["ansible_facts"].items() if is_known(fact)
             }
+        return answer
+
+    async def _unchanged(self, call: ActionCall) -> dict[str, Any]:
+        """Probe again an action that calls no module on the host, such as synchronize. Raises _HaltError."""
+        answer = await action_of(call.task.resolved_action)(replace(call, check_mode=True))
+        if answer.get("changed"):
+            raise _contradiction([f"{call.task.action}: the plan has no change, the host needs a change"])
         return answer
 
     def _approved(self, args: Mapping[str, Any]) -> Step | None:
@@ -133,12 +144,18 @@ class AppliedItem(RecordedItem):
         return step
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
+        if self._halt is not None:  # the files of a tree are copied side by side
+            raise self._halt
         approved = self._unmade.pop(_target(name, args), None)
         self._guarding = approved or self._guarding  # a job's contradiction comes with its status
-        terms = Terms(approved=approved, settled=self._settled, allow_newer=self._how.allow_newer)
+        terms = Terms(job=self._job, approved=approved, settled=self._settled, allow_newer=self._how.allow_newer)
         finding = await examine(remote, name, args, terms, **how)
-        if finding.contradicted and (planned := approved or self._guarding) is not None:
-            raise _contradiction(both_sides(planned, finding.resources, settled=self._settled))
+        if finding.contradicted:
+            planned, of_job = approved or self._guarding, ["the job did not find what was planned, and did nothing"]
+            self._halt = _contradiction(
+                both_sides(planned, finding.resources, settled=self._settled) if planned else of_job
+            )
+            raise self._halt
         return finding
 
 

@@ -3,20 +3,25 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, TypeAlias
 
+from pyplay.resources import answers
+from pyplay.resources.declarations import Wish, declaration_of
 from pyplay.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.resources.observation import OBSERVE
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
     from pyplay.actions.base import Remote
     from pyplay.plan.model import Call
     from pyplay.resources.model import Resource
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
 
+Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Resource, ...]]"
+
+JOB_STATUS = "async_status"
 _HOST_SIDE = "pyplay.remote.module_utils.resources."
 _RESOURCES, _CONTRADICTED, _UNSURE = "_resources", "_contradicted", "_unsure"  # as on the host
 
@@ -31,12 +36,14 @@ class Terms:
         approved: In an apply, the planned call. The host compares it with what it finds before it changes anything.
         settled: Whether change, `before` and `after` must all agree; if not, only the known values of `after`.
         allow_newer: Whether moving values may be others than the approved ones.
+        job: When asking for the status of a job, the `check` of the call that started it.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
     approved: Call | None = None
     settled: bool = True
     allow_newer: bool = False
+    job: Check | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,6 +60,7 @@ class Finding:
     contradicted: bool = False
     secret_options: tuple[str, ...] = ()
     unsure: bool = False
+    check: Check | None = None  # what the resources of this call must pass
 
 
 async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
@@ -67,14 +75,28 @@ class _Examiner:
     def __init__(self, args: Mapping[str, Any], terms: Terms) -> None:
         self._args, self._terms = args, terms
         self._table: dict[str, Any] = {}
+        self._builtin = ""  # the name of the module, if it is one of ours
+        self._wish: Wish | None = None
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         self._table = module.options or {}
+        if not module.ours:
+            return builder.with_parts(module, _HOST_SIDE + "wrapper"), self._for_wrapper(module, builder)
+        self._builtin = module.name.rpartition(".")[2]
         survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
-        if not module.ours or survey is None:
+        if survey is None:
             return module, None
         sent = self._sent() | {"survey": _HOST_SIDE + survey, "observe": self._args.get(OBSERVE)}
         return builder.with_parts(module, _HOST_SIDE + "examination", _HOST_SIDE + survey.partition(".")[0]), sent
+
+    def _for_wrapper(self, module: BuiltModule, builder: ModuleBuilder) -> dict[str, Any]:
+        declaration = builder.declarations.get(module.name)
+        if declaration is None and "resource" in self._table:
+            declaration = declaration_of(module.name, self._table["resource"])
+        wish = self._wish = None if declaration is None else declaration.wish(self._args)
+        # a program that never looks at check mode would do its work in a probe
+        knows = module.style == "pyplay" or any(b"check_mode" in part.source for part in (module.main, *module.parts))
+        return self._sent() | {"wish": wish and wish._asdict(), "knows_check_mode": knows}
 
     def _sent(self) -> dict[str, Any]:
         terms = self._terms
@@ -96,11 +118,21 @@ class _Examiner:
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the resources that the module reports are not valid: {error}")
-        return Finding(result, resources, contradicted, self._secret_options(), bool(result.pop(_UNSURE, False)))
+        return Finding(
+            result, resources, contradicted, self._secret_options(), bool(result.pop(_UNSURE, False)), self._checked
+        )
 
     def _checked(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
-        if not result.get("changed") and not result.get("failed") and any(each.changes for each in resources):
-            raise BadEntryError("one of them changes, but the result says 'changed: false'")
+        if self._builtin == JOB_STATUS:
+            job = self._terms.job
+            return job(resources, result) if job else tuple(each for each in resources if not each.endpoint)
+        answers.check_consistent(resources, result, self._wish.endpoint if self._wish else "")
+        if self._builtin:
+            answers.check_kinds(resources, self._table.get("resource", {}).get("kind", ""))
+        elif "resources" in result:
+            answers.check_unaltered(resources, self._args)
+        if self._wish is not None:
+            answers.check_declared(resources, self._wish)
         return resources
 
     def _secret_options(self) -> tuple[str, ...]:

@@ -41,7 +41,7 @@ from pyplay.workers.planning import traits
 from pyplay.workers.planning.conditions import truth_of, weigh
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.facts import foreseen_facts
-from pyplay.workers.planning.probes import Judgement, judge, unsettled
+from pyplay.workers.planning.probes import Judgement, judge, rewriter, unsettled
 from pyplay.workers.planning.recording import RecordedItem, stored, talks
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
@@ -307,6 +307,8 @@ class PlannedItem(RecordedItem):
             return self._read(args, answer, cause)
         self._content = self._stale_source() if self._content is None else self._content
         reason = f"what '{cause}' does" if cause else ""
+        if rival := rewriter((each for made in self._calls for each in made.resources), self._forecast):
+            reason = f"what '{rival}' does: it writes the whole file, so the two may undo each other in every run"
         if self._content is not None:
             self._calls = [_without_content(made) for made in self._calls]
             reason = self._content.reason

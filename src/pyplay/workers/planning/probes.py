@@ -6,14 +6,14 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.forecast import OPAQUE, Forecast, first_cause
 from pyplay.plan.model import Verdict
-from pyplay.resources.model import Change, Resource, ResourceId
+from pyplay.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.source.shapes import is_list
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.planning.traits import disturbance, is_held_back, is_read
 from pyplay.workers.task.predictions import LACKS, Made
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.playbook.model import Task
 
@@ -74,6 +74,12 @@ def unsettled(resource: Resource, forecast: Forecast, *, unsure: bool) -> Resour
         return replace(resource, moving=moving)
     after = {name: value for name, value in resource.after.items() if name not in stale}
     return replace(resource, after=after, moving=moving, derived=(), unknown=(*resource.unknown, *sorted(stale)))
+
+
+def rewriter(resources: Iterable[Resource], forecast: Forecast) -> str:
+    """Return an earlier task that replaces the content of a file in which one of `resources` is a part already."""
+    files = (each.writes[0] for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
+    return first_cause(map(forecast.rewrites, files))
 
 
 def _source_changes(resource: Resource, forecast: Forecast) -> bool:

@@ -17,7 +17,7 @@ from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.templating.unknowns.value import Unknown
 from pyplay.workers.contract.values import variable
-from pyplay.workers.planning.examine import Finding, Terms, examine
+from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
 from pyplay.workers.task.task_run import TaskGate, TaskRun
 
@@ -70,6 +70,7 @@ class RecordedItem(ItemRun):
         super().__init__(*args, **options)
         self._position = position
         self._calls: list[Call] = []
+        self._job: Check | None = None  # if the last call started one
 
     async def run(self) -> ItemOutcome:
         """Run the item to its end, and add its steps to the outcome."""
@@ -138,11 +139,24 @@ class RecordedItem(ItemRun):
     async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
         finding = await self._examine(remote, name, args, **how)
         changed = bool(finding.result.get("changed"))
+        if name == JOB_STATUS and self._job is not None:  # the outcome belongs to the call that started the job
+            if finding.result.get("finished"):
+                self._calls[-1] = replace(self._calls[-1], changed=changed, resources=finding.resources)
+            return finding.result
+        self._job = finding.check if name != JOB_STATUS and "ansible_job_id" in finding.result else None
         self._calls.append(Call(module=stored(name), args=stored(args), changed=changed, resources=finding.resources))
         return finding.result
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
-        return await examine(remote, name, args, Terms(), **how)
+        return await examine(
+            remote,
+            name,
+            args,
+            Terms(
+                job=self._job,
+            ),
+            **how,
+        )
 
 
 class RecordedTask(TaskRun):

@@ -1,5 +1,6 @@
 """Comparing what a host finds with the call that was approved."""
 
+from pyplay.remote.module_utils.module import CONTRADICTED, RESOURCES
 from pyplay.remote.module_utils.resources.target import changes
 
 
@@ -68,6 +69,11 @@ class Approval:
 
     def _pairs(self, entries):
         return [(self.entries[key], entry) for key, entry in _by_id(entries).items() if key in self.entries]
+
+
+def contradiction(entries):
+    """Return the result of a call that was not made, because the host has `entries` in place of the approved ones."""
+    return {"failed": True, "msg": "the host is not as planned", CONTRADICTED: True, RESOURCES: entries}
 
 
 def _by_id(entries):

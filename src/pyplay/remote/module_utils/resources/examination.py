@@ -1,7 +1,7 @@
 """Running a built-in module so that it reports its resources, and does only what was approved."""
 
 from pyplay.remote.module_utils.module import CONTRADICTED, LACKS, RESOURCES, attempt
-from pyplay.remote.module_utils.resources.approval import Approval
+from pyplay.remote.module_utils.resources.approval import Approval, contradiction
 from pyplay.remote.module_utils.resources.real_paths import Paths
 from pyplay.remote.module_utils.resources.target import changes, report
 
@@ -81,8 +81,3 @@ def _guarded(real, rehearse, approval):
         if not rehearsal.get("changed") and not survey.acts:
             return rehearsal
     return real.result(pins)
-
-
-def contradiction(entries):
-    """Return the result of a call that was not made, because the host has `entries` in place of the approved ones."""
-    return {"failed": True, "msg": "the host is not as planned", CONTRADICTED: True, RESOURCES: entries}

@@ -1,0 +1,191 @@
+"""What modules of others manage, as `resources.yml` or their own OPTIONS declare it. See `docs/resources.md`."""
+
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import field
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.resources.entries import is_name
+from pyplay.source import outside
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import origin_of
+from pyplay.source.yaml import load_file, load_text
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+FILE = "resources.yml"
+TOP_KEY = "pyplay_resources"
+"""The key that tells such a file from a playbook or a manifest of the same name."""
+
+_THIS_MACHINE = re.compile(r"$|/|unix:|(\w+://)?(localhost|127\.0\.0\.1|::1)(:\d+)?$")
+
+
+class Wish(NamedTuple):
+    """What the arguments of one call ask for. `paths` are the absolute paths among them."""
+
+    kind: str
+    names: list[str]
+    endpoint: str
+    present: bool
+    attributes: dict[str, Any]
+    created: dict[str, str]
+    file: str
+    paths: list[str]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Declaration:
+    """The resources of one module. An option is written `NAME`, `NAME|ALIAS` or `NAME=DEFAULT`."""
+
+    kind: str
+    identity: Sequence[str] = ()
+    each: str = ""
+    file: str = ""
+    endpoint: Sequence[str] = ()
+    attributes: Sequence[str] = ()
+    absent: Mapping[str, Sequence[Any]] = field(default_factory=lambda: {"state": ["absent"]})
+    actions: Mapping[str, Sequence[Any]] = field(default_factory=dict[str, Any])
+    created: Mapping[str, str] = field(default_factory=dict[str, str])
+    undo: Any = None
+
+    def wish(self, args: Mapping[str, Any]) -> Wish | None:
+        """Return what a call with `args` manages, None if it is an action."""
+        file, (endpoint, instance) = _text(args, self.file), self._scope(args)
+        common = [_text(args, option) for option in self.identity]
+        members = [[member.strip()] for member in _text(args, self.each).split(",") if member] if self.each else [[]]
+        unnamed = not members or (self.file and not file) or (self.identity and not self.each and not any(common))
+        if unnamed or _matches(args, self.actions):
+            return None
+        names = [(":".join((*common, *member)).strip(":") or "system") + instance for member in members]
+        attributes = {_spellings(option)[0]: _text(args, option) for option in self.attributes}
+        return Wish(
+            kind=self.kind,
+            names=list(dict.fromkeys(names)),
+            endpoint=endpoint,
+            present=not _matches(args, self.absent),
+            attributes={name: value for name, value in attributes.items() if value},
+            created=dict(self.created),
+            file=file,
+            paths=[value for name, value in args.items() if name.endswith(("path", "src", "file")) and _is_path(value)],
+        )
+
+    def _scope(self, args: Mapping[str, Any]) -> tuple[str, str]:
+        """Return the endpoint; for a server on the machine itself, what tells it from the default one instead."""
+        values = [_text(args, option) for option in self.endpoint]
+        if values and not _THIS_MACHINE.match(values[0]):
+            return ":".join(values), ""
+        others = zip(self.endpoint[1:], values[1:], strict=True)
+        return "", "".join(f"@{value}" for option, value in others if value != _text({}, option))
+
+
+class Declarations:
+    """The declarations of a project by the names of their modules."""
+
+    def __init__(self, by_module: Mapping[str, Declaration]) -> None:
+        self.by_module = by_module
+
+    @classmethod
+    def load(cls, directories: Iterable[str]) -> Declarations:
+        """Read the files in `directories`, the user's and the shipped one; the first wins. Raises PlaybookError."""
+        shipped = Path(__file__).with_name(FILE)
+        return cls(_declarations(load_text(shipped.read_text(), str(shipped))) | own_declarations(directories))
+
+    def get(self, module: str) -> Declaration | None:
+        """Return the declaration of a module, which has its full name if it is in a collection."""
+        return self.by_module.get(module)
+
+
+def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
+    """Return what the files in `directories` and the user's file declare. Raises PlaybookError."""
+    config = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")  # noqa: PTH111  # never raises
+    by_module: dict[str, Declaration] = {}
+    for path in (f"{directory}/{FILE}" for directory in (*directories, f"{config}/pyplay")):
+        if outside.is_file(path) and f"\n{TOP_KEY}:".encode() in b"\n" + outside.read_bytes(path):
+            by_module = _declarations(load_file(path)) | by_module
+    return by_module
+
+
+def _declarations(document: Mapping[str, Any]) -> dict[str, Declaration]:
+    tables: Any = document[TOP_KEY] or {}
+    if not is_map(tables):
+        key = next(key for key in document if key == TOP_KEY)
+        raise _fault(f"'{TOP_KEY}' must be a mapping", key, "write each module's name as a key below it")
+    return {str(module): declaration_of(module, table) for module, table in tables.items()}
+
+
+def declaration_of(module: str, table: Any) -> Declaration:
+    """Return the declaration that `table` makes for `module`. Raises PlaybookError."""
+    if not is_map(table) or "kind" not in table:
+        raise _fault(f"the resource of {module} has no kind", module, "write {kind: NAME, identity: [OPTION]}")
+    for key, value in table.items():
+        if key not in _SHAPES:
+            mend = did_you_mean(str(key), _SHAPES) or f"the keys are {', '.join(_SHAPES)}"
+            raise _fault(f"the resource of {module} has the unknown key '{key}'", key, mend)
+        fits, shape = _SHAPES[key]
+        if not fits(value):
+            raise _fault(f"'{key}' of the resource of {module} is not valid", key, f"write {shape}")
+    if table["kind"] == "path" and "file" not in table:
+        raise _fault(f"the path that {module} manages is not named", module, "add 'file: OPTION'")
+    return Declaration(**table)
+
+
+def _fault(message: str, where: Any, mend: str) -> PlaybookError:
+    return PlaybookError.of("bad-resource", message, origin_of(where), help=mend)
+
+
+def _spellings(option: str) -> list[str]:
+    return option.partition("=")[0].split("|")
+
+
+def _text(args: Mapping[str, Any], option: str) -> str:
+    value = next((args[name] for name in _spellings(option) if args.get(name) is not None), option.partition("=")[2])
+    return ",".join(map(_word, value)) if is_list(value) else _word(value)
+
+
+def _word(value: Any) -> str:
+    text = str.__str__(str(value))
+    return {"True": "true", "yes": "true", "False": "false", "no": "false"}.get(text, text)
+
+
+def _matches(args: Mapping[str, Any], values: Mapping[str, Sequence[Any]]) -> bool:
+    return any(_text(args, option) in map(_word, listed) for option, listed in values.items())
+
+
+def _is_path(value: Any) -> bool:
+    return isinstance(value, str) and value.startswith("/")
+
+
+def _is_option(value: Any) -> bool:
+    return isinstance(value, str) and all(map(is_name, _spellings(value)))
+
+
+def _are_options(value: Any) -> bool:
+    return is_list(value) and all(map(_is_option, value))
+
+
+def _are_values(value: Any) -> bool:
+    return is_map(value) and all(_is_option(option) and is_list(listed) for option, listed in value.items())
+
+
+def _are_patterns(value: Any) -> bool:
+    try:
+        return is_map(value) and all(isinstance(text, str) and re.compile(text) for text in value.values())
+    except re.error:
+        return False
+
+
+_SHAPES: dict[str, tuple[Callable[[Any], bool], str]] = {
+    "kind": (is_name, "a name of letters, digits and underscores"),
+    **dict.fromkeys(("identity", "endpoint", "attributes"), (_are_options, "a list of options, such as [name]")),
+    **dict.fromkeys(("each", "file"), (_is_option, "the name of one option")),
+    **dict.fromkeys(("absent", "actions"), (_are_values, "options with lists of values, such as {state: [absent]}")),
+    "created": (_are_patterns, "keys of the result with regular expressions, such as {msg: added}"),
+    "undo": (is_map, "a mapping"),
+}

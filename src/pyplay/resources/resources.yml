@@ -1,0 +1,154 @@
+# What much-used modules of collections manage. docs/resources.md explains the keys.
+# Options that may hold a secret are never listed as attributes.
+pyplay_resources:
+  community.general.alternatives: {kind: alternative, identity: [name, path], attributes: [priority, state=selected]}
+  community.general.apache2_module: {kind: apache2_module, identity: [name], created: {changed: "true"}}
+  community.general.apk: {kind: apk_package, each: name, absent: {state: [absent, removed]}}
+  community.general.filesystem: {kind: filesystem, identity: [dev|device], attributes: [fstype|type, label]}
+  community.general.gem: {kind: gem, identity: [install_dir, name], attributes: [version]}
+  community.general.git_config: {kind: git_setting, identity: [scope=system, repo|file, name]}
+  community.general.homebrew:
+    kind: homebrew_package
+    each: name|formula|package|pkg
+    absent: {state: [absent, removed, uninstalled]}
+  community.general.htpasswd:
+    kind: htpasswd_user
+    file: path|dest|destfile
+    identity: [name|username]
+  community.general.ini_file:
+    kind: ini_option
+    file: path|dest
+    identity: [section, option]
+    created: {msg: section and option added}
+  community.general.locale_gen: {kind: locale, each: name, created: {changed: "true"}}
+  community.general.lvg: {kind: volume_group, identity: [vg], attributes: [pvs]}
+  community.general.lvol: {kind: logical_volume, identity: [vg, lv|thinpool, snapshot], attributes: [size]}
+  community.general.modprobe: {kind: kernel_module, identity: [name], attributes: [params, persistent]}
+  community.general.nmcli:
+    kind: network_connection
+    identity: [conn_name]
+    attributes: [type, ifname, ip4, gw4]
+    actions: {state: [up, down]}
+  community.general.npm: {kind: npm_package, identity: [path=global, name], attributes: [version]}
+  community.general.pacman: {kind: pacman_package, each: name|package|pkg, absent: {state: [absent, removed]}}
+  community.general.pam_limits:
+    kind: pam_limit
+    file: dest=/etc/security/limits.conf
+    identity: [domain, limit_type, limit_item]
+    attributes: [value]
+  community.general.sefcontext: {kind: selinux_file_context, identity: [target|path, ftype=a], attributes: [setype]}
+  community.general.seport: {kind: selinux_port, identity: [proto], each: ports, attributes: [setype]}
+  community.general.snap: {kind: snap, each: name, attributes: [channel]}
+  community.general.sudoers:
+    kind: sudoers_rule
+    identity: [sudoers_path=/etc/sudoers.d, name]
+    attributes: [user, group, commands]
+  community.general.timezone: {kind: timezone, attributes: [name, hwclock|rtc]}
+  community.general.ufw:
+    kind: ufw_rule
+    identity:
+      - rule
+      - to_port|port
+      - proto|protocol
+      - name|app
+      - from_ip|from|src
+      - from_port
+      - to_ip|dest|to
+      - direction
+      - interface|if
+      - interface_in|if_in
+      - interface_out|if_out
+      - route
+    absent: {delete: [true]}
+    actions: {rule: [""]}
+  community.general.zypper:
+    kind: zypper_package
+    each: name|pkg
+    absent: {state: [absent, removed]}
+    actions: {name|pkg: ["*"]}
+
+  community.crypto.openssh_keypair: {kind: ssh_key_pair, identity: [path], attributes: [type, size]}
+  community.crypto.openssl_csr: {kind: path, file: path}
+  community.crypto.openssl_dhparam: {kind: path, file: path}
+  community.crypto.openssl_privatekey: {kind: path, file: path}
+  community.crypto.x509_certificate: {kind: path, file: path}
+
+  community.docker.docker_compose_v2:
+    kind: docker_project
+    identity: [project_name|project_src]
+    endpoint: &docker [docker_host|docker_url]
+    actions: {state: [restarted]}
+  community.docker.docker_container:
+    kind: docker_container
+    identity: [name]
+    endpoint: *docker
+    attributes: [image, state=started]
+  community.docker.docker_image: {kind: docker_image, identity: [name, tag], endpoint: *docker}
+  community.docker.docker_network:
+    kind: docker_network
+    identity: [name|network_name]
+    endpoint: *docker
+    attributes: [driver]
+  community.docker.docker_volume:
+    kind: docker_volume
+    identity: [volume_name|name]
+    endpoint: *docker
+    attributes: [driver]
+
+  community.postgresql.postgresql_db:
+    kind: postgresql_database
+    identity: [name|db]
+    endpoint: &postgresql [login_host|host, login_port|port=5432]
+    attributes: [owner, encoding]
+    actions: {state: [dump, rename, restore]}
+    created: {executed_commands: '^\["CREATE DATABASE'}
+  community.postgresql.postgresql_ext:
+    kind: postgresql_extension
+    identity: [login_db|db, name|ext]
+    endpoint: *postgresql
+    attributes: [version]
+    created: {queries: '^\["CREATE EXTENSION'}
+  community.postgresql.postgresql_pg_hba:
+    kind: postgresql_access_rule
+    file: dest
+    identity: [contype, databases=all, users=all, address|source|src]
+    attributes: [method]
+    actions: {contype: [""]}
+  community.postgresql.postgresql_privs:
+    kind: postgresql_grant
+    identity: [login_db|db|database, type=table, schema, objs|obj, privs|priv]
+    each: roles|role
+    endpoint: *postgresql
+  community.postgresql.postgresql_schema:
+    kind: postgresql_schema
+    identity: [login_db|db|database=postgres, name|schema]
+    endpoint: *postgresql
+    attributes: [owner]
+    created: {queries: '^\["CREATE SCHEMA'}
+  community.postgresql.postgresql_user:
+    kind: postgresql_role
+    identity: [name|user]
+    endpoint: *postgresql
+    attributes: [role_attr_flags]
+    created: {queries: '^\["CREATE USER'}
+
+  community.mysql.mysql_db: &mysql_db
+    kind: mysql_database
+    each: name|db
+    endpoint: &mysql [login_host, login_port=3306]
+    attributes: [encoding, collation]
+    actions: {state: [dump, import]}
+    created: {changed: "true"}
+  community.mysql.mysql_user: &mysql_user
+    kind: mysql_user
+    identity: [name|user, host=localhost]
+    endpoint: *mysql
+    created: {msg: User added}
+  community.mysql.mysql_variables: &mysql_variables
+    kind: mysql_variable
+    identity: [variable]
+    endpoint: *mysql
+    actions: {value: [""]}
+  ansible.mysql.mysql_db: *mysql_db
+  ansible.mysql.mysql_user: *mysql_user
+  ansible.mysql.mysql_variables: *mysql_variables
