@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.resources.entries import is_name
-from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
 from pyplay.source.yaml import load_file, load_text
@@ -107,7 +106,7 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
     config = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")  # noqa: PTH111  # never raises
     by_module: dict[str, Declaration] = {}
     for path in (f"{directory}/{FILE}" for directory in (*directories, f"{config}/pyplay")):
-        if outside.is_file(path) and f"\n{TOP_KEY}:".encode() in b"\n" + outside.read_bytes(path):
+        if Path(path).is_file() and f"\n{TOP_KEY}:".encode() in b"\n" + Path(path).read_bytes():
             by_module = _declarations(load_file(path)) | by_module
     return by_module
 

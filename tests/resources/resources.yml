@@ -1,0 +1,2 @@
+pyplay_resources:
+  flag: {kind: path, file: path}

@@ -1,0 +1,119 @@
+"""The cases in tests/resources, and the machine on which one of them runs: this one, or a host of the lab."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import os
+import shutil
+import subprocess
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pytest
+import yaml
+from hosts import LAB, OLDEST_AND_NEWEST, lab_options, local_options
+
+from pyplay.connection.open import Connector
+from pyplay.plan.model import Call
+from pyplay.shipping.build import ModuleBuilder
+from pyplay.shipping.client import RunnerClient
+from pyplay.shipping.result import parse_result
+from pyplay.shipping.search import ModuleSearch
+from pyplay.workers.planning.examine import Finding, Terms, examine
+
+if TYPE_CHECKING:
+    from collections.abc import AsyncIterator
+
+FOLDER = Path(__file__).parents[1] / "resources"
+HOST = os.environ.get("PYPLAY_LAB_HOST", "h2")
+ADDRESS = f"198.18.0.{10 + int(HOST[1:])}"
+BUILDER = ModuleBuilder(ModuleSearch(None, [str(FOLDER)]))
+CALLS: dict[str, Any] = yaml.safe_load((FOLDER / "calls.yml").read_text())
+_KEYS = {"setup", "expect", "race", "synonyms", "moves", "withdraws", "lab", "slow", "programs"}
+
+
+def call_of(case: dict[str, Any]) -> tuple[str, dict[str, Any]]:
+    (name,) = case.keys() - _KEYS
+    return name, case[name]
+
+
+def rows(cases: dict[str, Any], having: str = "") -> list[Any]:
+    """Return the cases that have the key `having` as parameters with their marks."""
+
+    def marks(case: dict[str, Any]) -> list[Any]:
+        missing = [name for name in case.get("programs", ()) if not shutil.which(name)]
+        missing += ["the lab"] if case.get("lab") and not LAB else []
+        named = [getattr(pytest.mark, name) for name in ("lab", "slow") if case.get(name)]
+        return [*named, pytest.mark.skipif(bool(missing), reason=f"needs {', '.join(missing)}")]
+
+    return [
+        pytest.param(case, id=name, marks=marks(case)) for name, case in cases.items() if not having or having in case
+    ]
+
+
+class Machine:
+    """Where a case runs. `case` has the directory in place of $D."""
+
+    def __init__(self, case: dict[str, Any], scratch: Path) -> None:
+        self.lab = bool(case.get("lab"))
+        self.directory = "/srv/case" if self.lab else str(scratch / "case")
+        self.case = json.loads(json.dumps(case).replace("$D", self.directory))
+        own = {"HOME": self.directory, "PATH": f"{self.directory}/bin:{os.environ['PATH']}"}
+        self.environment = {} if self.lab else own
+
+    def shell(self, script: str) -> str:
+        whole = f"D={self.directory}\n{(FOLDER / 'prelude.sh').read_text()}\nmkdir -p $D; cd $D\n{script}"
+        there = [str(LAB), "exec", HOST, "--"] if self.lab else []
+        done = subprocess.run([*there, "sh", "-c", whole], capture_output=True, text=True, check=False)
+        assert done.returncode == 0, done.stderr
+        return done.stdout
+
+    def start_over(self) -> None:
+        self.shell(f"find . -mindepth 1 -delete\n{self.case.get('setup', '')}")
+
+    def files(self) -> str:
+        """Return what changes when any file of the case, or any setting of a lab host, is touched."""
+        more = "/etc /home /var/lib/dpkg/status /var/spool" if self.lab else ""
+        return self.shell(
+            f"find . {more} -path ./root -prune -o ! -type d -printf '%p %C@\\n' | grep -v "
+            f"-e /.svn/ -e /.subversion/ || true"
+        )
+
+    @contextlib.asynccontextmanager
+    async def connect(self) -> AsyncIterator[Caller]:
+        """Yield a way to call modules; on this machine they run under the oldest Python."""
+        options = lab_options(host=HOST, address=ADDRESS, user="root") if self.lab else local_options()
+        python = None if self.lab or not OLDEST_AND_NEWEST else str(OLDEST_AND_NEWEST[0])
+        async with contextlib.AsyncExitStack() as stack:
+            connector = Connector()
+            stack.push_async_callback(connector.close)
+            client = await RunnerClient.start(await connector.open(options), None, python)
+            stack.push_async_callback(client.close)
+            yield Caller(client, self.environment)
+
+
+@dataclass
+class Caller:
+    """Examines calls over a real Runner."""
+
+    client: RunnerClient
+    environment: dict[str, str]
+
+    async def module(self, name: str, args: Any, *, examiner: Any, check_mode: bool = False) -> dict[str, Any]:
+        module, terms = examiner(BUILDER.build(name), BUILDER)
+        given = {key: value for key, value in args.items() if value is not None} | {"_ansible_check_mode": check_mode}
+        return parse_result(await self.client.call(module, given, terms=terms, environment=self.environment))
+
+    async def probe(self, name: str, args: Any) -> Finding:
+        finding = await examine(self, name, args, Terms(), check_mode=True)
+        assert not finding.result.get("failed"), finding.result
+        assert not finding.result.get("warnings")
+        return finding
+
+    async def run(self, name: str, args: Any, planned: Finding | None = None, **terms: Any) -> Finding:
+        approved = planned and Call(
+            module=name, args=args, changed=planned.result["changed"], resources=planned.resources
+        )
+        return await examine(self, name, args, Terms(approved=approved, **terms))
