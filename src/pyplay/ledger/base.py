@@ -47,6 +47,14 @@ class Ledger(Protocol):
         """Return all entries of a scope, by one query."""
         ...
 
+    def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
+        """Return the entries of these keys, except those whose identity is sealed."""
+        ...
+
+    def stacks(self) -> list[str]:
+        """Return the stacks that have ever had a claim."""
+        ...
+
     def arguments(self, digest: str) -> dict[str, Any] | None:
         """Return the arguments of a claim in clear, None if some are sealed under another key."""
         ...
@@ -63,8 +71,8 @@ class Ledger(Protocol):
         """Return a document; one of version 0 with the body None if there is none."""
         ...
 
-    def documents(self, kind: str) -> list[Document]:
-        """Return the documents of a kind, ordered by name."""
+    def documents(self, kind: str, prefix: str = "") -> list[Document]:
+        """Return the documents of a kind whose names begin with `prefix`, ordered by name."""
         ...
 
     def write(self, batch: Batch) -> None:

@@ -17,8 +17,9 @@ if TYPE_CHECKING:
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the one JSON text that a value has."""
 
-_CLAIM = ("item", "name", "order", "action", "module", "arguments", "machine", "route", "lifecycle", "run")
-_ENTRY = ("kept", "tainted", "pending", "secret", "run")
+_CLAIM = ("item", "name", "order", "action", "module", "arguments", "machine", "route", "lifecycle", "run", "watched", "implied")
+_TELLING = ("address", "item", "name", "route", "lifecycle")  # the fields of a claim that may hold a secret
+_ENTRY = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
 class Sealer(Protocol):
@@ -51,7 +52,11 @@ class Codec:
     def arguments(self, arguments: Mapping[str, Any], secret: Collection[str]) -> tuple[str, bytes]:
         """Return digest and blob of a call's arguments, of which those named in `secret` are sealed."""
         blob = dumps([self._sealed_members(arguments, secret), sorted(secret)]).encode()
-        return self.digest(arguments, secret=bool(secret)), blob
+        return self.arguments_digest(arguments, secret), blob
+
+    def arguments_digest(self, arguments: Mapping[str, Any], secret: Collection[str]) -> str:
+        """Return the digest that `arguments` gives, without sealing anything."""
+        return self.digest([arguments, sorted(secret)], secret=bool(secret))
 
     def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:
         """Return the arguments of a blob, and the names of the secret ones."""
@@ -73,17 +78,31 @@ class Codec:
         body["ownership"] = entry.ownership
         body["attributes"] = self._sealed_members(entry.attributes, entry.secret)
         body["original"] = self._sealed_members(entry.original, entry.secret)
-        body["claims"] = [_claim_body(claim) for claim in entry.claims]
+        body["claims"] = [self._claim(claim) for claim in entry.claims]
         identity = entry.key.identity
-        if IDENTITY not in entry.secret:
+        if not entry.is_hidden:
             return identity, {**body, "needs": entry.needs}
-        if entry.alias and identity.startswith(entry.alias):
+        if not entry.is_named:
             return entry.alias, {**body, "identity": identity.removeprefix(entry.alias)}
-        return self.alias(identity), {**body, "identity": self._sealed([identity, entry.needs])}
+        start = "" if IDENTITY in entry.secret else identity.partition("#")[0] + "#"
+        alias = f"{start}(secret-{self.digest(identity, secret=True)[:16]})"
+        return alias, {**body, "identity": self._sealed([identity, entry.needs])}
 
-    def alias(self, text: str) -> str:
-        """Return the name that stands for a secret text."""
-        return f"(secret-{self.digest(text, secret=True)[:16]})"
+    def _claim(self, claim: Claim) -> dict[str, Any]:
+        body = {name: value for name in _CLAIM if (value := getattr(claim, name))}
+        body |= {"stack": claim.stack, "host": claim.host, "address": claim.address, "present": claim.present}
+        if claim.secret:
+            telling = {name: body.pop(name) for name in _TELLING if name in body}
+            body["secret"] = claim.unreadable or self._sealed(telling)
+        return body
+
+    def _read_claim(self, body: dict[str, Any]) -> Claim:
+        fields: dict[str, Any] = {**body, "watched": tuple(body.get("watched", ()))}
+        if "secret" in body:
+            opened = self._opened(body["secret"])
+            lost = {"address": "(secret)", "unreadable": body["secret"]}
+            fields |= {**(lost if isinstance(opened, Unreadable) else opened), "secret": True}
+        return Claim(**fields)
 
     def read_entry(self, key: Key, body: Mapping[str, Any], version: int = 0) -> Entry:
         """Return the entry that is stored under `key`."""
@@ -99,9 +118,10 @@ class Codec:
             original=self._opened_members(body["original"], secret),
             kept=body.get("kept", ""),
             needs=tuple([ResourceId(*need) for need in needs]),
-            claims=tuple([Claim(**claim) for claim in body["claims"]]),
+            claims=tuple(map(self._read_claim, body["claims"])),
             tainted=body.get("tainted", False),
             pending=body.get("pending", False),
+            accepted=body.get("accepted", False),
             secret=secret,
             run=body.get("run", ""),
             version=version,
@@ -150,8 +170,3 @@ class Codec:
     def _opened(self, sealed: str) -> Any:
         data = self._key.unseal(base64.b64decode(sealed))
         return Unreadable(sealed) if data is None else json.loads(data)
-
-
-def _claim_body(claim: Claim) -> dict[str, Any]:
-    body = {name: value for name in _CLAIM if (value := getattr(claim, name))}
-    return {"stack": claim.stack, "host": claim.host, "address": claim.address, "present": claim.present, **body}

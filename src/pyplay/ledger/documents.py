@@ -22,6 +22,9 @@ RUN = "run"
 MACHINE = "machine"
 """By scope: its `id` and `host_key`, and the `words` that reach it (connection variables, never a password)."""
 
+VOID = "void"
+"""By scope and machine id: the entries of a machine whose name another one has taken."""
+
 INTENT = "intent"
 """By scope: the changes that an apply was about to make and has not confirmed."""
 

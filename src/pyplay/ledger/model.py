@@ -15,6 +15,9 @@ if TYPE_CHECKING:
 IDENTITY = "(identity)"
 """Stands in `Entry.secret` if the resource's own name is a secret."""
 
+SELECTOR = "(selector)"
+"""Stands there if only what follows the `#` of its name is: the digest of a line."""
+
 
 class Key(NamedTuple):
     """A resource. Its scope is the machine on which calls run, or an endpoint."""
@@ -63,6 +66,10 @@ class Claim:
         route: As whom it ran, as variables: `ansible_become`, `ansible_become_user` … Never a password.
         lifecycle: The task's lifecycle rules.
         run: The run that last altered the claim.
+        watched: The attributes that it asks for; a change of any other is no drift.
+        implied: Whether the resource only came along with another. Later runs do not report it again.
+        secret: Whether its address, name, route or rules hold a secret, and are sealed.
+        unreadable: Those fields as they are stored, if they were sealed under another key.
     """
 
     stack: str
@@ -79,6 +86,15 @@ class Claim:
     route: Mapping[str, Any] = field(default_factory=dict[str, Any])
     lifecycle: Mapping[str, Any] = field(default_factory=dict[str, Any])
     run: str = ""
+    watched: tuple[str, ...] = ()
+    implied: bool = False
+    secret: bool = False
+    unreadable: str = ""
+
+    @property
+    def shown(self) -> str:
+        """The address with the loop's item, as it may be shown."""
+        return "(secret)" if self.secret else self.address + self.item
 
     @property
     def claimant(self) -> tuple[str, str, str, str]:
@@ -100,7 +116,8 @@ class Entry:
         claims: Who asks for it.
         tainted: Whether a change of it began and did not end well.
         pending: Whether a job in the background may still be changing it.
-        secret: The attributes that are sealed and must not be shown; also `IDENTITY`.
+        accepted: Whether `attributes` are drift that was accepted, so that its claims may not hold.
+        secret: The attributes that are sealed and must not be shown; also `IDENTITY` or `SELECTOR`.
         run: The run that last changed the resource.
         version: The version that was read, 0 for a new entry. Each write adds one.
         alias: The name under which an entry with a secret identity was stored.
@@ -115,6 +132,7 @@ class Entry:
     claims: tuple[Claim, ...] = ()
     tainted: bool = False
     pending: bool = False
+    accepted: bool = False
     secret: tuple[str, ...] = ()
     run: str = ""
     version: int = 0
@@ -123,13 +141,23 @@ class Entry:
     @property
     def shown(self) -> Key:
         """The key as it may be shown."""
-        return self.key._replace(identity=self.alias or "(secret)") if IDENTITY in self.secret else self.key
+        return self.key._replace(identity=self.alias or "(secret)") if self.is_hidden else self.key
+
+    @property
+    def is_hidden(self) -> bool:
+        """Whether its identity is sealed."""
+        return IDENTITY in self.secret or SELECTOR in self.secret
+
+    @property
+    def is_named(self) -> bool:
+        """Whether its identity is known; it is not if that is sealed under another key."""
+        return not (self.alias and self.key.identity.startswith(self.alias))
 
     @property
     def is_readable(self) -> bool:
         """Whether its identity and all its attributes are known; they are not if their key was lost."""
         lost = any(isinstance(value, Unreadable) for value in (self.attributes or {}).values())
-        return not lost and not (self.alias and self.key.identity.startswith(self.alias))
+        return self.is_named and not lost
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

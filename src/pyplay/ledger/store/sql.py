@@ -21,6 +21,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.store.database import Database
 
 _LONGEST_NAME = 400  # characters; PostgreSQL cannot index much more
+_MOST_PARAMETERS = 900  # of one statement; old versions of SQLite take 999
+_COLUMNS = "scope, kind, name, version, body"
 
 
 class _Table(NamedTuple):
@@ -67,11 +69,29 @@ class SqlLedger:
 
     def entries(self, scope: str) -> dict[Key, Entry]:
         """Return all entries of a scope."""
-        rows = self._select("kind, name, version, body", "entries", "AND scope = ?", scope)
-        bodies = json.loads(f"[{','.join([row[3] for row in rows])}]")
+        return self._decoded(self._select(_COLUMNS, "entries", "AND scope = ?", scope))
+
+    def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
+        """Return the entries of these keys, except those whose identity is sealed."""
+        words = [word for key in keys for word in (key.scope, key.kind, _indexable(key.identity))]
+        rows: list[tuple[Any, ...]] = []
+        for start in range(0, len(words), _MOST_PARAMETERS):
+            some = words[start : start + _MOST_PARAMETERS]
+            wanted = f"(VALUES {', '.join(['(?, ?, ?)'] * (len(some) // 3))}) AS wanted"
+            match = "workspace = ? AND scope = column1 AND kind = column2 AND name = column3"
+            statement = f"SELECT {_COLUMNS} FROM {wanted} CROSS JOIN pyplay_entries WHERE {match}"
+            rows += self.database.query(statement, *some, self.workspace)
+        return self._decoded(rows)
+
+    def stacks(self) -> list[str]:
+        """Return the stacks that have ever had a claim."""
+        return sorted(stack for (stack,) in self._select("DISTINCT stack", "stacks") if stack)
+
+    def _decoded(self, rows: Sequence[tuple[Any, ...]]) -> dict[Key, Entry]:
+        bodies = json.loads(f"[{','.join([row[-1] for row in rows])}]")
         entries = (
             self.codec.read_entry(Key(scope, kind, body.get("name", name)), body, version)
-            for (kind, name, version, _), body in zip(rows, bodies, strict=True)
+            for (scope, kind, name, version, _), body in zip(rows, bodies, strict=True)
         )
         return {entry.key: entry for entry in entries}
 
@@ -101,9 +121,10 @@ class SqlLedger:
         rows = self._select("body, version", "documents", "AND kind = ? AND name = ?", kind, name)
         return Document(kind, name, json.loads(rows[0][0]), rows[0][1]) if rows else Document(kind, name)
 
-    def documents(self, kind: str) -> list[Document]:
-        """Return the documents of a kind, ordered by name."""
-        rows = sorted(self._select("name, body, version", "documents", "AND kind = ?", kind))
+    def documents(self, kind: str, prefix: str = "") -> list[Document]:
+        """Return the documents of a kind whose names begin with `prefix`, ordered by name."""
+        chosen = "AND kind = ? AND substr(name, 1, ?) = ?"
+        rows = sorted(self._select("name, body, version", "documents", chosen, kind, len(prefix), prefix))
         return [Document(kind, name, json.loads(body), version) for name, body, version in rows]
 
     def write(self, batch: Batch) -> None:

@@ -1,0 +1,62 @@
+"""Comparing what a host has with what was applied."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.claims import WHOLE_FILE
+from pyplay.ledger.model import Entry, Unreadable
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.resources.model import Resource
+
+EXISTS = "(exists)"
+"""Stands for all attributes of a resource that has come or gone."""
+
+_ON_REQUEST = {
+    "path": ("mode", "owner", "group"),
+    "user": ("uid", "group", "groups", "home", "shell", "comment", "password", "password_lock"),
+    "group": ("gid",),
+    "service": ("state", "enabled"),
+}
+"""The attributes that a task manages only if it has the option of that name."""
+
+
+def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: bool) -> tuple[str, ...]:
+    """Return the attributes of `resource` that a call asks for. One that `edits` a file leaves the rest of it open."""
+    if resource.implied or resource.after is None:
+        return ()
+    kind = resource.id.kind
+    unasked = {WHOLE_FILE, *(name for name in _ON_REQUEST.get(kind, ()) if args.get(name) is None)}
+    keeps = module == "copy" and str(args.get("force")).lower() in ("false", "no")
+    if kind == "path" and (edits or keeps or module == "file"):
+        unasked.add("content")
+    pinned = args.get("state") == "latest" or "version" in args or any("=" in str(each) for each in args.values())
+    if not pinned:
+        unasked.add("version")
+    if args.get("update_password") == "on_create":
+        unasked.add("password")
+    return tuple(sorted({*resource.after, *resource.unknown} - unasked))
+
+
+def drifted(entry: Entry, found: Mapping[str, Any] | None) -> list[str]:
+    """Return the attributes that claims ask for and that were `found` to be other than applied."""
+    if entry.attributes is None or found is None:
+        return [] if entry.attributes is found else [EXISTS]
+    applied = {name: value for name, value in entry.attributes.items() if not isinstance(value, Unreadable)}
+    names = {name for claim in entry.claims for name in claim.watched}
+    return sorted(name for name in names & applied.keys() & found.keys() if applied[name] != found[name])
+
+
+def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -> str:
+    """Return why a plan changes `resource`: `drift`, `wanted` or `both`; empty if the ledger cannot tell."""
+    if entry is None or not entry.is_readable:
+        return "wanted" if entry is None and resource.before is not None else ""
+    before, after = resource.before or {}, resource.after or {}
+    changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
+    if changing.intersection(drifted(entry, resource.before)):
+        return "drift" if same_arguments else "both"
+    unseen = changing <= {EXISTS, WHOLE_FILE} and same_arguments and not entry.accepted and not entry.attributes
+    return "drift" if unseen else "wanted"

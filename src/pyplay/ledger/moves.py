@@ -1,0 +1,105 @@
+"""Renaming hosts, stacks, addresses and keys in entries. Values in, values out."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.resources.model import ResourceId
+from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.diagnostics.model import Origin
+
+_FORMS = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY, the same sort on both sides"
+
+
+class Move(NamedTuple):
+    """A `host`, `stack`, `address` or `key` that has a new name."""
+
+    sort: str
+    old: str
+    new: str
+
+
+def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
+    """Return the move between two names as users write them. Raises PlaybookError."""
+    (sort, _, source), (other, _, target) = (str.__str__(str(each)).partition(":") for each in (old, new))
+    whole = all(name and "{{" not in name[:2] and (sort != "key" or ":" in name) for name in (source, target))
+    if sort != other or sort not in ("host", "stack", "address", "key") or not whole:
+        raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_FORMS)
+    move = Move(sort, source, target)
+    if source == target or renamed(target, sort, [move]) != target:
+        raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="name what is inside it")
+    return move
+
+
+def moves_of(written: Any, origin: Origin | None) -> list[Move]:
+    """Return the moves of a play's `moved`. Raises PlaybookError."""
+    if not is_list(written) or not all(is_map(each) and set(each) == {"from", "to"} for each in written):
+        mend = "write `moved: [{from: 'host:old', to: 'host:new'}]`"
+        raise PlaybookError.of("bad-move", "`moved` takes a list of mappings with `from` and `to`", origin, help=mend)
+    return [move_of(each["from"], each["to"], getattr(each["from"], "origin", origin)) for each in written]
+
+
+def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
+    """Raise PlaybookError unless making `moves` twice is the same as making them once."""
+    for position, move in enumerate(moves):
+        if renamed(move.new, move.sort, moves[:position]) != move.new:
+            message = f"'{move.sort}:{move.new}' is moved away, and then '{move.old}' is moved to it"
+            mend = "list a chain of moves oldest first; swap two names with `pyplay ledger mv`"
+            raise PlaybookError.of("bad-move", message, origin, help=mend)
+
+
+def renamed(name: str, sort: str, moves: Iterable[Move]) -> str:
+    """Return a name after `moves`. What is inside an address, a directory or a file moves with it."""
+    inside = {"address": (" > ",), "key": ("/", "#")}.get(sort, ())
+    for move in moves:
+        if move.sort == sort and name.startswith(move.old):
+            rest = name.removeprefix(move.old)
+            name = move.new + rest if not rest or rest.startswith(inside) else name
+    return name
+
+
+def moved(entry: Entry, moves: Sequence[Move]) -> Entry:
+    """Return `entry` with the new names. Its version is left as it is."""
+    key = Key(renamed(entry.key.scope, "host", moves), *_id(entry.key.id, moves))
+    claims = _distinct(_claim(claim, moves) for claim in entry.claims)
+    return replace(entry, key=key, needs=tuple(_id(need, moves) for need in entry.needs), claims=claims)
+
+
+def joined(older: Entry, newer: Entry) -> Entry:
+    """Return one entry for a resource that was recorded under its old name, and then under its new one."""
+    first = newer if older.ownership is Ownership.OBSERVED else older
+    return replace(
+        newer,
+        ownership=first.ownership,
+        original=first.original,
+        kept=first.kept,
+        claims=_distinct((*older.claims, *newer.claims)),
+        secret=tuple(sorted({*older.secret, *newer.secret})),
+    )
+
+
+def _id(resource: ResourceId, moves: Sequence[Move]) -> ResourceId:
+    if resource.kind == "part":
+        resource = ResourceId("part", _id(ResourceId("path", resource.identity), moves).identity)
+    return ResourceId(*renamed(":".join(resource), "key", moves).split(":", 1))
+
+
+def _claim(claim: Claim, moves: Sequence[Move]) -> Claim:
+    return replace(
+        claim,
+        stack=renamed(claim.stack, "stack", moves),
+        host=renamed(claim.host, "host", moves),
+        machine=renamed(claim.machine, "host", moves),
+        address=renamed(claim.address, "address", moves),
+    )
+
+
+def _distinct(claims: Iterable[Claim]) -> tuple[Claim, ...]:
+    return tuple({claim.claimant: claim for claim in claims}.values())

@@ -1,0 +1,105 @@
+"""A ledger that is read as if some moves had been made. They are made before its first write."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.base import Batch
+from pyplay.ledger.documents import MACHINE, update
+from pyplay.ledger.moves import Move, joined, moved, renamed
+from pyplay.ledger.store.sql import SqlLedger
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.ledger.model import ChangeRecord, Document, Entry, Key
+
+
+class MovedLedger(SqlLedger):
+    """`stored` after `moves`. Rows have the versions that making the moves will give them."""
+
+    def __init__(self, stored: SqlLedger, moves: Sequence[Move]) -> None:
+        super().__init__(stored.database, stored.workspace, stored.codec)
+        self._stored, self._moves, self._made = stored, moves, False
+
+    def _names(self, name: str, sort: str) -> list[str]:
+        """Return the stored names that stand for `name`; its own comes last."""
+        names = dict.fromkeys((*(move.old for move in self._moves if move.sort == sort), name))
+        return [each for each in names if renamed(each, sort, self._moves) == name]
+
+    def scopes(self, stack: str | None = None) -> list[str]:
+        """Return the scopes under their new names."""
+        scopes = (scope for name in self._names(stack or "", "stack") for scope in self._stored.scopes(name))
+        return sorted({renamed(scope, "host", self._moves) for scope in scopes})
+
+    def entries(self, scope: str) -> dict[Key, Entry]:
+        """Return the entries of a scope, also those that move into it."""
+        return self._stored.entries(scope) if self._made else self._moved(scope)[1]
+
+    def _moved(self, scope: str) -> tuple[dict[Key, Entry], dict[Key, Entry]]:
+        """Return the entries of a scope before and after the moves."""
+        stored = {key: each for name in self._names(scope, "host") for key, each in self._stored.entries(name).items()}
+        pairs = [(key, moved(entry, self._moves)) for key, entry in stored.items()]
+        entries: dict[Key, Entry] = {}
+        for _, entry in sorted(pairs, key=lambda pair: pair[0] == pair[1].key):
+            entries[entry.key] = joined(entries[entry.key], entry) if entry.key in entries else entry
+        for key, entry in entries.items():
+            if entry != stored.get(key):
+                entries[key] = replace(entry, version=stored[key].version + 1 if key in stored else 1)
+        return stored, entries
+
+    def find(self, keys: Collection[Key]) -> dict[Key, Entry]:
+        """Return the entries of these keys."""
+        if self._made:
+            return self._stored.find(keys)
+        wanted, scopes = set(keys), {key.scope for key in keys}
+        return {key: entry for scope in scopes for key, entry in self.entries(scope).items() if key in wanted}
+
+    def changes(self, run: str) -> list[ChangeRecord]:
+        """Return what a run changed, under the new names."""
+        moves = self._moves
+        return [
+            replace(each, entry=moved(each.entry, moves), previous=each.previous and moved(each.previous, moves))
+            for each in self._stored.changes(run)
+        ]
+
+    def document(self, kind: str, name: str) -> Document:
+        """Return a document; that of a machine follows its host, so that another machine inherits nothing."""
+        own = self._stored.document(kind, name)
+        former = (self._stored.document(kind, each) for each in self._names(name, "host")[:-1] if kind == MACHINE)
+        return next((replace(own, body=each.body, version=own.version + 1) for each in former if each.version), own)
+
+    def documents(self, kind: str, prefix: str = "") -> list[Document]:
+        """Return the documents of a kind."""
+        documents = self._stored.documents(kind, prefix)
+        if kind != MACHINE:
+            return documents
+        names = {renamed(each.name, "host", self._moves) for each in documents}
+        return [self.document(kind, name) for name in sorted(names)]
+
+    def write(self, batch: Batch) -> None:
+        """Make the moves, then write `batch`."""
+        if not self._made:
+            self.make_moves()
+        self._stored.write(batch)
+
+    def make_moves(self) -> bool:
+        """Make the moves, one scope in each transaction; return whether anything had an old name."""
+        serial = self.serial()
+        hosts = (renamed(move.old, "host", self._moves) for move in self._moves if move.sort == "host")
+        for scope in {*self.scopes(), *hosts}:
+            update(self._stored, lambda scope=scope: self._batch(scope))
+        self._made = True
+        return self.serial() != serial
+
+    def _batch(self, scope: str) -> Batch:
+        stored, entries = self._moved(scope)
+        batch = Batch(remove=[entry for key, entry in stored.items() if key not in entries])
+        batch.put += [replace(each, version=each.version - 1) for each in entries.values() if each != stored.get(each.key)]
+        former = [self._stored.document(MACHINE, name) for name in self._names(scope, "host")[:-1]]
+        if any(each.version for each in former):
+            machine = self.document(MACHINE, scope)
+            batch.put.append(replace(machine, version=machine.version - 1))
+            batch.remove += former
+        return batch

@@ -1,0 +1,133 @@
+"""Writing what the tasks of a run report, in batches and without locks."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.claims import WHOLE_FILE, Report, only_claimant, own_attributes, recorded
+from pyplay.ledger.codec import Codec, dumps
+from pyplay.ledger.documents import update
+from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key
+from pyplay.resources.kept import merged
+from pyplay.resources.model import Change, Resource
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+
+def keep(codec: Codec, kept: Mapping[str, Any], batch: Batch) -> str:
+    """Add a `Resource.kept` to `batch`, and return its digest; empty if nothing is kept."""
+    if not kept:
+        return ""
+    digest, batch.blobs[digest] = codec.content(dumps(kept).encode())
+    return digest
+
+
+def file_of(report: Report) -> Key | None:
+    """Return the key of the file that a reported part was changed in, None for any other report."""
+    resource = report.resource
+    is_part = resource.changes and resource.writes and WHOLE_FILE in (resource.after or resource.before or ())
+    return Key(report.key.scope, "path", resource.writes[0]) if is_part else None
+
+
+class Writer:
+    """Records the reports of `run`. If it `untaints`, a resource that is found as wanted is trusted again."""
+
+    def __init__(self, ledger: Ledger, run: str, *, untaints: bool = False) -> None:
+        self._ledger, self._run, self._untaints = ledger, run, untaints
+        self._hidden: dict[str, set[Key]] = {}  # by scope: the keys that `find` cannot find
+        self._edits: defaultdict[Key, dict[str, str]] = defaultdict(dict)  # by file: digests before and after
+        self._order = 0
+
+    def write(self, reports: Sequence[Report]) -> None:
+        """Record `reports` in one transaction. Raises LedgerError."""
+        if reports:
+            update(self._ledger, lambda: self.batch(reports))
+
+    def batch(self, reports: Sequence[Report]) -> Batch:
+        """Return what records `reports` in the ledger as it is now."""
+        stored, batch = self._read(reports), Batch()
+        entries = dict(stored)
+        for report in reports:
+            entries[report.key] = self._recorded(entries.get(report.key), report, batch)
+            self._follow_file(entries, report)
+            if _removes_tree(report.resource):
+                entries |= {key: replace(entries[key], attributes=None) for key in entries if _is_in(key, report.key)}
+        changed: list[Entry | Document] = [entry for key, entry in entries.items() if entry != stored.get(key)]
+        batch.put += changed
+        return batch
+
+    def _read(self, reports: Sequence[Report]) -> dict[Key, Entry]:
+        """Return at least the entries that `reports` may alter."""
+        keys = {key for report in reports for key in (report.key, file_of(report)) if key}
+        sealed = {each.key for each in reports if IDENTITY in each.resource.secret or SELECTOR in each.resource.secret}
+        whole = {key.scope for key in keys if key in sealed or key in self._hidden.get(key.scope, keys)}
+        trees = {report.key.scope for report in reports if _removes_tree(report.resource)}
+        stored = self._ledger.find([key for key in keys if key.scope not in whole])
+        for scope in whole | trees:
+            entries = self._ledger.entries(scope)
+            self._hidden[scope] = {key for key, entry in entries.items() if entry.alias}
+            stored |= {key: entry for key, entry in entries.items() if key in keys or scope in trees}
+        for key in sealed:
+            self._hidden[key.scope].add(key)
+        return stored
+
+    def _recorded(self, previous: Entry | None, report: Report, batch: Batch) -> Entry:
+        self._order = max(self._order + 1, time.time_ns() // 1000)
+        entry, resource = recorded(previous, report, self._run, self._order), report.resource
+        if entry.tainted and self._untaints and not report.tainted and entry.run != self._run:
+            entry = replace(entry, tainted=False)
+        if report.blob and entry != previous:
+            batch.blobs[report.claim.arguments] = report.blob
+        if resource.changes:
+            if resource.kept:
+                kept = merged(self._kept(entry.kept, batch), resource.kept)
+                entry = replace(entry, kept=keep(self._ledger.codec, kept, batch))
+            record = ChangeRecord(
+                change=resource.change,
+                entry=only_claimant(entry, report.claim),
+                previous=previous and only_claimant(replace(previous, secret=entry.secret), report.claim),
+                before=own_attributes(resource.before),
+                kept=keep(self._ledger.codec, resource.kept, batch),
+            )
+            batch.changes.append(record)
+            if previous and previous.kept and not self._kept(previous.kept, batch):
+                return replace(entry, kept=previous.kept)  # the original is under another key, which may come back
+        return entry
+
+    def _kept(self, digest: str, batch: Batch) -> dict[str, Any]:
+        if digest in batch.blobs:
+            return json.loads(self._ledger.codec.read_content(batch.blobs[digest]) or "{}")
+        return json.loads((digest and self._ledger.content(digest)) or "{}")
+
+    def _follow_file(self, entries: dict[Key, Entry], report: Report) -> None:
+        """Let the recorded content of a file follow the edits of its parts, in whatever order they are reported."""
+        file, resource = file_of(report), report.resource
+        if file is None and report.key.kind == "path" and resource.changes and report.claim.watched:
+            self._edits.pop(report.key, None)
+        if file is not None and resource.edit:
+            self._edits[file][resource.edit[0]] = resource.edit[-1]
+        entry = entries.get(file or report.key)
+        if entry is None or not entry.attributes or entry.key not in self._edits:
+            return
+        edits, content = dict(self._edits[entry.key]), entry.attributes.get("content")
+        if resource.edit and content == resource.edit[0]:
+            edits = {old: new for old, new in edits.items() if new != content}  # those that led here are done
+        while isinstance(content, str) and content in edits:
+            content = edits.pop(content)
+        if content != entry.attributes.get("content"):
+            secret = tuple(sorted({*entry.secret, *({"content"} & set(resource.secret))}))
+            entries[entry.key] = replace(entry, attributes={**entry.attributes, "content": content}, secret=secret)
+
+
+def _removes_tree(resource: Resource) -> bool:
+    return resource.change is Change.REMOVE and (resource.before or {}).get("type") == "directory"
+
+
+def _is_in(key: Key, directory: Key) -> bool:
+    return key.scope == directory.scope and key.identity.startswith(directory.identity + "/")
