@@ -122,7 +122,7 @@ def _author_code(error: AuthorError) -> int:
         return 1
     if isinstance(error, (PlaybookError, TemplateError)):
         return 4
-    return 5 if isinstance(error, OptionsError) else 1
+    return 5 if isinstance(error, OptionsError) else error.exit_code
 
 
 def _unforeseen(error: Exception, name: str) -> int:

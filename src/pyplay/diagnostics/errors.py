@@ -36,6 +36,8 @@ class PyplayError(Exception):
 class AuthorError(PyplayError):
     """Something a user wrote is wrong. `diagnostics` holds every fault found, at least one."""
 
+    exit_code = 1  # unless the edge knows a code of Ansible's for it
+
     def __init__(self, diagnostics: Iterable[Diagnostic]) -> None:
         self.diagnostics = tuple(diagnostics)
         super().__init__("; ".join(d.message for d in self.diagnostics))

@@ -17,8 +17,23 @@ if TYPE_CHECKING:
 dumps = json.JSONEncoder(separators=(",", ":"), sort_keys=True).encode
 """Return the one JSON text that a value has."""
 
-_CLAIM = ("item", "name", "order", "action", "module", "arguments", "machine", "route", "lifecycle", "run", "watched", "implied")
-_TELLING = ("address", "item", "name", "route", "lifecycle")  # the fields of a claim that may hold a secret
+_CLAIM = (
+    "item",
+    "name",
+    "order",
+    "action",
+    "module",
+    "arguments",
+    "machine",
+    "route",
+    "lifecycle",
+    "run",
+    "watched",
+    "implied",
+    "along",
+    "handler",
+)
+_TELLING = ("address", "item", "name", "route", "lifecycle", "along")  # these may hold a secret
 _ENTRY = ("kept", "tainted", "pending", "accepted", "secret", "run")
 
 
@@ -102,6 +117,8 @@ class Codec:
             opened = self._opened(body["secret"])
             lost = {"address": "(secret)", "unreadable": body["secret"]}
             fields |= {**(lost if isinstance(opened, Unreadable) else opened), "secret": True}
+        if "along" in fields:
+            fields["along"] = tuple(ResourceId(*each) for each in fields["along"])
         return Claim(**fields)
 
     def read_entry(self, key: Key, body: Mapping[str, Any], version: int = 0) -> Entry:

@@ -2,6 +2,7 @@
 
 LedgerError          the database cannot be opened, read or written
 ├── ConflictError    a row is no longer of the version that was read
+├── StaleError       the ledger has moved on since a plan was made
 └── LockedError      somebody else holds a lock
 """
 
@@ -16,6 +17,12 @@ class LedgerError(AuthorError):
 
 class ConflictError(LedgerError):
     """Somebody else wrote a row since it was read; nothing of the batch was written."""
+
+
+class StaleError(LedgerError):
+    """The ledger has moved on since a plan was made."""
+
+    exit_code = 6  # as for a host that is not as planned
 
 
 class LockedError(LedgerError):

@@ -6,7 +6,6 @@ import json
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
-from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.claims import Report, own_attributes
 from pyplay.ledger.documents import INTENT, update
 from pyplay.ledger.model import ChangeRecord, Document, Entry, Key
@@ -16,6 +15,8 @@ from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.ledger.base import Batch, Ledger
 
 
 def intent_of(ledger: Ledger, report: Report, run: str, batch: Batch) -> ChangeRecord:

@@ -121,6 +121,11 @@ def describe(locks: Mapping[str, Holder]) -> str:
     return f"{holder.who} (process {holder.pid}) has locked {listed} for `{holder.operation}` since {holder.since}"
 
 
+def is_this_process(holder: Holder) -> bool:
+    """Whether `holder` is this process."""
+    return holder.pid == os.getpid() and holder.space == _space()
+
+
 def is_dead(holder: Holder) -> bool:
     """Whether `holder` was a process of this machine and has ended."""
     if holder.space != _space():

@@ -57,7 +57,9 @@ def review(
         yield replaced, _warning("machine-replaced", message, "for another set of machines, use another --workspace")
     rekeyed = [name for name in met.keys() - replaced if is_another({**known.get(name, {}), "id": ""}, met[name])]
     if rekeyed:
-        message = f"{_listed(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
+        message = (
+            f"{_listed(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
+        )
         yield rekeyed, _warning("machine-rekeyed", message, "if it was rebuilt: pyplay ledger forget 'HOST:*'")
     for names in _names_by_machine({**known, **met}):
         former = [name for name in names if name not in inventory and name not in met]

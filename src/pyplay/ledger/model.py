@@ -68,6 +68,8 @@ class Claim:
         run: The run that last altered the claim.
         watched: The attributes that it asks for; a change of any other is no drift.
         implied: Whether the resource only came along with another. Later runs do not report it again.
+        handler: Whether the task is a handler.
+        along: The resources that it came along with.
         secret: Whether its address, name, route or rules hold a secret, and are sealed.
         unreadable: Those fields as they are stored, if they were sealed under another key.
     """
@@ -88,6 +90,8 @@ class Claim:
     run: str = ""
     watched: tuple[str, ...] = ()
     implied: bool = False
+    handler: bool = False
+    along: tuple[ResourceId, ...] = ()
     secret: bool = False
     unreadable: str = ""
 

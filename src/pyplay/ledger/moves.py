@@ -98,6 +98,7 @@ def _claim(claim: Claim, moves: Sequence[Move]) -> Claim:
         host=renamed(claim.host, "host", moves),
         machine=renamed(claim.machine, "host", moves),
         address=renamed(claim.address, "address", moves),
+        along=tuple(_id(each, moves) for each in claim.along),
     )
 
 

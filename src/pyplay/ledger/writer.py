@@ -8,7 +8,7 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, Any
 
 from pyplay.ledger.base import Batch, Ledger
-from pyplay.ledger.claims import WHOLE_FILE, Report, only_claimant, own_attributes, recorded
+from pyplay.ledger.claims import Report, only_claimant, own_attributes, recorded
 from pyplay.ledger.codec import Codec, dumps
 from pyplay.ledger.documents import update
 from pyplay.ledger.model import IDENTITY, SELECTOR, ChangeRecord, Document, Entry, Key
@@ -31,7 +31,7 @@ def keep(codec: Codec, kept: Mapping[str, Any], batch: Batch) -> str:
 def file_of(report: Report) -> Key | None:
     """Return the key of the file that a reported part was changed in, None for any other report."""
     resource = report.resource
-    is_part = resource.changes and resource.writes and WHOLE_FILE in (resource.after or resource.before or ())
+    is_part = resource.changes and resource.writes and resource.edit
     return Key(report.key.scope, "path", resource.writes[0]) if is_part else None
 
 

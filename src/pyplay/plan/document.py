@@ -80,6 +80,7 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
         "id": HIDDEN,
         "endpoint": "",
         "change": resource.change.value,
+        "cause": resource.cause,
         "attributes": [],
     }
     if hide is None:

@@ -11,7 +11,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from pyplay.resources.model import Resource
+    from pyplay.resources.model import Resource, ResourceId
 
 CONTROLLER = "localhost"
 """The scope of everything that runs over the local connection."""
@@ -40,6 +40,8 @@ class Call:
     args: Mapping[str, Any]
     changed: bool = False
     resources: tuple[Resource, ...] = ()
+    failed: bool = False
+    secret: tuple[str, ...] = ()  # the arguments that the ledger seals
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,6 +68,10 @@ class Step:
         open_ended: It may bring tasks or variables that the plan does not know.
         lifecycle: Its lifecycle rules as JSON data; the ledger keeps them with its claims.
         tainted: Its resources are not to be trusted: it changed them and did not end well.
+        cut_off: A call of it got no answer, so nobody knows how far it came.
+        detached: It leaves a job in the background.
+        route: As whom it runs, for the ledger; `secret` says that this, its address or its name holds a secret.
+        result: Its result, if it changes nothing and that is used; for `apply --no-refresh`.
     """
 
     address: str
@@ -91,6 +97,11 @@ class Step:
     open_ended: bool = False
     lifecycle: Mapping[str, Any] = field(default_factory=dict[str, Any])
     tainted: bool = False
+    cut_off: bool = False
+    detached: bool = False
+    route: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    secret: bool = False
+    result: Mapping[str, Any] | None = None
 
     @property
     def resources(self) -> Iterator[Resource]:
@@ -120,11 +131,35 @@ class HostPlan:
     status: HostStatus = HostStatus.PLANNED
 
 
+@dataclass(frozen=True, slots=True)
+class Versions:
+    """The versions of the entries of one scope: of each that a plan changes, and a digest of all that it names."""
+
+    changing: Mapping[ResourceId, int]
+    digest: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Basis:
+    """The ledger that a plan was made with, its `versions` by scope, and the `machines` that the plan met.
+
+    `void` are the scopes whose entries may be about another machine: nothing in them is an orphan.
+    """
+
+    lineage: str
+    workspace: str
+    stack: str
+    versions: Mapping[str, Versions]
+    machines: Mapping[str, Mapping[str, Any]]
+    void: tuple[str, ...] = ()
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Plan:
     """All that a run would do. `undecided_plays` says, by address, why the hosts of a play are not known."""
 
     hosts: Mapping[str, HostPlan]
+    ledger: Basis | None = None
     undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @property

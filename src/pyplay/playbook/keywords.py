@@ -190,6 +190,8 @@ TABLE: tuple[Keyword, ...] = (
             doc="The play ends if more hosts of a batch than this failed."),
     Keyword("module_defaults", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL,
             doc="Default arguments of modules."),
+    Keyword("moved", Takes.ANY, PLAYS, When.NEVER,
+            doc="Hosts, stacks, addresses and keys that have new names in the ledger. Ansible does not know it."),
     Keyword("name", Takes.TEXT, COMMON, When.TASK, on_include=True, on_import=True, allows=_ALL,
             doc="What is shown for it."),
     Keyword("no_log", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,

@@ -230,6 +230,7 @@ class Play:
     strategy: Any = None
     order: Any = None
     force_handlers: Any = None
+    moved: Any = None
     collections: tuple[str, ...] = ()
     tags: tuple[Any, ...] = ()
     keywords: Mapping[str, Any] = field(default_factory=dict[str, Any])  # the play's own inheritable keywords, raw

@@ -33,6 +33,7 @@ _TOTALS = {
     "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
     "remove": "to remove", "may_change": "may change", "undecided": "undecided",
 }  # fmt: skip
+_CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
 _NAMED_HOSTS = 6
 _INDENT = " " * 8
 
@@ -106,6 +107,7 @@ class PlanText:
                 filter(None, (resource["kind"], resource["id"], resource["endpoint"] and f"at {resource['endpoint']}"))
             )
             kind = "unsettled" if not settled and change in ("create", "update") else change
+            name += _CAUSES.get(resource["cause"], "")
             yield self._line(kind, name + (", may change" if change == "none" and not settled else ""), about)
             yield from (
                 _detail(_attribute(each))

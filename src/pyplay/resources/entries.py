@@ -131,4 +131,5 @@ _LISTS: dict[str, Callable[[Any], Any]] = {
     **dict.fromkeys(("unknown", "moving", "derived"), _name),
     **dict.fromkeys(("needs", "missing"), _id),
     **dict.fromkeys(("reads", "writes"), _path),
+    "edit": _text,
 }

@@ -54,6 +54,9 @@ class Resource:
         reads: The real paths whose state decides the change. A trailing `/` stands for the whole tree.
         writes: The real paths that the change alters, written the same way.
         opaque: Whether the change has further effects that nobody can list, as a package's scripts have.
+        edit: For a part that was changed, the digests of its whole file before and after.
+        secret: The attributes that the ledger seals.
+        cause: Why a plan changes it: `drift`, `wanted` or `both`; empty if the ledger cannot tell.
         implied: Whether it only comes along, as a parent directory or a dependency does. It is reported when it
             changes, and not by later calls.
         kept: What it takes to undo the change (`resources.kept`). It is secret, and never compared with a plan.
@@ -72,6 +75,9 @@ class Resource:
     reads: tuple[str, ...] = ()
     writes: tuple[str, ...] = ()
     opaque: bool = False
+    edit: tuple[str, ...] = ()
+    secret: tuple[str, ...] = ()
+    cause: str = ""
     implied: bool = False
     kept: Mapping[str, Any] = field(default_factory=dict[str, Any])
 

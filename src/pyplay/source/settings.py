@@ -243,6 +243,7 @@ class Settings:
     ledger_vault_id: str | None = setting(
         None, "The vault identity whose password seals the ledger's secrets; the user's key if not set."
     )
+    stack: str | None = setting(None, "The stack in the ledger; the path of the playbook if not set.")
     workspace: str = setting("default", "The workspace of the ledger.")
     # how a playbook runs
     forks: int = setting(

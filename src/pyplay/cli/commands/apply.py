@@ -8,9 +8,11 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.commands.plan import OF_A_RUN, check_options
+from pyplay.cli.planning.ledger.options import LOCK
 from pyplay.diagnostics.errors import OptionsError
 
 OWN = (
+    *LOCK,
     o.option("--auto-approve", is_flag=True, help="Apply without asking."),
     o.option("--strict", is_flag=True, help="Also stop a host where an unsettled change turns out differently."),
     o.option("--allow-newer", is_flag=True, help="Accept versions and commits that are newer than the planned ones."),
@@ -28,6 +30,7 @@ def command(**params: Any) -> int:
     """
     from pyplay.cli.planning import flow, making  # noqa: PLC0415  # --help needs none of it
     from pyplay.cli.planning.file_options import options_beside_file  # noqa: PLC0415
+    from pyplay.cli.planning.ledger.applying import EarlyLocks  # noqa: PLC0415
     from pyplay.plan.archive import is_plan_file  # noqa: PLC0415
 
     check_options(params)
@@ -38,8 +41,9 @@ def command(**params: Any) -> int:
         options = options_beside_file(click.get_current_context(), OWN)
         return flow.carry_out(flow.restore(paths[0]), options, early=early)
     flow.check_can_ask(params)
-    proposal, planning = flow.propose(params, early)
-    making.show(proposal.document, planning.screen.output)
-    if proposal.plan.has_work and not flow.is_approved(planning):
-        return 1
-    return flow.carry_out(proposal, params, earlier=planning)
+    with EarlyLocks() as held:
+        proposal, planning = flow.propose(params, early, held)
+        making.show(proposal.document, planning.screen.output)
+        if proposal.plan.has_work and not flow.is_approved(planning):
+            return 1
+        return flow.carry_out(proposal, params, earlier=planning, locks=held.locks)

@@ -54,6 +54,10 @@ def command(**params: Any) -> int:
         from pyplay.cli.running.run import run_playbooks  # noqa: PLC0415  # asyncio and all that a run needs
 
         program = click.get_current_context().find_object(Program) or Program()
+        if session.settings.ledger == "always" and not session.options.check:
+            from pyplay.cli.planning.ledger.recording import run_recorded  # noqa: PLC0415  # only with a ledger
+
+            return run_recorded(session, plays, program.zygote)
         return run_playbooks(session, plays, program.zygote)
 
 

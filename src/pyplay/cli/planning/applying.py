@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.cli.names import INTERRUPTED
+from pyplay.cli.planning.ledger.applying import applying
 from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.applier import Applier
 from pyplay.plan.model import HostStatus, Plan
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 
     from pyplay.cli.running.session import Session
     from pyplay.engine.run import Loaded
+    from pyplay.ledger.locks import Locks
     from pyplay.workers.processes.zygote import Zygote
 
 CONTRADICTED = 6
@@ -32,11 +34,23 @@ _DONE = {
 
 
 def apply_plan(
-    session: Session, playbooks: Sequence[Loaded], plan: Plan, options: ApplyOptions, early: Zygote | None = None
+    session: Session,
+    playbooks: Sequence[Loaded],
+    plan: Plan,
+    options: ApplyOptions,
+    early: Zygote | None = None,
+    *,
+    locks: Locks | None = None,
 ) -> int:
     """Run the playbooks, hold each task to `plan`, and return the exit code. Raises AuthorError as a run does."""
     applier = Applier(plan)
-    code = run_playbooks(session, playbooks, early, mode=ApplyMode(plan, options), observer=applier)
+    with applying(session, plan, locks) as recording:
+        mode, follower = ApplyMode(plan, options), recording and recording.bookkeeper
+        code = run_playbooks(session, playbooks, early, mode=mode, observer=applier, follower=follower)
+        if recording is not None and code != INTERRUPTED:
+            recording.conclude()
+    if recording is not None and recording.bookkeeper.changed:
+        session.screen.add(f"Recorded as run {recording.run}.\n")
     session.screen.add(printable(session.secrets.mask("\n".join(_summary(applier)))) + "\n")
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 

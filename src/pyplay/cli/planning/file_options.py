@@ -21,7 +21,7 @@ _PASSWORDS = (
 )
 """The ways to give each password. If the apply names one, those of the plan are dropped."""
 _FILES = frozenset({"private_key", "connection_password_file", "become_password_file", "vault_password_file"})
-_ALLOWED = frozenset({"forks", "parallelism", "lock_timeout", "diff", "verbose"}).union(*_PASSWORDS)
+_ALLOWED = frozenset({"forks", "parallelism", "lock_timeout", "no_refresh", "diff", "verbose"}).union(*_PASSWORDS)
 
 
 def options_beside_file(context: click.Context, own: Sequence[Callable[..., Any]]) -> dict[str, Any]:

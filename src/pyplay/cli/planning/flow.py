@@ -23,15 +23,22 @@ from pyplay.workers.planning.apply_mode import ApplyOptions
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.cli.planning.ledger.applying import EarlyLocks
     from pyplay.engine.run import Loaded
+    from pyplay.ledger.locks import Locks
     from pyplay.workers.processes.zygote import Zygote
 
 
-def propose(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[Proposal, Session]:
+def propose(
+    params: Mapping[str, Any], early: Zygote | None = None, held: EarlyLocks | None = None
+) -> tuple[Proposal, Session]:
     """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError."""
     session = making.planning_session(params)
     with session.screen.keeping_faults():
-        plan = making.make_plan(session, load(session), early)
+        playbooks = load(session)
+        if held is not None:
+            held.take(session)
+        plan = making.make_plan(session, playbooks, early)
         document = making.describe(session, plan)
     return Proposal(plan=plan, document=document, options=dict(params), directory=os.getcwd()), session  # noqa: PTH109
 
@@ -71,17 +78,26 @@ def is_approved(session: Session) -> bool:
 
 
 def carry_out(
-    proposal: Proposal, params: Mapping[str, Any], *, earlier: Session | None = None, early: Zygote | None = None
+    proposal: Proposal,
+    params: Mapping[str, Any],
+    *,
+    earlier: Session | None = None,
+    early: Zygote | None = None,
+    locks: Locks | None = None,
 ) -> int:
     """Apply `proposal` and return the exit code. `params` replace the options of the plan. Raises AuthorError.
 
-    `earlier` is the session that made the proposal, if this command did.
+    `earlier` is the session that made the proposal, if this command did; `locks` are those that it took.
     """
     with contextlib.chdir(proposal.directory):
         session = Session({**proposal.options, **params}, earlier=earlier)
         with session.screen.keeping_faults():
-            options = ApplyOptions(strict=bool(session.words.strict), allow_newer=bool(session.words.allow_newer))
-            return applying.apply_plan(session, load(session), proposal.plan, options, early)
+            options = ApplyOptions(
+                strict=bool(session.words.strict),
+                allow_newer=bool(session.words.allow_newer),
+                no_refresh=bool(session.words.no_refresh),
+            )
+            return applying.apply_plan(session, load(session), proposal.plan, options, early, locks=locks)
 
 
 def load(session: Session) -> list[Loaded]:

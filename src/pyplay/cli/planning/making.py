@@ -8,6 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.names import INTERRUPTED
+from pyplay.cli.planning.ledger.planning import plan_with_ledger
 from pyplay.cli.running.run import run_playbooks
 from pyplay.cli.running.session import Session
 from pyplay.engine.planning.planner import Planner
@@ -23,6 +24,7 @@ from pyplay.workers.planning.plan_mode import PlanMode
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
+    from pyplay.engine.planning.bookkeeper import Follower
     from pyplay.engine.run import Loaded
     from pyplay.plan.model import Plan
     from pyplay.report.output import Output
@@ -37,9 +39,15 @@ def planning_session(params: Mapping[str, Any]) -> Session:
 def make_plan(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> Plan:
     """Probe the hosts and return the plan. Raises AuthorError as a run does, and KeyboardInterrupt."""
     own_declarations(session.all_directories)  # for their mistakes, before a host is touched
+    return plan_with_ledger(session, partial(_walked, session, playbooks, early))
+
+
+def _walked(session: Session, playbooks: Sequence[Loaded], early: Zygote | None, follower: Follower | None) -> Plan:
     builder = PlanBuilder()
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as journal:
-        code = run_playbooks(session, playbooks, early, mode=PlanMode(journal.name), observer=Planner(builder))
+        code = run_playbooks(
+            session, playbooks, early, mode=PlanMode(journal.name), observer=Planner(builder), follower=follower
+        )
     if code == INTERRUPTED:
         raise KeyboardInterrupt
     return builder.build()

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.running.variables import LateVariables
+from pyplay.startup.dataclass import replace
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
 from pyplay.workers.processes.foretelling_pool import ForetellingPool
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
 
     from pyplay.cli.running.session import Session
     from pyplay.engine.context import Observer
+    from pyplay.engine.planning.bookkeeper import Follower
     from pyplay.engine.run import Loaded
     from pyplay.playbook.model import Task
     from pyplay.workers.processes.zygote import Zygote
@@ -31,11 +33,12 @@ def run_playbooks(
     *,
     mode: RunMode | None = None,
     observer: Observer | None = None,
+    follower: Follower | None = None,
 ) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for what is found wrong on the way.
 
     `early` is the zygote that was forked when the command began, if there is one. A plan or an apply gives its `mode`
-    for the workers and its `observer` for the engine.
+    for the workers and its `observer` for the engine; a run with a ledger gives its `follower`.
     """
     _check_settings(session)
     loader, log, terminal = session.loader, LogWriter(), session.screen.terminal
@@ -53,6 +56,7 @@ def run_playbooks(
         interactive=terminal.interactive,
         progress=session.screen.is_live or session.settings.show_per_host_start,
         mode=mode,
+        witness=follower and follower.witness,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
@@ -64,7 +68,7 @@ def run_playbooks(
     collect_seldom()
     try:
         pool.start(zygote)
-        return _walked(session, playbooks, log, pool, observer)
+        return _walked(session, playbooks, log, pool, observer, follower=follower)
     finally:
         pool.close()
         log.close()
@@ -79,7 +83,13 @@ def _check_settings(session: Session) -> None:
 
 
 def _walked(
-    session: Session, playbooks: Sequence[Loaded], log: LogWriter, pool: ForetellingPool, observer: Observer | None
+    session: Session,
+    playbooks: Sequence[Loaded],
+    log: LogWriter,
+    pool: ForetellingPool,
+    observer: Observer | None,
+    *,
+    follower: Follower | None,
 ) -> int:
     """Check the plays and walk the hosts through them.
 
@@ -123,7 +133,10 @@ def _walked(
         playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).keep,
     )
     with reporting_before_the_end():
-        return PlaybookRun(context).run(playbooks)
+        if follower is None:
+            return PlaybookRun(context).run(playbooks)
+        with follower.following(context.observer) as both:
+            return PlaybookRun(replace(context, observer=both)).run(playbooks)
 
 
 def _shows_templates(tasks: Iterable[Task]) -> bool:

@@ -96,7 +96,9 @@ class MovedLedger(SqlLedger):
     def _batch(self, scope: str) -> Batch:
         stored, entries = self._moved(scope)
         batch = Batch(remove=[entry for key, entry in stored.items() if key not in entries])
-        batch.put += [replace(each, version=each.version - 1) for each in entries.values() if each != stored.get(each.key)]
+        batch.put += [
+            replace(each, version=each.version - 1) for each in entries.values() if each != stored.get(each.key)
+        ]
         former = [self._stored.document(MACHINE, name) for name in self._names(scope, "host")[:-1]]
         if any(each.version for each in former):
             machine = self.document(MACHINE, scope)

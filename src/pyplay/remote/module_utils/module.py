@@ -25,6 +25,8 @@ Kinds are user, group, path, unit, program, library and package. `workers.task.p
 """
 RESOURCES = "_resources"
 """Key of the result of an examined call: what it manages. See the package `resources`."""
+MACHINE = "_machine"
+"""Key of the result of an examined call that was asked which machine this is."""
 CONTRADICTED = "_contradicted"
 """Key of the result of a call that was not made, because the host is not as planned."""
 HALT = 93
@@ -240,7 +242,7 @@ def call(run: object, spec: dict, raw_args: dict, name: str = "module") -> dict:
     if module.terms is None:
         return finish(attempt(run, module), module, spec, raw_args)
     result = attempt(__import__(_EXAMINATION, None, None, ["examine"]).examine, run, module)
-    report = {key: result.pop(key) for key in (RESOURCES, CONTRADICTED) if key in result}
+    report = {key: result.pop(key) for key in (RESOURCES, MACHINE, CONTRADICTED) if key in result}
     return dict(finish(result, module, spec, raw_args), **report)
 
 

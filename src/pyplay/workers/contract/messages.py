@@ -14,6 +14,7 @@ from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from pyplay.plan.model import Step
+    from pyplay.plan.reports import Notes
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +117,10 @@ class TaskResult:
     action: str = ""  # full name of the module that ran; empty: the task's
     halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
     steps: tuple[Step, ...] = ()  # what was planned or applied; a plain run has none
+    notes: Notes | None = None  # for the ledger
 
     def without_requests(self) -> TaskResult:
         """Return a copy without the values that only the engine acts on."""
-        return replace(self, store={}, projected=None, includes=(), add_hosts=(), add_groups=(), stats=(), steps=())
+        return replace(
+            self, store={}, projected=None, includes=(), add_hosts=(), add_groups=(), stats=(), steps=(), notes=None
+        )

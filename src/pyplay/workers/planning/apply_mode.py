@@ -38,6 +38,7 @@ class ApplyOptions:
 
     strict: bool = False
     allow_newer: bool = False
+    no_refresh: bool = False  # what is settled and as wanted is not probed again
 
 
 class ApplyMode(RunMode):
@@ -102,6 +103,9 @@ class AppliedItem(RecordedItem):
             return await super()._act(call, background)
         if step.answer is not None and is_known(step.answer):
             return copy.deepcopy(dict(step.answer))
+        if self._how.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
+            self._calls, self._route = list(step.calls), step.route
+            return copy.deepcopy(dict(step.result or {"changed": False}))
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._unchanged(call)
         self._unmade = {_target(made.module, made.args): made for made in step.calls}

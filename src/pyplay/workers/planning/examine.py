@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import field
+from hashlib import sha256
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from pyplay.resources import answers
 from pyplay.resources.declarations import Wish, declaration_of
 from pyplay.resources.entries import BadEntryError, entry_of, resources_of
 from pyplay.resources.observation import OBSERVE
-from pyplay.startup.dataclass import dataclass
+from pyplay.source.shapes import is_list
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -37,6 +39,7 @@ class Terms:
         settled: Whether change, `before` and `after` must all agree; if not, only the known values of `after`.
         allow_newer: Whether moving values may be others than the approved ones.
         job: When asking for the status of a job, the `check` of the call that started it.
+        identify: Whether the host is to say which machine it is; `examine` takes it as a keyword, too.
     """
 
     predicted: Mapping[str, Mapping[str, Any] | None] = field(default_factory=dict[str, Any])
@@ -44,6 +47,7 @@ class Terms:
     settled: bool = True
     allow_newer: bool = False
     job: Check | None = None
+    identify: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,12 +65,23 @@ class Finding:
     secret_options: tuple[str, ...] = ()
     unsure: bool = False
     check: Check | None = None  # what the resources of this call must pass
+    marks: Mapping[str, str] = field(default_factory=dict[str, str])  # what identifies the machine, if it was asked
 
 
 async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
     """Call the module `name` on these `terms`. Takes `how` and raises as `Remote.module` does."""
+    if how.pop("identify", False):
+        terms = replace(terms, identify=True)
     examiner = how["examiner"] = _Examiner(args, terms)
-    return examiner.finding(await remote.module(name, args, **how))
+    result = await remote.module(name, args, **how)
+    marks = _marks(result.pop("_machine", None))
+    return replace(examiner.finding(result), marks=marks) if marks else examiner.finding(result)
+
+
+def _marks(sent: Any) -> dict[str, str]:
+    """Return digests of the machine id and the host key that a host sent; machine-id(5) asks not to keep the id."""
+    pairs = zip(("id", "host_key"), sent if is_list(sent) else (), strict=False)
+    return {name: sha256(f"pyplay {mark!a}".encode()).hexdigest()[:20] if mark else "" for name, mark in pairs}
 
 
 class _Examiner:
@@ -100,7 +115,7 @@ class _Examiner:
 
     def _sent(self) -> dict[str, Any]:
         terms = self._terms
-        sent: dict[str, Any] = {"predicted": terms.predicted}
+        sent: dict[str, Any] = {"identify": terms.identify, "predicted": terms.predicted}
         if terms.approved is not None:
             sent["approved"] = {
                 "changed": terms.approved.changed,

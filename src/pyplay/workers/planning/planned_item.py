@@ -42,7 +42,7 @@ from pyplay.workers.planning.conditions import truth_of, weigh
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.facts import foreseen_facts
 from pyplay.workers.planning.probes import Judgement, judge, rewriter, unsettled
-from pyplay.workers.planning.recording import RecordedItem, stored, talks
+from pyplay.workers.planning.recording import RecordedItem, stored, talks, uses_result
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.facts import visible
@@ -72,7 +72,6 @@ class PlannedItem(RecordedItem):
         self._planned: Step | None = None
         self._only_looks = False  # a run would do no more than the probe does
         self._unsure = False  # as in Finding
-        self._detached = False  # async without polling
         self._content: Unknown | None = None  # what a file will hold, if that is not known
 
     def _steps(self) -> tuple[Step, ...]:
@@ -205,14 +204,26 @@ class PlannedItem(RecordedItem):
     def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:
         task = self._task
         always_checks, _, background = super()._modes(templar)
-        self._detached = background is not None and not background.poll
         insists = not flag(templar, task.check_mode, "check_mode", default=True) and background is None
         looks = traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
         runs = insists and looks and not self._forecast.first
         self._only_looks = always_checks or runs
         return not runs, flag(templar, task.diff, "diff", default=True) and not self._outcome.private, None
 
+    def _remembered(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
+        """Return the resources of a call that `--no-refresh` need not make: the ledger has it as it is."""
+        witness, forecast = self._witness, self._forecast
+        if witness is None or not witness.trusts or uses_result(self._task) or forecast.marked(OPAQUE):
+            return ()
+        if args.get("state") in ("restarted", "reloaded", "touch") or (how.get("blobs") and "checksum" not in args):
+            return ()
+        claimant = witness.stack, self._host, self._task.address, self._key()
+        resources = witness.remembered(self._machine(), claimant, stored(args))
+        return () if any(map(forecast.disturbs, resources)) else resources
+
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
+        if resources := self._remembered(args, how):
+            return Finding({"changed": False}, resources)
         """Probe with the predicted paths; again if the host led `~` or a link to other predicted ones."""
         forecast = self._forecast
         predicted = forecast.along(traits.paths_in(args))
@@ -324,6 +335,8 @@ class PlannedItem(RecordedItem):
         if not harmless:
             self._note_effect(step, args)
         if verdict is Verdict.NONE and step.settled and not self._detached:
+            if uses_result(self._task) or any(not name.startswith("discovered_") for name in _fact_names(answer)):
+                self._planned = replace(step, result=stored(answer))
             if answer.get("skipped") and not step.calls:  # no guard could keep it from running
                 self._planned = replace(step, answer=stored(answer))
             return answer
@@ -458,6 +471,10 @@ def doubt_behind(error: AuthorError, forecast: Forecast) -> Doubt | None:
         return Doubt(unknown.reason, unknown.decided_by)
     cause = forecast.marked(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""
     return Doubt(f"the variables that '{cause}' sets; for now: {error}") if cause else None
+
+
+def _fact_names(answer: Mapping[str, Any]) -> list[str]:
+    return list(answer["ansible_facts"]) if is_map(answer.get("ansible_facts")) else []
 
 
 def _without_content(call: Call) -> Call:

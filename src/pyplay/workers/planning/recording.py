@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 import datetime as dt
 from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
 from pyplay.plan.values import Pending
 from pyplay.playbook.action_table import traits_of
@@ -19,13 +20,16 @@ from pyplay.templating.unknowns.value import Unknown
 from pyplay.workers.contract.values import variable
 from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
-from pyplay.workers.task.task_run import TaskGate, TaskRun
+from pyplay.workers.task.mode import RunMode
+from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
     from pyplay.actions.base import ActionCall, Remote
+    from pyplay.templating.templar import Templar
     from pyplay.workers.contract.messages import TaskResult
+    from pyplay.workers.planning.ledger.witness import Witness
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
 
@@ -53,6 +57,13 @@ def talks(task: Task) -> bool:
     return traits.talks and not traits.statement
 
 
+def uses_result(task: Task) -> bool:
+    """Whether anything looks at more of the result of `task` than `changed` and `failed`."""
+    return bool(
+        task.register or task.changed_when or task.failed_when or task.until or getattr(task, "lifecycle", None)
+    )
+
+
 class _ExaminedRemote:
     """A `Remote` whose calls of modules go through `module`."""
 
@@ -71,6 +82,10 @@ class RecordedItem(ItemRun):
         self._position = position
         self._calls: list[Call] = []
         self._job: Check | None = None  # if the last call started one
+        self._witness: Witness | None = self._context.witness
+        self._route: Mapping[str, Any] = {}
+        self._ran_on = ""
+        self._pretends = self._detached = self._cut_off = False
 
     async def run(self) -> ItemOutcome:
         """Run the item to its end, and add its steps to the outcome."""
@@ -93,7 +108,13 @@ class RecordedItem(ItemRun):
         task, machine = self._task, self._machine()
         fields.setdefault("arguments", stored(self._arguments))
         fields.setdefault("calls", tuple(self._calls))
+        if self._witness is not None:
+            telling = [task.address, task.label, self._key(), self._route]
+            fields["secret"] = self._witness.holds_secret(telling, self._base.environment.secrets)
         return Step(
+            route=self._route,
+            cut_off=self._cut_off,
+            detached=self._detached,
             address=task.address,
             key=self._key(),
             item=self._position,
@@ -120,6 +141,8 @@ class RecordedItem(ItemRun):
 
     def _machine(self) -> str:
         """Return the name of the machine on which the item runs; all local connections lead to one machine."""
+        if self._ran_on:
+            return self._ran_on
         context = self._context
         try:
             there = context.variables.templar(self._target, self._play, self._task)
@@ -129,6 +152,11 @@ class RecordedItem(ItemRun):
             local = False
         return CONTROLLER if local else str.__str__(self._target)
 
+    def _modes(self, templar: Templar) -> tuple[bool, bool, Background | None]:
+        self._pretends, diff, background = super()._modes(templar)
+        self._detached = background is not None and not background.poll
+        return self._pretends, diff, background
+
     async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
         return await super()._act(self._examined(call), background)
 
@@ -137,15 +165,46 @@ class RecordedItem(ItemRun):
         return replace(call, remote=_ExaminedRemote(call.remote, self._module))
 
     async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
-        finding = await self._examine(remote, name, args, **how)
-        changed = bool(finding.result.get("changed"))
+        if self._witness is None:
+            finding = await self._examine(remote, name, args, **how)
+        else:
+            finding = await self._witnessed(self._witness, remote, name, args, how)
+        call = _call_of(name, args, finding)
         if name == JOB_STATUS and self._job is not None:  # the outcome belongs to the call that started the job
-            if finding.result.get("finished"):
-                self._calls[-1] = replace(self._calls[-1], changed=changed, resources=finding.resources)
-            return finding.result
-        self._job = finding.check if name != JOB_STATUS and "ansible_job_id" in finding.result else None
-        self._calls.append(Call(module=stored(name), args=stored(args), changed=changed, resources=finding.resources))
+            if not finding.result.get("finished"):
+                return finding.result
+            call = replace(self._calls.pop(), changed=call.changed, failed=call.failed, resources=call.resources)
+        else:
+            self._job = finding.check if name != JOB_STATUS and "ansible_job_id" in finding.result else None
+        self._calls.append(call if self._witness is None else self._for_ledger(self._witness, call, finding, how))
         return finding.result
+
+    async def _witnessed(
+        self, witness: Witness, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+    ) -> Finding:
+        """Make a call, and note where and as whom it ran, and whether it was cut off."""
+        connection, become = await remote.route()
+        self._route = witness.route_of(self._task, connection, become)
+        self._ran_on = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
+        try:
+            finding = await self._examine(remote, name, args, identify=not witness.knows(self._ran_on), **how)
+        except (HostUnreachable, RunnerError, asyncio.CancelledError):
+            self._cut_off = True
+            raise
+        self._cut_off = bool(finding.result.get("failed")) and "module_stdout" in finding.result  # it was killed
+        witness.meet(self._ran_on, finding.marks, connection, self._base.environment.secrets)
+        return finding
+
+    def _for_ledger(self, witness: Witness, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
+        """Return `call` with its secrets marked; without resources if it only pretended to run."""
+        if witness.records and (self._pretends or how.get("check_mode")):
+            return replace(call, resources=())
+        if not call.resources and self._job is None:
+            return call
+        declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
+        secrecy = witness.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
+        blobs: Mapping[str, bytes | str] = how.get("blobs") or {}
+        return secrecy.marked(call, declared, blobs.get("src"))
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
         return await examine(
@@ -159,8 +218,15 @@ class RecordedItem(ItemRun):
         )
 
 
+def _call_of(name: str, args: Mapping[str, Any], finding: Finding) -> Call:
+    changed, failed = bool(finding.result.get("changed")), bool(finding.result.get("failed"))
+    return Call(module=stored(name), args=stored(args), changed=changed, failed=failed, resources=finding.resources)
+
+
 class RecordedTask(TaskRun):
     """One task on one host, whose items `make_item` makes: a `RecordedItem` or a subclass."""
+
+    sends_steps = True
 
     def __init__(
         self, context: TaskContext, task: Task, host: str, gate: TaskGate, make_item: Callable[..., RecordedItem]
@@ -168,6 +234,9 @@ class RecordedTask(TaskRun):
         super().__init__(context, task, host, gate)
         self._make_item = make_item
         self._positions: dict[int, tuple[int, Mapping[str, Any]]] = {}  # by identity: an item may be begun twice
+        self._witness: Witness | None = context.witness
+        if self._witness is not None:
+            self._witness.begin(self._play, self._base)
 
     def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
         position, _ = self._positions.setdefault(id(item_vars), (len(self._positions), item_vars))
@@ -177,4 +246,18 @@ class RecordedTask(TaskRun):
         finished = await super()._finish(result, label)
         halts = any(ended.halts for ended in self._outcomes)
         steps = tuple(step for ended in self._outcomes for step in ended.steps)
-        return replace(finished, steps=steps, halts=halts, ignored=finished.ignored and not halts)
+        notes = self._witness.notes(str.__str__(self._host), steps) if self._witness and steps else None
+        ignored = finished.ignored and not halts
+        return replace(finished, steps=steps if self.sends_steps else (), notes=notes, halts=halts, ignored=ignored)
+
+
+class _NotedTask(RecordedTask):
+    sends_steps = False
+
+
+class RecordMode(RunMode):
+    """The mode of a plain run with a ledger."""
+
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+        """Return the run of `task` on `host`; its result carries notes for the ledger."""
+        return _NotedTask(context, task, host, gate, RecordedItem)

@@ -58,5 +58,6 @@ def assemble(
         prompter=prompter,
         sleep=asyncio.sleep,
         names=setup.search,
+        witness=setup.witness,
     )
     return context, access

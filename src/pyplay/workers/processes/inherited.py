@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.processes.notices import Notices
@@ -39,6 +39,7 @@ class WorkerSetup:
     interactive: bool = False
     progress: bool = False
     mode: RunMode = PLAIN
+    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
     notices: Notices = field(default_factory=Notices)
 
     def follow(self, position: int) -> None:

@@ -38,3 +38,4 @@ class WorkerInputs:
     interactive: bool = False
     progress: bool = False
     mode: RunMode | None = None  # None: a plain run
+    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`

@@ -124,6 +124,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         progress=inputs.progress,
         notices=notices,
         mode=mode,
+        witness=inputs.witness,
     )
 
 

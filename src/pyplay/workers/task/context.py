@@ -90,6 +90,7 @@ class TaskContext:
     engines: EngineSettings = field(default_factory=EngineSettings)
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)
+    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
     unsure: dict[Task, bool] = field(default_factory=dict["Task", bool])  # what `is_unsure` found
 
     def is_unsure(self, task: Task) -> bool:

@@ -7,11 +7,13 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.locks import Locks
+from pyplay.ledger.moves import Move, check_order, moves_of
 from pyplay.ledger.store.connect import connect
+from pyplay.ledger.store.moved import MovedLedger
 from pyplay.report.shown import printable
 from pyplay.source.ownership import other_owner
 from pyplay.source.sealing import Key, ensure_key
@@ -34,7 +36,25 @@ def open_ledger(session: Session) -> SqlLedger:
     if not uses_ledger(session):
         mend = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
         raise OptionsError.of("no-ledger", "this needs the ledger, and the setting `ledger` is `never`", help=mend)
-    return connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
+    ledger = connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
+    moves = _moves(session) if session.words.playbooks else ()
+    return MovedLedger(ledger, moves) if moves else ledger
+
+
+def _moves(session: Session) -> list[Move]:
+    """Return what `moved` says in the plays that the session has read. Raises PlaybookError."""
+    moves: list[Move] = []
+    for play in session.loader.plays.values():
+        written = play.moved if play.moved is not None else play.vars.get("pyplay_moved", [])
+        origin = getattr(written, "origin", None) or play.origin
+        for move in moves_of(written, origin):
+            in_use = {"host": session.inventory.hosts, "stack": (stack_of(session),)}.get(move.sort, ())
+            if move.old in in_use:
+                message = f"the {move.sort} {move.old} has moved, but its name is still in use"
+                raise PlaybookError.of("bad-move", message, origin, help="remove the move, or use another name")
+            moves += [] if move in moves else [move]
+        check_order(moves, origin)
+    return moves
 
 
 def project_directory() -> Path:
@@ -47,7 +67,8 @@ def project_directory() -> Path:
 def stack_of(session: Session) -> str:
     """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
     project = project_directory()
-    return session.words.stack or "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
+    named = session.words.stack or session.settings.stack
+    return named or "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
 
 
 def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:

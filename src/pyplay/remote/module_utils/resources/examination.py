@@ -1,7 +1,8 @@
 """Running a built-in module so that it reports its resources, and does only what was approved."""
 
-from pyplay.remote.module_utils.module import CONTRADICTED, LACKS, RESOURCES, attempt
+from pyplay.remote.module_utils.module import CONTRADICTED, LACKS, MACHINE, RESOURCES, attempt
 from pyplay.remote.module_utils.resources.approval import Approval, contradiction
+from pyplay.remote.module_utils.resources.machine import identify
 from pyplay.remote.module_utils.resources.real_paths import Paths
 from pyplay.remote.module_utils.resources.target import changes, report
 
@@ -36,6 +37,8 @@ class Pass:
             result[RESOURCES] = [] if self.problem else self._safely(self._entries, result)
         finally:
             self.survey.unpin()
+        if self.module.terms.get("identify"):
+            result[MACHINE] = identify()
         if self.problem and not result.get("failed"):
             self.module.warn("cannot tell which resources %s manages: %s" % (self.module.name, self.problem))
         return result

@@ -40,13 +40,17 @@ def describe(select, selector, data):
     return None if attributes is None else dict(attributes, file_content=files.digest_of(data))
 
 
-def observe_with(select, identity):
-    """Return the attributes of a part as it is now, None if it is not there. Raises OSError."""
+def observe_with(select, identity, digests=None):
+    """Return the attributes of a part, None if it is not there; `digests` takes its file's. Raises OSError."""
     path, selector = split(identity)
     try:
-        return describe(select, selector, files.read_bytes(path))
+        data = files.read_bytes(path)
     except (FileNotFoundError, NotADirectoryError):
         return None
+    attributes = describe(select, selector, data)
+    if digests is not None:
+        digests.append(attributes["file_content"] if attributes else files.digest_of(data))
+    return attributes
 
 
 def select_text(selector, lines):
@@ -89,7 +93,9 @@ class PartSurvey(PathSurvey):
         """Return a part of the file at a real path; `shown` stands for that path in the identity."""
         identity, wanted = identity_of(real, selector), {} if self.present else None
         reads = [real] + self.paths.links
-        part = Target(self.kind, identity, lambda: observe_with(self.select, identity), wanted, reads, [real])
+        edit = []
+        part = Target(self.kind, identity, lambda: observe_with(self.select, identity, edit), wanted, reads, [real])
+        part.edit = edit
         part.identity = identity_of(shown or real, selector)
         return part
 

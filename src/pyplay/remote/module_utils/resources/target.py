@@ -17,6 +17,7 @@ class Target:
         self.foreseen = {}
         self.unknown, self.moving, self.needs, self.missing = [], [], [], []
         self.read_only = False
+        self.edit = []  # of a part: the digest of its file each time that it was observed
 
     @classmethod
     def read(cls, kind, identity, seen=None, **how):
@@ -62,6 +63,8 @@ class Target:
         entry = {"kind": self.kind, "id": self.identity, "change": change, "before": self.before}
         entry["after"] = self.before if check and change == "none" else after
         optional = {name: getattr(self, name) for name in _LISTS + ("opaque", "implied")}
+        if len(self.edit) > 1:
+            optional["edit"] = [self.edit[0], self.edit[-1]]
         if check and after is not None:
             optional["derived"] = sorted(self.foreseen)
             optional["unknown"] = [name for name in self.unknown if name not in after]

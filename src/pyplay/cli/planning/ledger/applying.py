@@ -1,0 +1,120 @@
+"""The ledger's share of an apply: locks, staleness, intents."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import ExitStack, closing, contextmanager
+from typing import TYPE_CHECKING
+
+from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, stack_of, uses_ledger
+from pyplay.cli.planning.ledger.planning import hosts_of, settle_intents
+from pyplay.cli.planning.ledger.recording import Recording
+from pyplay.ledger import intents, machines
+from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.documents import INTENT, update
+from pyplay.ledger.errors import StaleError
+from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.plan.basis import hosts_by_scope, planned_hosts, staleness
+from pyplay.plan.model import Plan, Verdict
+from pyplay.plan.reports import reports_of
+from pyplay.report.shown import printable
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterator
+
+    from pyplay.cli.running.session import Session
+    from pyplay.ledger.model import ChangeRecord
+
+
+class EarlyLocks(ExitStack):
+    """The locks of a command that plans and applies. They come before the plan, so that it cannot go stale."""
+
+    locks: Locks | None = None
+
+    def take(self, session: Session) -> None:
+        """Lock the hosts of the session's plays until the `with` block ends. Raises LockedError."""
+        if uses_ledger(session):
+            ledger = self.enter_context(closing(open_ledger(session)))
+            self.locks = self.enter_context(locks_of(session, ledger, f"apply {stack_of(session)}"))
+            self.locks.take([scope_lock(host) for host in hosts_of(session)])
+
+
+class Applying(Recording):
+    """The recording of an apply, which holds `locks`."""
+
+    def __init__(self, session: Session, ledger: Ledger, stack: str, locks: Locks) -> None:
+        super().__init__(session, ledger, stack, "apply", locks)
+        self.locks = locks
+        self._scopes: list[str] = []
+
+    def announce(self, plan: Plan) -> None:
+        """Write the changes of `plan`, and what they will overwrite, in one durable transaction."""
+        if (basis := plan.ledger) is not None:
+            update(self.ledger, lambda: machines.recorded(self.ledger, basis.machines))
+        update(self.ledger, lambda: self._announcement(plan))
+
+    def _announcement(self, plan: Plan) -> Batch:
+        ledger, batch = self.ledger, Batch(durable=True)
+        planned: defaultdict[str, list[ChangeRecord]] = defaultdict(list)
+        for name, host in planned_hosts(plan):
+            for step in (step for step in host.steps if step.verdict is Verdict.CHANGE):
+                for report in reports_of(self.stack, name, step, ledger.codec):
+                    if report.resource.changes:
+                        planned[report.key.scope].append(intents.intent_of(ledger, report, self.run, batch))
+                    if report.resource.changes and step.detached:
+                        self.bookkeeper.awaited[report.key] = report.claim
+        for scope, new in planned.items():
+            document, keys = ledger.document(INTENT, scope), {each.entry.key for each in new}
+            older = [each for each in intents.read(ledger, document) if each.entry.key not in keys]
+            intents.store(ledger, document, [*older, *new], batch)
+        self._scopes = list(planned)
+        return batch
+
+    def conclude(self) -> None:
+        """Drop the intents whose outcome is known, after a run that was not interrupted."""
+        update(self.ledger, self._conclusion)
+
+    def _conclusion(self) -> Batch:
+        batch = Batch(durable=True)
+        for scope in self._scopes:
+            document = self.ledger.document(INTENT, scope)
+            intents.store(self.ledger, document, self._still_open(intents.read(self.ledger, document)), batch)
+        return batch
+
+    def _still_open(self, stored: list[ChangeRecord]) -> Iterator[ChangeRecord]:
+        keeper = self.bookkeeper
+        for intent in stored:
+            entry, claim = intent.entry, intent.entry.claims[0]
+            task = claim.host, claim.address
+            if entry.run != self.run:
+                yield intent
+            elif task in keeper.detached and entry.key not in keeper.confirmed:
+                yield replace(intent, entry=replace(entry, pending=True))
+            elif claim.host in keeper.unsure:
+                yield replace(intent, entry=replace(entry, tainted=task in keeper.broken))
+
+
+@contextmanager
+def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Generator[Applying | None]:
+    """Yield the recording of the apply of `plan`, None without a ledger. Raises LockedError and StaleError.
+
+    `locks` are those that were taken before planning.
+    """
+    if plan.ledger is None and not uses_ledger(session):
+        yield None
+        return
+    stack = plan.ledger.stack if plan.ledger else stack_of(session)
+    with closing(open_ledger(session)) as ledger, ExitStack() as held:
+        own = locks or held.enter_context(locks_of(session, ledger, f"apply {stack}"))
+        own.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan))])
+        if locks is None:
+            settle_intents(session, ledger)
+        if reasons := list(staleness(plan, ledger, trusts_unchanged=bool(session.words.no_refresh))):
+            more = f", and {len(reasons) - 1} more" if len(reasons) > 1 else ""
+            message = printable(f"the plan is stale, and nothing was applied: {reasons[0]}{more}")
+            raise StaleError.of("stale-plan", message, help="make a new plan")
+        recording = Applying(session, ledger, stack, own)
+        recording.announce(plan)
+        yield recording
+        recording.end()

@@ -1,0 +1,54 @@
+"""Recording a run: its document, and a plain run with a ledger."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from typing import TYPE_CHECKING
+
+from pyplay.cli.planning.ledger.opening import open_ledger, stack_of
+from pyplay.cli.planning.ledger.planning import known_machines, review_machines, settle_intents
+from pyplay.cli.running.run import run_playbooks
+from pyplay.engine.planning.bookkeeper import Bookkeeper
+from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.documents import RUN, new_run
+from pyplay.ledger.locks import Locks, now
+from pyplay.startup.dataclass import replace
+from pyplay.workers.planning.ledger.witness import Witness
+from pyplay.workers.planning.recording import RecordMode
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.cli.running.session import Session
+    from pyplay.engine.run import Loaded
+    from pyplay.workers.processes.zygote import Zygote
+
+
+class Recording:
+    """One run in the ledger, from its beginning on. `run` is its name; `bookkeeper` follows the engine."""
+
+    def __init__(
+        self, session: Session, ledger: Ledger, stack: str, operation: str, locks: Locks | None = None
+    ) -> None:
+        ledger.codec.digest(None, secret=True)  # a key that cannot be had is found before a host is changed
+        document = new_run(stack, operation)
+        ledger.write(Batch(put=[document]))
+        self.ledger, self.stack, self.run = ledger, stack, document.name
+        self.bookkeeper = Bookkeeper(Witness(ledger, stack, records=True), ledger, self.run, session.warn, locks)
+
+    def end(self) -> None:
+        """Note that the run has ended, and what it saw."""
+        document = self.ledger.document(RUN, self.run)
+        ending = {"ended": now(), "seen": self.bookkeeper.seen, "changed": self.bookkeeper.changed}
+        self.ledger.write(Batch(put=[replace(document, body={**(document.body or {}), **ending})]))
+
+
+def run_recorded(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
+    """Run the playbooks plainly, record what they do, and return the exit code. It takes no lock."""
+    with closing(open_ledger(session)) as ledger:
+        settle_intents(session, ledger)
+        known, recording = known_machines(ledger), Recording(session, ledger, stack_of(session), "run")
+        code = run_playbooks(session, playbooks, early, mode=RecordMode(), follower=recording.bookkeeper)
+        recording.end()
+        review_machines(session, known, recording.bookkeeper.machines)
+        return code

@@ -1,0 +1,41 @@
+"""Finding out what an apply that was cut off has done."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.cli.planning.visits import visit_hosts
+from pyplay.ledger import intents
+from pyplay.ledger.documents import INTENT, MACHINE
+from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
+from pyplay.ledger.machines import is_another
+from pyplay.workers.planning.ledger.survey import Survey, Surveyed
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from pyplay.cli.running.session import Session
+    from pyplay.ledger.base import Ledger
+
+
+def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
+    """Settle the open intents of `hosts`, or of all, by looking at their resources.
+
+    Those of an apply that is still running stay open, and so do those on machines that cannot be reached.
+    """
+    documents, wanted = ledger.documents(INTENT), None if hosts is None else set(hosts)
+    busy = {name for name, holder in ledger.locks().items() if not (is_dead(holder) or is_this_process(holder))}
+    runs: defaultdict[str, defaultdict[str, set[str]]] = defaultdict(lambda: defaultdict(set))  # by machine and scope
+    for document in (each for each in documents if scope_lock(each.name) not in busy):
+        for intent in intents.read(ledger, document):
+            claim = intent.entry.claims[0]
+            if wanted is None or claim.host in wanted or claim.machine in wanted:
+                runs[claim.machine][document.name].add(intent.entry.run)
+    known = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
+    visits = {machine: Survey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}
+    words = {machine: body.get("words", {}) for machine, body in known.items()}
+    for machine, answer in visit_hosts(session, visits, words=words).items():
+        for scope, names in runs[machine].items():
+            if isinstance(answer, Surveyed) and not (scope == machine and is_another(known[machine], answer.marks)):
+                intents.settle(ledger, scope, answer.found, names)

@@ -1,0 +1,116 @@
+"""Holding a plan against the ledger: why each change is made, and whether the ledger has moved on since."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.drift import cause_of
+from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Versions
+from pyplay.plan.reports import key_of, lasting_arguments
+from pyplay.resources.model import Change
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping
+
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.model import Entry, Key
+    from pyplay.plan.model import Call
+    from pyplay.resources.model import Resource
+
+Causes = dict[tuple[str, int], dict[int, str]]  # by host and position of the step, then by the resource's `id()`
+
+
+def planned_hosts(plan: Plan) -> Iterator[tuple[str, HostPlan]]:
+    """Yield the hosts that apply works on."""
+    return ((name, host) for name, host in plan.hosts.items() if host.status is HostStatus.PLANNED)
+
+
+def hosts_by_scope(plan: Plan) -> dict[str, list[str]]:
+    """Return each scope in which `plan` manages resources, with the hosts whose tasks do."""
+    hosts: defaultdict[str, list[str]] = defaultdict(list)
+    for name, host in planned_hosts(plan):
+        managed = ((step, each) for step in host.steps for each in step.resources if each.change is not Change.READ)
+        for scope in {each.endpoint or step.scope or name for step, each in managed}:
+            hosts[scope].append(name)
+    return dict(hosts)
+
+
+def _uses(plan: Plan, scope: str, hosts: Collection[str]) -> Iterator[tuple[Key, str, int, Call, Resource]]:
+    """Yield each resource in `scope` with its key, its host, and the position and call of its step."""
+    for host in hosts:
+        for position, step in enumerate(plan.hosts[host].steps):
+            for call, resource in ((made, each) for made in step.calls for each in made.resources):
+                if resource.change is not Change.READ and (key := key_of(host, step, resource)).scope == scope:
+                    yield key, host, position, call, resource
+
+
+def compared(plan: Plan, ledger: Ledger, replaced: Collection[str]) -> tuple[Plan, dict[str, Versions]]:
+    """Return `plan` with the cause of each change, and the versions that it rests on. `replaced` scopes are void."""
+    versions: dict[str, Versions] = {}
+    causes: Causes = defaultdict(dict)
+    for scope, hosts in hosts_by_scope(plan).items():
+        entries, uses = ledger.entries(scope), list(_uses(plan, scope, hosts))
+        changing = {key.id: _version(entries, key) for key, *_, resource in uses if resource.changes}
+        versions[scope] = Versions(changing, _digest(entries, [key for key, *_ in uses]))
+        for key, host, position, call, resource in uses if entries and scope not in replaced else ():
+            if resource.changes:
+                entry, digest = (
+                    entries.get(key),
+                    ledger.codec.arguments_digest(lasting_arguments(call.args), call.secret),
+                )
+                same = entry is not None and any(claim.arguments == digest for claim in entry.claims)
+                causes[host, position][id(resource)] = cause_of(entry, resource, same_arguments=same)
+    return _with_causes(plan, causes), versions
+
+
+def _with_causes(plan: Plan, causes: Causes) -> Plan:
+    shared: dict[tuple[int, tuple[tuple[int, str], ...]], Step] = {}  # equal hosts go on sharing their steps
+    steps = {host: list(plan.hosts[host].steps) for host in {host for host, _ in causes}}
+    for (host, position), by_resource in causes.items():
+        step = steps[host][position]
+        variant = id(step), tuple(by_resource.items())
+        if variant not in shared:
+            shared[variant] = replace(step, calls=tuple(_call_with_causes(call, by_resource) for call in step.calls))
+        steps[host][position] = shared[variant]
+    hosts = {host: replace(plan.hosts[host], steps=tuple(each)) for host, each in steps.items()}
+    return replace(plan, hosts={**plan.hosts, **hosts})
+
+
+def _call_with_causes(call: Call, causes: Mapping[int, str]) -> Call:
+    return replace(call, resources=tuple(replace(each, cause=causes.get(id(each), "")) for each in call.resources))
+
+
+def staleness(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator[str]:
+    """Yield how the ledger is no longer the one that `plan` was made with.
+
+    Resources that the plan leaves as they are count only if apply `trusts_unchanged`: otherwise it probes them again.
+    """
+    if plan.ledger is None:
+        return
+    if plan.ledger.workspace != ledger.workspace or plan.ledger.lineage not in ("", ledger.lineage()):
+        yield f"it was made with another ledger (workspace {plan.ledger.workspace}, lineage {plan.ledger.lineage})"
+        return
+    hosts = hosts_by_scope(plan) if trusts_unchanged else {}
+    for scope, versions in plan.ledger.versions.items():
+        entries = ledger.entries(scope) if versions.changing or trusts_unchanged else {}
+        by_id = {key.id: entry for key, entry in entries.items()}
+        for resource, version in versions.changing.items():
+            if (entry := by_id.get(resource)) is not None and entry.version != version:
+                yield f"{entry.shown} was recorded anew" + (f" (last changed by run {entry.run})" if entry.run else "")
+            elif entry is None and version:
+                yield f"a {resource.kind} on {scope} has left the ledger"
+        if scope in hosts and versions.digest != _digest(
+            entries, [key for key, *_ in _uses(plan, scope, hosts[scope])]
+        ):
+            yield f"resources on {scope} were recorded anew, and --no-refresh would not look at them"
+
+
+def _version(entries: Mapping[Key, Entry], key: Key) -> int:
+    return entries[key].version if key in entries else 0
+
+
+def _digest(entries: Mapping[Key, Entry], keys: Collection[Key]) -> str:
+    return hashlib.sha256(repr([_version(entries, key) for key in sorted(set(keys))]).encode()).hexdigest()[:16]

@@ -1,0 +1,1 @@
+"""The workers' share of keeping the ledger."""

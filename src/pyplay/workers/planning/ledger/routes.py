@@ -1,0 +1,44 @@
+"""How a call reached its host, as variables that reach it again. Passwords and other secrets are left out."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.workers.planning.ledger.secrecy import holds_secret
+
+if TYPE_CHECKING:
+    from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.playbook.model import Task
+    from pyplay.templating.secrets import SecretTexts
+
+
+def route_of(task: Task, connection: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
+    """Return what the task decides; the rest is the inventory's business, and may change there."""
+    route = {
+        "ansible_connection": connection.kind if task.connection or connection.kind == "local" else None,
+        "ansible_user": connection.user if task.remote_user or "ansible_user" in task.vars else None,
+        "ansible_port": connection.port if task.port else None,
+        "ansible_become_method": become and become.method,
+        "ansible_become_user": become and become.user,
+        "ansible_become_exe": become and become.exe,
+        "ansible_become_flags": become and become.flags,
+    }
+    return {"ansible_become": become is not None, **_given(route)}
+
+
+def words_of(connection: ConnectionOptions, secrets: SecretTexts) -> dict[str, Any]:
+    """Return what reaches the machine once the inventory no longer has it."""
+    words = {
+        "ansible_connection": connection.kind,
+        "ansible_host": connection.address,
+        "ansible_port": connection.port,
+        "ansible_user": connection.user,
+        "ansible_ssh_private_key_file": connection.private_key_file,
+        "ansible_ssh_common_args": connection.ssh_common_args,
+        "ansible_ssh_extra_args": connection.ssh_extra_args,
+    }
+    return {name: value for name, value in _given(words).items() if not holds_secret(value, secrets)}
+
+
+def _given(words: dict[str, Any]) -> dict[str, Any]:
+    return {name: str.__str__(value) if isinstance(value, str) else value for name, value in words.items() if value}

@@ -1,0 +1,114 @@
+"""Deciding what the ledger seals.
+
+A run cannot know all its secrets: a password may come from a lookup, the environment or another task's result. So an
+argument stays in clear only if it is written in the task as it is, or if it merely names or describes the resource.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any, cast
+
+from pyplay.ledger.model import IDENTITY, SELECTOR
+from pyplay.plan.reports import lasting_arguments
+from pyplay.resources.model import DIGESTS, Resource
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
+from pyplay.startup.dataclass import replace
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping
+
+    from pyplay.plan.model import Call
+    from pyplay.templating.secrets import SecretTexts
+
+_DESCRIBING = frozenset({
+    "path", "dest", "name", "pkg", "package", "state", "mode", "owner", "group", "groups", "user", "uid", "gid", "home",
+    "shell", "enabled", "version", "_name",
+})  # fmt: skip
+_OF_CONTENT = ("checksum", "_size")
+_SECRET_NAME = re.compile(r"pass|secret|token|credential|(api|private|access)_?key|auth|header", re.IGNORECASE)
+_CREDENTIALS = re.compile(r"://[^/@\s]{1,500}@|sshpass|passw(or)?d=")
+_LINE_DIGEST = re.compile(r"#(line|edit):")
+
+
+def holds_secret(value: Any, secrets: SecretTexts) -> bool:
+    """Whether `value` holds a secret that the run has met, or credentials as URLs carry them."""
+    return any(_CREDENTIALS.search(text) or secrets.mask(text) != text for text in _texts(value))
+
+
+class Secrecy:
+    """The secrets of one item: `written` are its task's arguments before rendering; `private` is `no_log`."""
+
+    def __init__(self, written: Mapping[str, Any], secrets: SecretTexts, *, private: bool) -> None:
+        self._written, self._secrets, self._private = written, secrets, private
+
+    def marked(self, call: Call, declared: Collection[str] | None, content: bytes | str | None) -> Call:
+        """Return `call` with the names of its secret arguments and attributes.
+
+        `declared` are the options that the module calls secret, None if it does not say. `content` is what was
+        offered with the call: rendered bytes, or the path of a plain file.
+        """
+        known = [name for name in call.args if name in (declared or ()) or _SECRET_NAME.search(name)]
+        sealed = tuple(
+            name
+            for name, value in lasting_arguments(call.args).items()
+            if self._private
+            or (name in known and not isinstance(value, bool))
+            or not self._is_plain(name, value, content, declares=declared is not None)
+        )
+        values = [text for name in known if "update" not in name for text in _texts(call.args[name]) if text]
+        resources = tuple(self._resource(each, values, sealed=bool(sealed)) for each in call.resources)
+        return replace(call, secret=sealed, resources=resources)
+
+    def _is_plain(self, name: str, value: Any, content: bytes | str | None, *, declares: bool) -> bool:
+        if value is None or isinstance(value, bool):
+            return True
+        if content is not None and name in _OF_CONTENT:
+            return isinstance(content, str) or self._is_literal("content")
+        return (name in _DESCRIBING or (declares and self._is_literal(name))) and not holds_secret(value, self._secrets)
+
+    def _is_literal(self, name: str) -> bool:
+        return name in self._written and _is_literal(self._written[name])
+
+    def _resource(self, resource: Resource, values: Collection[str], *, sealed: bool) -> Resource:
+        def tells(value: Any) -> bool:
+            return holds_secret(value, self._secrets) or any(each in text for each in values for text in _texts(value))
+
+        before, after, identity = resource.before or {}, resource.after or {}, resource.id.identity
+        names = {"password"} if resource.id.kind == "user" else set[str]()
+        if self._private:
+            names |= {*before, *after} - {"type"}
+        elif tells([*before.values(), *after.values()]):
+            names |= {name for name in (*before, *after) if tells([before.get(name), after.get(name)])}
+        if sealed:
+            names |= set(DIGESTS)
+        if tells([identity, *resource.needs]) or (self._private and not self._names_openly(identity)):
+            names.add(IDENTITY)
+        elif (sealed and _LINE_DIGEST.search(identity)) or (self._private and "#" in identity):
+            names.add(SELECTOR)
+        return replace(resource, secret=tuple(sorted(names))) if names else resource
+
+    def _names_openly(self, identity: str) -> bool:
+        """Whether the task's own text has the name of the resource."""
+        name = identity.partition("#")[0]
+        return any(self._is_literal(option) and self._written[option] == name for option in ("path", "dest", "name"))
+
+
+def _is_literal(value: Any) -> bool:
+    if is_map(value):
+        return all(map(_is_literal, value.values()))
+    if is_list(value):
+        return all(map(_is_literal, value))
+    return not isinstance(value, (Secret, VaultText, *SECRET_NUMBERS)) and not is_template(value)
+
+
+def _texts(value: Any) -> Iterator[str]:
+    if isinstance(value, str):
+        yield value
+    elif isinstance(value, (dict, list, tuple)):
+        for member in value.items() if is_map(value) else cast("list[Any]", value):
+            yield from _texts(member)
+    elif value is not None and not isinstance(value, bool):
+        yield str(value)

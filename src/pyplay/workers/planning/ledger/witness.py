@@ -1,0 +1,149 @@
+"""A worker's view of the ledger: it tells the controller only what the ledger does not hold yet."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.documents import MACHINE
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import is_another
+from pyplay.plan.reports import Notes, lasting_arguments, reports_of
+from pyplay.resources.model import Change, Resource
+from pyplay.workers.contract.values import variable
+from pyplay.workers.planning.ledger.routes import route_of, words_of
+from pyplay.workers.planning.ledger.secrecy import Secrecy, holds_secret
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.connection.base import ConnectionOptions
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.claims import Report
+    from pyplay.ledger.model import Claim, Entry
+    from pyplay.plan.model import Step
+    from pyplay.playbook.model import Play
+    from pyplay.templating.secrets import SecretTexts
+    from pyplay.templating.templar import Templar
+
+
+class Witness:
+    """Follows the tasks of `stack`. The controller makes it, and every worker gets a copy.
+
+    In a plan it `records` nothing. One that `trusts` the ledger lets a plan leave out probes (`--no-refresh`).
+    """
+
+    # Reached through the witness, so that a run without a ledger does not load them.
+    secrecy, route_of, holds_secret = Secrecy, staticmethod(route_of), staticmethod(holds_secret)
+
+    def __init__(self, ledger: Ledger, stack: str, *, records: bool, trusts: bool = False) -> None:
+        self.ledger, self.stack, self.records, self.trusts = ledger, stack, records, trusts
+        self._met: set[str] = set()
+        self._identified: set[str] = set()
+        self._untold: dict[str, dict[str, Any]] = {}
+        self._known: dict[str, dict[int, tuple[int, ...]]] = {}  # by scope and hash of the key: those of its claims
+        self._claims: dict[str, Mapping[tuple[str, ...], list[tuple[Entry, Claim]]]] = {}
+
+    def begin(self, play: Play, templar: Templar) -> None:
+        """Treat the answers to the private prompts of `play` as secrets."""
+        for prompt in play.vars_prompt:
+            with suppress(AuthorError):
+                if prompt.get("private", True) and isinstance(answer := variable(templar, prompt["name"]), str):
+                    templar.environment.secrets.add(answer)
+
+    def knows(self, machine: str) -> bool:
+        """Whether `machine` has said which one it is."""
+        return machine in self._identified
+
+    def meet(self, machine: str, marks: Mapping[str, str], connection: ConnectionOptions, secrets: SecretTexts) -> None:
+        """Take note of how `machine` is reached, and of the `marks` that identify it, if it sent them."""
+        if machine not in self._met or (marks and machine not in self._identified):
+            self._met.add(machine)
+            self._untold[machine] = {**marks, "words": words_of(connection, secrets)}
+            if marks:
+                self._identified.add(machine)
+                with suppress(LedgerError):
+                    if self.records and is_another(self.ledger.document(MACHINE, machine).body, marks):
+                        self._known[machine] = {}
+
+    def notes(self, host: str, steps: Sequence[Step]) -> Notes | None:
+        """Return what the controller must record of the `steps` of one task."""
+        news: list[Report] = []
+        seen, codec = 0, self.ledger.codec
+        for step in steps if self.records else ():
+            if any(resource.changes for resource in step.resources):
+                reports = list(reports_of(self.stack, host, step, codec))
+            else:
+                reports = list(reports_of(self.stack, host, step, codec, with_blobs=False))
+                if not all(map(self._is_recorded, reports)):
+                    reports = list(reports_of(self.stack, host, step, codec))
+            seen += len(reports)
+            for report in reports:
+                if report.blob:
+                    news.append(report)
+                    self._index(report.key.scope).pop(hash(report.key), None)
+        machines = {name: self._untold.pop(name) for step in steps if (name := step.scope or host) in self._untold}
+        return Notes(reports=tuple(news), seen=seen, machines=machines) if seen or machines else None
+
+    def _is_recorded(self, report: Report) -> bool:
+        known = self._index(report.key.scope).get(hash(report.key), ())
+        return not report.tainted and _fingerprint(report.claim, report.resource.after) in known
+
+    def _index(self, scope: str) -> dict[int, tuple[int, ...]]:
+        if scope not in self._known:
+            self._known[scope] = {
+                hash(entry.key): tuple([_fingerprint(claim, entry.attributes) for claim in entry.claims])
+                for entry in self._entries(scope)
+                if _is_sound(entry)
+            }
+        return self._known[scope]
+
+    def _entries(self, scope: str) -> list[Entry]:
+        try:
+            return list(self.ledger.entries(scope).values())
+        except LedgerError:  # then all is probed and reported, and the controller says what is wrong
+            return []
+
+    def remembered(self, machine: str, claimant: tuple[str, ...], args: Mapping[str, Any]) -> tuple[Resource, ...]:
+        """Return the resources of a call as unchanged, if `claimant` last applied it with these arguments."""
+        if machine not in self._claims:
+            self._claims[machine] = index = defaultdict(list)
+            for entry in self._entries(machine):
+                for claim in entry.claims:
+                    index[claim.claimant].append((entry, claim))
+        wanted, claims = lasting_arguments(args), self._claims[machine].get(claimant, ())
+        same = [(entry, claim) for entry, claim in claims if self.ledger.arguments(claim.arguments) == wanted]
+        if not all(_is_sound(entry) and _has_last_word(entry, claim) for entry, claim in same):
+            return ()
+        return tuple(_unchanged(entry) for entry, claim in same if not claim.implied)
+
+
+def _is_sound(entry: Entry) -> bool:
+    return not (entry.tainted or entry.accepted) and (not entry.secret or entry.is_readable)
+
+
+def _has_last_word(entry: Entry, claim: Claim) -> bool:
+    """Whether no later claim can have undone what `claim` asks for."""
+    later = entry.claims[entry.claims.index(claim) + 1 :]
+    asked = set(claim.watched) - {"type"}
+    undone = any(other.arguments != claim.arguments and asked.intersection(other.watched) for other in later)
+    return claim.present == (entry.attributes is not None) and not undone
+
+
+def _fingerprint(claim: Claim, attributes: Mapping[str, Any] | None) -> int:
+    state = None if attributes is None else [attributes.get(name) for name in claim.watched]
+    words = claim.name, claim.action, claim.arguments, claim.watched, claim.present, claim.secret, claim.machine
+    return hash((claim.claimant, words, dumps([state, claim.route, claim.lifecycle])))
+
+
+def _unchanged(entry: Entry) -> Resource:
+    kind, identity = entry.key.id
+    path = identity if kind == "path" else identity.partition("#")[0]
+    paths = (path,) if path.startswith("/") else ()
+    state = entry.attributes
+    return Resource(
+        id=entry.key.id, change=Change.NONE, before=state, after=state, needs=entry.needs, reads=paths, writes=paths
+    )
