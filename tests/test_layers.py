@@ -33,7 +33,10 @@ ORDER = (
     "diagnostics",
     "startup",
 )
-SEAMS = {"report.events"}  # plain values and a Protocol: the engine speaks to reporters through them
+SEAMS = {
+    "report.events",  # plain values and a Protocol: the engine speaks to reporters through them
+    "source.outside",  # imports nothing of pyplay; diagnostics quote lines of the files that it serves
+}
 HOST_SIDE = "remote"
 FROM_REMOTE = {
     "remote.bootstrap",

@@ -11,6 +11,7 @@ from pyplay.actions.base import ActionFailed
 from pyplay.actions.copy import put_content
 from pyplay.actions.files import Content, read_bytes, search
 from pyplay.actions.options import boolean, text
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -27,7 +28,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         return await call.remote.module("assemble", args)
     src = str(args["src"])
     folder = search(call, "files", src)
-    if not os.path.isdir(folder):  # noqa: ASYNC240, PTH112  # one look at a local directory
+    if not outside.is_dir(folder):
         raise ActionFailed(f"Source ({folder}) is not a directory")
     data = await call.render(_assembled, call, folder)
     content = Content.of(data)
@@ -67,10 +68,10 @@ def _assembled(call: ActionCall, folder: str) -> bytes:
     hidden = not boolean(args, "ignore_hidden")
     decrypt = boolean(args, "decrypt", default=True)
     pieces: list[bytes] = []
-    for name in sorted(os.listdir(folder)):  # noqa: PTH208  # plain strings
+    for name in sorted(outside.listdir(folder)):
         path = os.path.join(folder, name)  # noqa: PTH118  # plain strings
         wanted = (pattern is None or pattern.search(name)) and (hidden or not name.startswith("."))
-        if not wanted or not os.path.isfile(path):  # noqa: PTH113  # plain strings
+        if not wanted or not outside.is_file(path):
             continue
         if pieces:
             if delimiter and not pieces[-1].endswith(b"\n"):

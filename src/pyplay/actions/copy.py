@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import Content, preserved_mode, read_content, search, with_mode
 from pyplay.actions.options import boolean, text
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -55,7 +56,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         return await _put(call, Content.of(_text_of(args["content"])), name="", source="")
     src = str(args["src"])
     path = search(call, "files", src)
-    if os.path.isdir(path):  # noqa: ASYNC240, PTH112  # one look at a local file
+    if outside.is_dir(path):
         return await _Tree(call, path, src).copy()
     content = await call.render(_read, call, path, boolean(args, "decrypt", default=True))
     return await _put(call, content, name=os.path.basename(path), source=path)  # noqa: PTH119  # as above
@@ -179,31 +180,29 @@ class _Tree:
 
     def _walk(self) -> None:
         """Find what is to be copied. Raises ActionFailed for a link that leads to a directory above the whole tree."""
-        self._walk_below("", (os.path.realpath(self._path),))
+        self._walk_below("", (outside.realpath(self._path),))
 
     def _walk_below(self, below: str, above: tuple[str, ...]) -> None:
         """Find what is in a directory of the tree; `above` are the real paths of it and of those around it."""
         base = os.path.join(self._path, below)  # noqa: PTH118  # text for another host
         self._directories.append(_Entry(base, below))
         inner: list[tuple[str, str]] = []
-        with os.scandir(base) as scan:
-            entries = sorted(scan, key=lambda entry: entry.name)
-        for entry in entries:
-            place = os.path.join(below, entry.name)  # noqa: PTH118  # as above
-            if entry.is_symlink() and not self._goes_through(entry.path, above):
-                self._links.append(_Entry(entry.path, place))
-            elif entry.is_dir():
-                inner.append((place, os.path.realpath(entry.path)))
+        for name in sorted(outside.listdir(base)):
+            path, place = os.path.join(base, name), os.path.join(below, name)  # noqa: PTH118  # as above
+            if outside.is_link(path) and not self._goes_through(path, above):
+                self._links.append(_Entry(path, place))
+            elif outside.is_dir(path):
+                inner.append((place, outside.realpath(path)))
             else:
-                self._files.append(_Entry(entry.path, place))
+                self._files.append(_Entry(path, place))
         for place, real in inner:
             self._walk_below(place, (*above, real))
 
     def _goes_through(self, link: str, above: tuple[str, ...]) -> bool:
         """Whether what the link leads to is copied, not itself. Raises ActionFailed where that would never end."""
-        if not self._follow or not os.path.exists(link):  # noqa: PTH110  # one look at a local file
+        if not self._follow or not outside.exists(link):
             return False
-        real = os.path.realpath(link)
+        real = outside.realpath(link)
         if not any(f"{path}/".startswith(f"{real.rstrip('/')}/") for path in above):
             return True
         if f"{real}/".startswith(f"{above[0]}/"):
@@ -234,7 +233,7 @@ class _Tree:
 
     async def _link(self, entry: _Entry) -> dict[str, Any]:
         async with self._gate:
-            args = {**self._attributes(), "src": os.readlink(entry.path), "path": self._below(entry)}  # noqa: PTH115  # the text of the link
+            args = {**self._attributes(), "src": outside.readlink(entry.path), "path": self._below(entry)}
             return await self._call.remote.module("file", {**args, "state": "link", "force": True, "follow": False})
 
     def _attributes(self) -> dict[str, Any]:

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import hashlib
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.base import ActionFailed, ActionRefused
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.lookups.search import candidates, find_file
 
@@ -44,7 +44,7 @@ def search(call: ActionCall, subdir: str, name: str) -> str:
 def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
     """Return the content of a local file; a vault file is decrypted in memory. Raises ActionFailed. May take long."""
     try:
-        with Path(path).open("rb") as stream:
+        with outside.open_bytes(path) as stream:
             start = stream.read(len(VAULT_HEADER))
             if decrypt and start == VAULT_HEADER:
                 return Content.of(read_bytes(call, path))
@@ -54,21 +54,21 @@ def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
                 size += len(data)
     except OSError as error:
         raise ActionFailed(f"cannot read {path}: {error.strerror or error}") from error
-    return Content(path, digest.hexdigest(), size)
+    return Content(outside.view().content(path), digest.hexdigest(), size)
 
 
 def read_bytes(call: ActionCall, path: str, *, decrypt: bool = True) -> bytes:
     """Return what a local file holds, decrypted if it is a vault file and `decrypt` says so. Raises ActionFailed."""
     reader = call.templar.environment.read_bytes
     try:
-        return reader(path) if decrypt and reader is not None else Path(path).read_bytes()
+        return reader(path) if decrypt and reader is not None else outside.read_bytes(path)
     except OSError as error:
         raise ActionFailed(f"cannot read {path}: {error.strerror or error}") from error
 
 
 def preserved_mode(path: str) -> str:
     """Return the mode of a local file as octal text, for `mode: preserve`."""
-    return f"0{Path(path).stat().st_mode & 0o7777:03o}"
+    return f"0{outside.stat(path).st_mode & 0o7777:03o}"
 
 
 def with_mode(args: dict[str, Any], path: str) -> dict[str, Any]:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionFailed
 from pyplay.actions.files import read_bytes, search
 from pyplay.actions.options import Options, text
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
@@ -81,7 +82,7 @@ def _split(call: ActionCall, line: str) -> tuple[str, str]:
     except (ValueError, IndexError) as error:
         raise ActionFailed(f"the script line cannot be read: {error}") from error
     path = search(call, "files", first)
-    if not os.path.isfile(path):  # noqa: PTH113  # a plain string from a user
+    if not outside.is_file(path):
         raise ActionFailed(f"the script {path} is not a file")
     return path, _rest(line)
 
@@ -96,7 +97,7 @@ def _rest(line: str) -> str:
 
 
 def _plain(path: str) -> bytes:
-    with open(path, "rb") as stream:  # noqa: PTH123  # a plain string from a user
+    with outside.open_bytes(path) as stream:
         return stream.read()
 
 

@@ -22,6 +22,7 @@ from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.shipping.module_text import LITERAL, find_options, find_style
 from pyplay.shipping.search import builtin_directory
+from pyplay.source import outside
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.startup.dataclass import dataclass
 
@@ -71,7 +72,7 @@ def _kind(option: Mapping[str, Any]) -> str:
 def read_table(path: str | Path, *, ours: bool = True) -> dict[str, Any] | None:
     """Return the literal OPTIONS of a file, None if it has none. `ours`: a file of this project."""
     try:
-        with open(path, "rb") as file:  # noqa: PTH123  # plain text
+        with outside.open_bytes(path) as file:
             source = file.read()
         if not ours:
             import ast  # noqa: PLC0415  # for the modules of others

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import os
 import unicodedata
 from itertools import islice
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Severity
+from pyplay.source.outside import is_file, open_text
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic, Origin
@@ -72,10 +72,10 @@ def source_line(origin: Origin) -> str | None:
 
     Returns None where no file has it that can be read again.
     """
-    if not origin.line or origin.path.startswith("<") or not os.path.isfile(origin.path):  # noqa: PTH113  # plain text
+    if not origin.line or origin.path.startswith("<") or not is_file(origin.path):
         return None
     try:
-        with open(origin.path, encoding="utf-8-sig", errors="replace") as file:  # noqa: PTH123  # plain text
+        with open_text(origin.path, encoding="utf-8-sig", errors="replace") as file:
             line = first = next(file, "")
             if origin.line > 1:
                 line = next(islice(file, origin.line - 2, None), None)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.gather import inherited
-from pyplay.source.paths import is_file
+from pyplay.source import outside
 from pyplay.source.shapes import is_map
 from pyplay.source.text import origin_of
 from pyplay.templating.omit import OMIT
@@ -64,7 +64,7 @@ def _spec_name(play: Play, renderer: Renderer) -> str | None:
 
 def _meta_file(play: Play) -> str:
     candidates = [os.path.splitext(play.path)[0] + end for end in _SUFFIXES]  # noqa: PTH122  # plain text
-    existing = next((path for path in candidates if is_file(path)), None)
+    existing = next((path for path in candidates if outside.is_file(path)), None)
     if existing is None:
         listed = ", ".join(candidates)
         raise _fault(play, f"the playbook has no meta file with the specifications: none of {listed} is there")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
+from pyplay.source import outside
 from pyplay.source.text import origin_of
 from pyplay.startup.patterns import late_pattern
 
@@ -28,9 +29,7 @@ def ordered(hosts: Sequence[str], order: Any) -> list[str]:
     if order in ("sorted", "reverse_sorted"):
         return sorted(hosts, reverse=order == "reverse_sorted")
     if order == "shuffle":
-        from random import SystemRandom  # noqa: PLC0415  # few plays shuffle
-
-        return SystemRandom().sample(hosts, len(hosts))
+        return outside.chance("order", hosts).sample(hosts, len(hosts))
     raise PlaybookError.of(
         "bad-order", f"order is not known: {order}", origin_of(order), help="one of " + ", ".join(ORDERS)
     )

@@ -8,6 +8,7 @@ from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.outcome import skip
+from pyplay.source import outside
 from pyplay.source.text import origin_of
 
 if TYPE_CHECKING:
@@ -27,7 +28,8 @@ def _flush_handlers(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
 
 
 def _refresh_inventory(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:
-    batch.context.changes.refresh(batch.context.reload_inventory())
+    with outside.view().live():  # in an apply, too, scripts and plugins are asked again
+        batch.context.changes.refresh(batch.context.reload_inventory())
 
 
 def _clear_facts(batch: Batch, _task: Task, _hosts: Sequence[str]) -> None:

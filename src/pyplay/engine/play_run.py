@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import field
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, TemplateError
@@ -19,6 +20,8 @@ from pyplay.inventory.patterns import select_names
 from pyplay.playbook.compile import compile_handlers, compile_play
 from pyplay.playbook.model import Block
 from pyplay.report.events import PlayOutcome, PlayStart
+from pyplay.source import outside
+from pyplay.source.reads import is_credential
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.late_modules import late_modules
@@ -186,7 +189,9 @@ class PlayRun:
         for prompt in self.play.vars_prompt:
             name = str(prompt["name"])
             if name not in self.context.options.extra_vars:
-                values[name] = prompts.ask(prompt, self.context.terminal, renderer, self.context.encrypt)
+                ask = partial(prompts.ask, prompt, self.context.terminal, renderer, self.context.encrypt)
+                kind = outside.PASSWORD if is_credential(name) else "prompt"
+                values[name] = outside.answer((kind, self.play.address, name), ask)
         if values:
             self.context.recorder.write("", "prompts", values)
 

@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import PlaybookError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.vars_files import choices, places
+from pyplay.source import outside
 from pyplay.source.combining import add_vars
-from pyplay.source.paths import is_file
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap, origin_of
@@ -64,7 +64,7 @@ class VarsFiles:
                 undecided = True
                 continue
             looked_at = places(name, self._play.basedir)
-            existing = next((place for place in looked_at if is_file(place)), None)
+            existing = next((place for place in looked_at if outside.is_file(place)), None)
             if existing is not None:
                 return existing
             searched += dict.fromkeys(looked_at)

@@ -16,7 +16,8 @@ from pyplay.inventory.context import ParseContext
 from pyplay.inventory.model import INVALID_IN_GROUP_NAMES, LOCALHOST_NAMES, Inventory
 from pyplay.inventory.parsers import NO_PLUGIN_KEY, PLACED, find_parser, is_program
 from pyplay.inventory.varfiles import VarsFiles
-from pyplay.source.paths import exists, is_dir, suffix
+from pyplay.source import outside
+from pyplay.source.paths import suffix
 from pyplay.source.reserved import RESERVED, reserved_variable
 from pyplay.startup.dataclass import replace
 
@@ -87,25 +88,25 @@ class _Loader:
 
     def add(self, source: str) -> None:
         """Read one source as given by the user."""
-        if "," in source and not exists(self.absolute(source)):
+        if "," in source and not outside.exists(self.absolute(source)):
             self.inventory.sources.append(source)
             self.parse_one(source, where=None)
             return
         path = self.absolute(source)
         self.inventory.sources.append(path)
-        self.add_vars_files(path if is_dir(path) else os.path.dirname(path))  # noqa: PTH120  # plain text
+        self.add_vars_files(path if outside.is_dir(path) else os.path.dirname(path))  # noqa: PTH120  # plain text
         self.add_path(path)
 
     def absolute(self, source: str) -> str:
         """Return the path that `source` names."""
-        return os.path.normpath(os.path.join(self.basedir, os.path.expanduser(source)))  # noqa: PTH111, PTH118  # plain text
+        return os.path.normpath(os.path.join(self.basedir, outside.expanduser(source)))  # noqa: PTH118  # plain text
 
     def add_vars_files(self, directory: str) -> None:
         """Take the `group_vars` and `host_vars` in `directory` into account, once."""
         if not self.context.settings.reads_vars_files:
             return
         known = {files.basedir for files in self.inventory.vars_files}
-        if directory in known or not is_dir(directory):
+        if directory in known or not outside.is_dir(directory):
             return
         context = self.context
         self.inventory.vars_files.append(
@@ -121,9 +122,9 @@ class _Loader:
 
     def add_path(self, path: str) -> bool:
         """Read a file or what a directory holds, in the order of names; tells whether anything could be read."""
-        if not is_dir(path):
+        if not outside.is_dir(path):
             return self.parse_one(path, where=path)
-        done = [self.add_path(os.path.join(path, name)) for name in sorted(os.listdir(path)) if self.wanted(name)]  # noqa: PTH118, PTH208  # plain text
+        done = [self.add_path(os.path.join(path, name)) for name in sorted(outside.listdir(path)) if self.wanted(name)]  # noqa: PTH118  # plain text
         return any(done)
 
     def wanted(self, name: str) -> bool:
@@ -216,7 +217,7 @@ def unparsed(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "")
 
     It points at the fault that the parser found which most likely was meant.
     """
-    if not exists(source) and "," not in source:
+    if not outside.exists(source) and "," not in source:
         message = f"the inventory source {source} does not exist"
         return Diagnostic("unparsed-inventory", message, Origin(source), severity=Severity.WARNING)
     notes = tuple(f"{name}: {_place(fault)}{fault.message}" for name, fault in reasons)
@@ -247,7 +248,7 @@ def _most_likely(source: str, reasons: list[tuple[str, Diagnostic]], *, looks_li
         return named["yaml"]
     end = suffix(source)
     for name, suffixes in (("yaml", (".yml", ".yaml", ".json")), ("toml", (".toml",)), ("script", ("",))):
-        if name in named and end in suffixes and (name != "script" or os.access(source, os.X_OK)):
+        if name in named and end in suffixes and (name != "script" or outside.access(source, os.X_OK)):
             return named[name]
     placed = [fault for _, fault in reasons if fault.origin and fault.origin.line]
     return placed[-1] if placed else reasons[-1][1]

@@ -9,7 +9,8 @@ from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.ranges import RangeFault, expand_host, is_ipv6, split_port
-from pyplay.source.paths import exists, is_dir, is_file, suffix
+from pyplay.source import outside
+from pyplay.source.paths import suffix
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_text, read_text
@@ -69,7 +70,7 @@ def _text(path: str, context: ParseContext) -> tuple[str, bool]:
 
 
 def _is_host_list(source: str, _context: ParseContext) -> bool:
-    return "," in source and not os.path.exists(source)  # noqa: PTH110  # a list of hosts is no path
+    return "," in source and not outside.exists(source)
 
 
 def _parse_host_list(source: str, _context: ParseContext) -> Fragment:
@@ -97,17 +98,17 @@ def _parse_advanced_host_list(source: str, _context: ParseContext) -> Fragment:
 
 
 def _is_script(source: str, _context: ParseContext) -> bool:
-    return is_file(source) and (os.access(source, os.X_OK) or _has_interpreter(source))
+    return outside.is_file(source) and (outside.access(source, os.X_OK) or _has_interpreter(source))
 
 
 def _has_interpreter(source: str) -> bool:
-    with open(source, "rb") as stream:  # noqa: PTH123  # plain text
+    with outside.open_bytes(source) as stream:
         return stream.read(2) == b"#!"
 
 
 def is_program(source: str) -> bool:
     """Whether `source` can only be meant as a program: executable, and naming its interpreter."""
-    return is_file(source) and os.access(source, os.X_OK) and _has_interpreter(source)
+    return outside.is_file(source) and outside.access(source, os.X_OK) and _has_interpreter(source)
 
 
 def _parse_script(source: str, context: ParseContext) -> Fragment:
@@ -123,7 +124,7 @@ def _is_yaml(source: str, context: ParseContext) -> bool:
 
 
 def _is_plugin_config(source: str, context: ParseContext) -> bool:
-    return is_file(source) and suffix(source) in context.settings.yaml_valid_extensions
+    return outside.is_file(source) and suffix(source) in context.settings.yaml_valid_extensions
 
 
 def _parse_yaml(source: str, context: ParseContext) -> Fragment:
@@ -137,7 +138,7 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
 
 def _is_file(source: str, _context: ParseContext) -> bool:
     """Whether there is something to read: a file, a pipe (`-i <(command)`), /dev/null."""
-    return exists(source) and not is_dir(source)
+    return outside.exists(source) and not outside.is_dir(source)
 
 
 def _parse_ini(source: str, context: ParseContext) -> Fragment:
@@ -146,7 +147,7 @@ def _parse_ini(source: str, context: ParseContext) -> Fragment:
 
 
 def _is_toml(source: str, _context: ParseContext) -> bool:
-    return source.endswith(".toml") and is_file(source)
+    return source.endswith(".toml") and outside.is_file(source)
 
 
 def _parse_toml(source: str, context: ParseContext) -> Fragment:
@@ -169,7 +170,7 @@ def _parse_toml(source: str, context: ParseContext) -> Fragment:
 
 
 def _is_config(source: str, context: ParseContext) -> bool:
-    return is_file(source) and suffix(source) in ("", ".config", *context.settings.yaml_valid_extensions)
+    return outside.is_file(source) and suffix(source) in ("", ".config", *context.settings.yaml_valid_extensions)
 
 
 def _parse_auto(source: str, context: ParseContext) -> Fragment:

@@ -5,7 +5,6 @@ Source: Ansible user guide, "Patterns: targeting hosts and groups".
 
 from __future__ import annotations
 
-import os
 import re
 from typing import TYPE_CHECKING
 
@@ -13,6 +12,7 @@ from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.ranges import is_ipv6, split_port
+from pyplay.source import outside
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.startup.patterns import late_pattern
@@ -259,7 +259,7 @@ def _limit_parts(limit: str | Sequence[str]) -> list[str]:
 def _limit_file(path: str) -> list[str]:
     """Return the patterns in the file at `path`; `#` starts a comment."""
     try:
-        with open(os.path.expanduser(path), encoding="utf-8") as file:  # noqa: PTH111, PTH123  # plain text
+        with outside.open_text(outside.expanduser(path), encoding="utf-8") as file:
             lines = file.read().splitlines()
     except (OSError, UnicodeDecodeError) as error:
         reason = getattr(error, "strerror", None) or str(error)

@@ -16,6 +16,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.inventory.trust import plain, trusted
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -36,6 +37,11 @@ def run_script(
     """
     reader = _Script(path, on_warning, vault, show_stderr=show_stderr)
     return reader.read()
+
+
+def _run(argv: list[str]) -> tuple[int, bytes, bytes]:
+    done = subprocess.run(argv, capture_output=True, stdin=subprocess.DEVNULL, check=False)
+    return done.returncode, done.stdout, done.stderr
 
 
 class _Script:
@@ -77,9 +83,9 @@ class _Script:
 
     def call(self, *arguments: str) -> dict[str, Any]:
         """Run the script and return the JSON object that it prints."""
-        program = str(Path(self.path).absolute())
+        argv = [str(Path(self.path).absolute()), *arguments]
         try:
-            done = subprocess.run([program, *arguments], capture_output=True, stdin=subprocess.DEVNULL, check=False)
+            done = subprocess.CompletedProcess(argv, *outside.answer(("inventory", argv), lambda: _run(argv)))
         except OSError as error:
             raise self.fault(f"Failed to execute inventory script: {error.strerror}") from error
         stderr = done.stderr.decode(errors="replace").strip()

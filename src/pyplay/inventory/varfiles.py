@@ -11,8 +11,9 @@ from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
+from pyplay.source import outside
 from pyplay.source.combining import add_vars
-from pyplay.source.paths import is_dir, is_file, suffix
+from pyplay.source.paths import suffix
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.text import SourceMap, origin_of
 
@@ -90,9 +91,9 @@ def _files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[s
         return []
     for extension in ("", *extensions):
         path = os.path.join(directory, f"{name}{extension}")  # noqa: PTH118  # plain text
-        if is_file(path):
+        if outside.is_file(path):
             return [path]
-        if not extension and is_dir(path):
+        if not extension and outside.is_dir(path):
             return _files_in(path, extensions)
     return []
 
@@ -103,11 +104,11 @@ def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
     Hidden ones, backups and other extensions are left out.
     """
     paths: list[str] = []
-    for name in sorted(os.listdir(directory)):  # noqa: PTH208  # plain text
+    for name in sorted(outside.listdir(directory)):
         if name.startswith(".") or name.endswith("~"):
             continue
         path = os.path.join(directory, name)  # noqa: PTH118  # plain text
-        if is_dir(path):
+        if outside.is_dir(path):
             paths += _files_in(path, extensions)
         elif suffix(path) in ("", *extensions):
             paths.append(path)
@@ -183,7 +184,7 @@ class VarsFiles:
 def _stems(directory: str, extensions: tuple[str, ...]) -> list[str]:
     """Return the names of the entries of `directory`, with and without the extensions of YAML files."""
     try:
-        entries = os.listdir(directory)  # noqa: PTH208  # names alone
+        entries = outside.listdir(directory)
     except (FileNotFoundError, NotADirectoryError):
         return []
     except OSError as error:

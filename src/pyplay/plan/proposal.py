@@ -15,6 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.plan.model import Plan
+    from pyplay.plan.snapshot.model import Snapshot
     from pyplay.source.sealing import Key
 
 
@@ -26,13 +27,13 @@ class Proposal:
         plan: The steps.
         document: The plan as it is shown, without secrets.
         options: The command line that made it, by the names of its parameters. They hold no password.
-        directory: The working directory.
+        snapshot: What it read on the controller.
     """
 
     plan: Plan
     document: Mapping[str, Any]
     options: Mapping[str, Any]
-    directory: str
+    snapshot: Snapshot
 
 
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
@@ -40,7 +41,7 @@ def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> Non
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
     entries = {
         "document": encode(proposal.document, share_maps=True).encode(),
-        "plan": encode(replace(proposal, document={})).encode(),
+        "plan": encode(replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())).encode(),
     }
     write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, entries)
 

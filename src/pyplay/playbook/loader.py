@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.cycles import arrows, places
@@ -13,7 +12,7 @@ from pyplay.playbook.playparse import PlayParser
 from pyplay.playbook.roleparse import RoleParser, compile_role
 from pyplay.playbook.search import find_tasks_file, missing_tasks_file, searched_for_tasks
 from pyplay.playbook.workspace import Workspace
-from pyplay.source import yaml
+from pyplay.source import outside, yaml
 from pyplay.source.text import SourceMap
 from pyplay.startup.dataclass import replace
 
@@ -52,7 +51,7 @@ class PlaybookLoader:
     def load_playbook(self, path: str) -> list[Play]:
         """Return the plays of the playbook at `path`, imports expanded. Raises PlaybookError with every fault found."""
         with self._space.collecting():
-            return self._plays.parse_file(os.path.abspath(path))  # noqa: PTH100  # links stay as written
+            return self._plays.parse_file(outside.abspath(path))
         return []
 
     def read_file(self, path: str) -> Any:
@@ -66,7 +65,7 @@ class PlaybookLoader:
         """
         with self._space.collecting():
             raw = yaml.load_text(text, name, vault=self._space.vault, on_warning=self._space.services.warn)
-            return self._plays.parse_plays(raw, name, basedir=basedir or os.getcwd())  # noqa: PTH109  # links stay
+            return self._plays.parse_plays(raw, name, basedir=basedir or outside.getcwd())
         return []
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:

@@ -19,6 +19,7 @@ from pyplay.playbook.search import find_playbook
 from pyplay.playbook.trail import Step
 from pyplay.playbook.vars_files import FileVars
 from pyplay.playbook.workspace import is_template, similar_file
+from pyplay.source import outside
 from pyplay.source.collections import owner_of
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
@@ -84,7 +85,7 @@ class PlayParser:
         if basedir:  # text that has no place of its own: whether plugins beside it count was decided before
             self.space.collections.add_beside(basedir)
         else:
-            basedir = os.path.dirname(os.path.abspath(path))  # noqa: PTH100, PTH120  # links stay as written
+            basedir = os.path.dirname(outside.abspath(path))  # noqa: PTH120  # links stay as written
             self.space.add_playbook(basedir)
         addresses = addresses or self._playbooks.enter(os.path.basename(path))  # noqa: PTH119  # plain text
         plays: list[Play] = []

@@ -15,9 +15,9 @@ from pyplay.playbook.objects import read_keywords
 from pyplay.playbook.search import find_role, role_file, searched_for_role
 from pyplay.playbook.taskparse import TaskParser
 from pyplay.playbook.workspace import is_template
+from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collection_homes import install_hint
-from pyplay.source.paths import is_dir, is_file
 from pyplay.source.prefixes import short_name
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
@@ -191,7 +191,7 @@ class RoleParser:
 
     def _missing(self, use: RoleUse, context: Context, beside: str | None) -> None:
         places = searched_for_role(self.space, use.name, context, beside)
-        names = {name for place in places if is_dir(place) for name in os.listdir(place)}  # noqa: PTH208  # plain text
+        names = {name for place in places if outside.is_dir(place) for name in outside.listdir(place)}
         match = nearest(use.name, names)
         self.space.fault(
             "missing-role", f"there is no role '{use.name}'", use.origin, length=len(use.name),
@@ -257,7 +257,7 @@ class RoleParser:
         """
         merged = SourceMap()
         directory = os.path.join(role.path, kind, name)  # noqa: PTH118  # plain text
-        files = sorted(_variable_files(directory)) if is_dir(directory) else []
+        files = sorted(_variable_files(directory)) if outside.is_dir(directory) else []  # plain text
         if not files:
             file = role_file(self.space, role.path, kind, name)
             if file is None and name != "main":
@@ -279,7 +279,9 @@ class RoleParser:
 
     def _missing_part(self, role: Role | _Home, kind: str, name: str, use: RoleUse) -> None:
         directory = os.path.join(role.path, kind)  # noqa: PTH118  # plain text
-        names = [os.path.splitext(other)[0] for other in os.listdir(directory)] if is_dir(directory) else []  # noqa: PTH122, PTH208  # plain text
+        names = (
+            [os.path.splitext(other)[0] for other in outside.listdir(directory)] if outside.is_dir(directory) else []
+        )
         match = nearest(name, names)
         self.space.fault(
             "missing-role-file", f"role '{role.name}' has no {kind} '{name}'", use.origin,
@@ -380,12 +382,13 @@ def role_handlers(role: Role) -> list[Block]:
 
 def _variable_files(directory: str) -> list[str]:
     """Return the vars files below `directory`; hidden files and editors' backups are passed over."""
-    from pathlib import Path  # noqa: PLC0415  # few roles have more than one file of variables
-
-    return [
-        str(path) for path in Path(directory).rglob("*")
-        if is_file(path) and path.suffix in (".yml", ".yaml", ".json") and not path.name.startswith(".")
-    ]  # fmt: skip
+    paths = (
+        os.path.join(base, name)  # noqa: PTH118  # plain text
+        for base, _, names in outside.walk(directory)
+        for name in names
+        if name.endswith((".yml", ".yaml", ".json")) and not name.startswith(".")
+    )
+    return list(filter(outside.is_file, paths))
 
 
 def _truth(value: Any, *, default: bool) -> bool:

@@ -9,8 +9,8 @@ import os
 from typing import TYPE_CHECKING
 
 from pyplay.playbook.workspace import similar_file
+from pyplay.source import outside
 from pyplay.source.collections import owner_of, split_name
-from pyplay.source.paths import is_dir
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -30,7 +30,7 @@ def find_tasks_file(space: Workspace, name: str, context: Context, *, static: bo
 
 
 def _tasks_candidates(space: Workspace, name: str, context: Context, *, static: bool) -> Iterator[str]:
-    name = os.path.expanduser(name)  # noqa: PTH111
+    name = outside.expanduser(name)
     if os.path.isabs(name):  # noqa: PTH117
         yield name
         return
@@ -83,7 +83,7 @@ def find_role(space: Workspace, name: str, context: Context, *, beside: str | No
     """Return path and full name of role `name`; `beside` is the directory in which the calling role stands."""
     for candidate in _role_candidates(space, name, context, beside):
         path, full = candidate
-        if is_dir(path):
+        if outside.is_dir(path):
             if owner := owner_of(path):
                 space.collections.find(owner)  # says whether it is for another ansible-core
             return os.path.normpath(path), full
@@ -97,7 +97,7 @@ def searched_for_role(space: Workspace, name: str, context: Context, beside: str
 
 def _role_candidates(space: Workspace, name: str, context: Context, beside: str | None) -> Iterator[tuple[str, str]]:
     if os.path.isabs(name) or name.startswith("~"):  # noqa: PTH117
-        yield os.path.expanduser(name), name  # noqa: PTH111
+        yield outside.expanduser(name), name
         return
     basedir = context.play.basedir
     if parts := split_name(name):
@@ -126,7 +126,7 @@ def _collection_file(space: Workspace, name: str, kind: str) -> str | None:
 
 def find_playbook(space: Workspace, name: str, basedir: str) -> str:
     """Return the path of the playbook that import_playbook in a file in `basedir` calls `name`; it may not be there."""
-    name = os.path.expanduser(name)  # noqa: PTH111
+    name = outside.expanduser(name)
     local = os.path.normpath(join(basedir, name))
     if space.existing(local):
         return local
@@ -138,7 +138,7 @@ def role_file(space: Workspace, role_path: str, kind: str, name: str) -> str | N
 
     A name that somebody gave is first of all that of a file as it stands. Source: observed with ansible-core 2.21.
     """
-    if not is_dir(join(role_path, kind)) and not os.path.isabs(name):  # noqa: PTH117  # most roles have few of them
+    if not outside.is_dir(join(role_path, kind)) and not os.path.isabs(name):  # noqa: PTH117  # most roles have few of them
         return None
     base = os.path.normpath(join(role_path, kind, name))
     endings = EXTENSIONS if name in _OF_THEMSELVES else ("", *EXTENSIONS[:-1])

@@ -6,6 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -49,8 +50,8 @@ def unused_plugins(
 
 def _files(folders: Iterable[tuple[str, str]]) -> Iterator[tuple[str, str]]:
     for kind, folder in folders:
-        if os.path.isdir(folder):  # noqa: PTH112  # plain text
-            for name in sorted(os.listdir(folder)):  # noqa: PTH208  # plain text
+        if outside.is_dir(folder):
+            for name in sorted(outside.listdir(folder)):
                 if name.endswith(".py") and not name.startswith("_"):
                     yield kind, f"{folder}/{name}"
 

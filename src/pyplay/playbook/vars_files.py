@@ -11,6 +11,7 @@ from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 
 if TYPE_CHECKING:
@@ -70,5 +71,5 @@ def choices(entry: Any) -> list[Any]:
 
 def places(name: str, basedir: str) -> list[str]:
     """Return the paths where the file `name` may be, best first."""
-    path = os.path.expanduser(name)  # noqa: PTH111  # names as users wrote them
+    path = outside.expanduser(name)
     return [os.path.join(basedir, "vars", path), os.path.join(basedir, path)]  # noqa: PTH118  # an absolute one stays

@@ -11,6 +11,7 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError, PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
@@ -136,7 +137,7 @@ class Workspace:
         What is not there yet may be made by a task and is asked anew.
         """
         normalized = self._exists.get(path)
-        if normalized is None and os.path.isfile(path):  # noqa: PTH113  # hot
+        if normalized is None and outside.is_file(path):
             normalized = self._exists[path] = os.path.normpath(path)
         return normalized
 
@@ -164,7 +165,7 @@ def similar_file(path: str) -> str:
     """Return a help text that names a file beside `path` with a similar name, empty where there is none."""
     directory, name = os.path.split(path)
     try:
-        names = os.listdir(directory or ".")  # noqa: PTH208  # names alone
+        names = outside.listdir(directory or ".")
     except OSError:
         return ""
     match = nearest(name, names)

@@ -23,7 +23,7 @@ class Output:
     of columns banners fill; `verbosity` counts -v; `muted` are codes and severities of warnings nobody wants.
     `exact` and `exact_err` tell that no terminal reads the stream: what hosts sent goes there as it is.
     `palette` has the colours, `diff_context` is the number of lines around a difference. `core_form`: warnings begin as
-    ansible-core's do.
+    ansible-core's do. `warned` collects the warnings that were shown; reporters that are made later skip those.
     """
 
     out: Callable[[str], object]
@@ -39,6 +39,7 @@ class Output:
     palette: Mapping[str, str] = field(default_factory=lambda: PALETTE)
     diff_context: int = 3
     core_form: bool = False
+    warned: set[tuple[str, str]] = field(default_factory=set[tuple[str, str]])
 
     def safe(self, text: str) -> str:
         """Return `text`, which a host may have sent, as standard output may have it."""

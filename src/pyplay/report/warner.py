@@ -35,7 +35,7 @@ class Warner:
 
     def __init__(self, output: Output) -> None:
         self._output = output
-        self._warned: set[tuple[str, str]] = set()
+        self._warned = set(output.warned)
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Write a warning, unless it was written before, or the settings mute it."""
@@ -45,6 +45,7 @@ class Warner:
             return
         if diagnostic.code != "ssh":  # the steps of logins repeat
             self._warned.add(key)
+            self._output.warned.add(key)
         colour = _COLOURS.get(diagnostic.severity, "warn")
         text = warning_text(diagnostic, core_form=self._output.core_form)
         self._output.error(self._output.safe_error(text), colour)

@@ -16,7 +16,7 @@ from pyplay.shipping.imports import Import, find_imports
 from pyplay.shipping.module_text import OURS, THEIRS, find_options, find_style, named_interpreter
 from pyplay.shipping.parts import Part, PartLibrary
 from pyplay.shipping.search import ModuleFile, needs_action
-from pyplay.source.paths import is_file
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -157,14 +157,14 @@ class ModuleBuilder:
     def _make(self, file: ModuleFile) -> BuiltModule:
         if file.half == file.place:
             raise needs_action(file.name, file.half)
-        if file.path.suffix == ".ps1" or is_file(file.path.with_suffix(".ps1")):
+        if file.path.suffix == ".ps1" or outside.is_file(file.path.with_suffix(".ps1")):
             raise PlaybookError.of(
                 "windows-module", f"'{file.name}' is a module for Windows, which pyplay does not manage"
             )
         return replace(self._make_any(file), half=file.half)
 
     def _make_any(self, file: ModuleFile) -> BuiltModule:
-        source = file.path.read_bytes()
+        source = outside.read_bytes(file.place)
         style = find_style(file.path, source)
         if style not in ("pyplay", "python"):
             main = Part.of("__main__", file.path.name, source)

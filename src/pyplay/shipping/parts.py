@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from pyplay.shipping.imports import find_imports
 from pyplay.shipping.module_text import OURS
 from pyplay.shipping.prepared import prepared
+from pyplay.source import outside
 from pyplay.source.collections import HOME
-from pyplay.source.paths import is_dir, is_file
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -133,7 +133,7 @@ def _read_collection(collections: Collections, name: str) -> Part | None:
         return None
     stem = os.path.join(collection.path, *words[3:])  # noqa: PTH118  # as above
     part = _read_part(name, stem) if words[3:] else None
-    if part is None and is_dir(stem):
+    if part is None and outside.is_dir(stem):
         return empty_package(name)
     return part or _redirected(collection, name, words[3:])
 
@@ -154,10 +154,10 @@ def _redirected(collection: Collection, name: str, inner: Sequence[str]) -> Part
 
 def _read_part(name: str, stem: str) -> Part | None:
     base = name.replace(".", "/")
-    package = is_file(f"{stem}/__init__.py")
+    package = outside.is_file(f"{stem}/__init__.py")
     end = "/__init__.py" if package else ".py"
     file = stem + end
-    if not package and not is_file(file):
+    if not package and not outside.is_file(file):
         return None
     if name == OURS or name.startswith(OURS + "."):
         return Part.ours(name, base + end, file, package=package)
@@ -165,5 +165,5 @@ def _read_part(name: str, stem: str) -> Part | None:
 
 
 def _content(file: str) -> bytes:
-    with open(file, "rb") as stream:  # noqa: PTH123  # as above
+    with outside.open_bytes(file) as stream:
         return stream.read()

@@ -9,9 +9,10 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook.builtin import is_builtin, resolve_action
+from pyplay.source import outside
 from pyplay.source.collection_homes import GROUPS, full_name, install_hint, network_hint
 from pyplay.source.collections import Collections, split_name
-from pyplay.source.paths import is_dir, is_file
+from pyplay.source.paths import is_dir
 from pyplay.source.prefixes import (
     BUILTIN_PREFIX,
     CORE_COLLECTIONS,
@@ -130,7 +131,7 @@ class ModuleSearch:
         configured = settings.library if settings else ()
         self._beside = list(playbook_dirs)
         self._roles: dict[str, None] = {}
-        after = (*module_path, *configured, os.path.expanduser(USERS_MODULES))  # noqa: PTH111  # plain text
+        after = (*module_path, *configured, outside.expanduser(USERS_MODULES))
         self._after = [os.path.normpath(path) for path in after]
         self._listings: dict[str, dict[str, str]] = {}
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], Canonical] = {}
@@ -231,7 +232,7 @@ class ModuleSearch:
                         bare,
                         path,
                         builtin=False,
-                        utils=tuple(p for p in utils if is_dir(p)),
+                        utils=tuple(p for p in utils if outside.is_dir(p)),
                         half=self._half(homes, bare),
                         notices=() if bare in listed else (deprecated("module-alias", {"name": bare}, None),),
                     )
@@ -337,12 +338,12 @@ def needs_action(name: str, half: str) -> PlaybookError:
 def _listed(folder: str) -> dict[str, str]:
     """Return the modules of a directory by name; `X.py` wins over other files of that name."""
     paths: dict[str, str] = {}
-    if not is_dir(folder):
+    if not outside.is_dir(folder):
         return paths
-    for name in sorted(os.listdir(folder)):  # noqa: PTH208  # plain text
+    for name in sorted(outside.listdir(folder)):
         path = os.path.join(folder, name)  # noqa: PTH118  # plain text
         stem, end = os.path.splitext(name)  # noqa: PTH122  # plain text
-        if end in IGNORED or name.startswith((".", "__")) or name.endswith("~") or not is_file(path):
+        if end in IGNORED or name.startswith((".", "__")) or name.endswith("~") or not outside.is_file(path):
             continue
         if end == ".py" or stem not in paths:
             paths[stem] = path

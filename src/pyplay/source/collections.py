@@ -3,7 +3,7 @@
 Source: the Ansible documentation, "Collection structure", "Using collections"; observed in ansible-core 2.21.
 """
 
-# ruff: noqa: PTH118, PTH119, PTH208  # names as users wrote them
+# ruff: noqa: PTH118, PTH119  # names as users wrote them
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-from pyplay.source.paths import is_dir, is_file
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.late_modules import late_modules
@@ -102,11 +102,11 @@ class Collection:
     def runtime(self) -> Mapping[str, Any]:
         """What `meta/runtime.yml` holds, empty where there is none. Raises PlaybookError if it cannot be read."""
         path = os.path.join(self.path, "meta", "runtime.yml")
-        if not is_file(path):
+        if not outside.is_file(path):
             return {}
         from pyplay.startup.yaml_library import yaml  # noqa: PLC0415  # workers seldom look at a collection
 
-        with open(path, "rb") as stream:  # noqa: PTH123
+        with outside.open_bytes(path) as stream:
             try:
                 data: Any = yaml.load(stream, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # safe
             except yaml.YAMLError as error:
@@ -118,9 +118,9 @@ class Collection:
     def misfit(self, version: str) -> Diagnostic | None:
         """Return a warning if `requires_ansible` in `meta/runtime.yml` excludes ansible-core `version`, else None."""
         path = os.path.join(self.path, "meta", "runtime.yml")
-        if not is_file(path):
+        if not outside.is_file(path):
             return None
-        with open(path, encoding="utf-8", errors="replace") as stream:  # noqa: PTH123
+        with outside.open_text(path, encoding="utf-8", errors="replace") as stream:
             wanted = requires.requirement(stream.read())
         try:
             if requires.fits(wanted, version):
@@ -220,7 +220,7 @@ class Collections:
     def add_beside(self, directory: str) -> None:
         """Search the `collections` of a playbook's `directory`, after those added so before."""
         root = _root(os.path.join(directory, "collections"))
-        if root in self.roots[: self._beside] or not is_dir(root):
+        if root in self.roots[: self._beside] or not outside.is_dir(root):
             return
         self.roots.insert(self._beside, root)
         self._beside += 1
@@ -253,7 +253,7 @@ class Collections:
         if name not in self._known:
             namespace, _, rest = name.partition(".")
             places = [os.path.join(root, namespace, rest) for root in self.roots] if namespace and rest else []
-            path = next((place for place in places if is_dir(place)), None)
+            path = next((place for place in places if outside.is_dir(place)), None)
             self._known[name] = Collection(name, path) if path else None
         return self._known[name]
 
@@ -345,9 +345,11 @@ def _names(root: str) -> Iterator[str]:
 
 
 def _directories(place: str) -> list[str]:
-    if not is_dir(place):
+    if not outside.is_dir(place):
         return []
-    return [name for name in os.listdir(place) if name.isidentifier() and is_dir(os.path.join(place, name))]
+    return [
+        name for name in outside.listdir(place) if name.isidentifier() and outside.is_dir(os.path.join(place, name))
+    ]
 
 
 _DOCUMENTS = frozenset({".yml", ".yaml", ".json", ".md", ".rst", ".txt", ".pyc", ".pyo", ".orig", ".bak"})
@@ -355,17 +357,17 @@ _DOCUMENTS = frozenset({".yml", ".yaml", ".json", ".md", ".rst", ".txt", ".pyc",
 
 def _plugin_files(directory: str, prefix: str) -> Iterator[tuple[str, str]]:
     """Yield names and files of a directory of plugins, `X.py` last of several `X`, so that it wins."""
-    if not is_dir(directory):
+    if not outside.is_dir(directory):
         return
-    entries = sorted(os.listdir(directory), key=lambda name: (name.endswith(".py"), name))
+    entries = sorted(outside.listdir(directory), key=lambda name: (name.endswith(".py"), name))
     for entry in entries:
         path = os.path.join(directory, entry)
         stem, extension = os.path.splitext(entry)  # noqa: PTH122
         if entry.startswith((".", "__")) or entry.endswith("~") or extension in _DOCUMENTS:
             continue
-        if is_file(path):
+        if outside.is_file(path):
             yield prefix + stem, path
-        elif entry.isidentifier() and is_dir(path):
+        elif entry.isidentifier() and outside.is_dir(path):
             yield from _plugin_files(path, f"{prefix}{entry}.")
 
 

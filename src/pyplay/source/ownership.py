@@ -6,6 +6,8 @@ import os
 import stat
 from typing import TYPE_CHECKING
 
+from pyplay.source import outside
+
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
@@ -13,7 +15,7 @@ if TYPE_CHECKING:
 def anybody_may_write(path: str) -> bool:
     """Whether every user of this system may write to the file or directory at `path`."""
     try:
-        return bool(os.stat(path).st_mode & stat.S_IWOTH)  # noqa: PTH116  # plain text
+        return bool(outside.stat(path).st_mode & stat.S_IWOTH)
     except OSError:
         return False
 
@@ -21,7 +23,7 @@ def anybody_may_write(path: str) -> bool:
 def other_owner(path: str, environ: Mapping[str, str]) -> str | None:
     """Return the name of the user that `path` belongs to, None for ourselves, root, and who called us with sudo."""
     try:
-        owner = os.stat(path).st_uid  # noqa: PTH116  # plain text
+        owner = outside.stat(path).st_uid
     except OSError:
         return None
     us = os.geteuid()

@@ -174,3 +174,10 @@ def check_words(name: str, raw: object, origin: Origin | None = None) -> None:
 
 
 _ROWS = {name: read.by for read in READS for name in read.names.split() if "*" not in name}
+
+
+def is_credential(name: str) -> bool:
+    """Whether the variable `name` holds what proves who we are to a host: a plan does not keep how it was obtained."""
+    return name.startswith("ansible_") and name.endswith(
+        ("_pass", "_password", "_passphrase", "_private_key", "_private_key_file", "_token")
+    )

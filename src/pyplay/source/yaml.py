@@ -13,7 +13,7 @@ from pyplay.diagnostics.deprecated import YAML_TAGS, deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
-from pyplay.source import scalars
+from pyplay.source import outside, scalars
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, VaultText, as_secret, is_vault_text
@@ -68,7 +68,7 @@ def load_file(
 def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, bool]:
     """Return the text of the file at `path` and whether it was encrypted. Raises PlaybookError."""
     try:
-        with open(path, "rb") as file:  # noqa: PTH123  # plain text
+        with outside.open_bytes(path) as file:
             data = file.read()
     except OSError as error:
         reason = error.strerror or str(error)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import codecs
-import os
 import re
 from functools import partial
 from types import MappingProxyType
@@ -15,6 +14,7 @@ from jinja2.sandbox import SandboxedEnvironment
 from jinja2.utils import Namespace, missing
 
 from pyplay.diagnostics.deprecated import deprecated
+from pyplay.source.outside import open_text, stat
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
@@ -338,11 +338,11 @@ class TemplateEnvironment:
         `options` are those of the template that includes it. A newline at its end is no part of it: observed in core.
         """
         environment = self._overlay({**options, "keep_trailing_newline": False})
-        status = os.stat(path)  # noqa: PTH116  # paths are plain strings here
+        status = stat(path)
         key = (path, status.st_mtime_ns, status.st_size, id(environment))
         compiled = self._files.get(key)
         if compiled is None:
-            with open(path, encoding="utf-8", newline="") as stream:  # noqa: PTH123  # as above
+            with open_text(path, encoding="utf-8", newline="") as stream:
                 text = stream.read()
             tree = embed(environment.parse(text, path, path), text, everywhere=False)
             compiled = self._files[key] = self._link(environment, tree, path).template

@@ -13,6 +13,7 @@ import time
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import TemplateError
+from pyplay.source import outside
 from pyplay.source.text import Trusted
 from pyplay.templating.scope import MISSING
 
@@ -29,23 +30,29 @@ def file_variables(path: str, src: str, dest: str | None, scope: Scope, settings
 
     `scope` are the variables so far, `settings` has `ansible_managed`. Raises OSError.
     """
-    status = os.stat(path)  # noqa: PTH116  # a plain string from a user
-    try:
-        owner = pwd.getpwuid(status.st_uid).pw_name
-    except KeyError:
-        owner = str(status.st_uid)
+    status = outside.stat(path)
+    host, owner, changed = outside.constant(("template", status.st_uid, status.st_mtime), lambda: _described(status))
     variables: dict[str, Any] = {
-        "template_host": os.uname().nodename,
+        "template_host": host,
         "template_path": src,
         "template_fullpath": path,
         "template_destpath": dest,
-        "template_mtime": dt.datetime.fromtimestamp(status.st_mtime),  # noqa: DTZ006  # local time, as documented
+        "template_mtime": changed,
         "template_uid": owner,
-        RUN_DATE: dt.datetime.now(),  # noqa: DTZ005  # as above
+        RUN_DATE: outside.view().began or dt.datetime.now(),  # noqa: DTZ005  # local time, as documented
     }
     if scope.get("ansible_managed") is MISSING:
         variables["ansible_managed"] = _managed(settings.ansible_managed, status.st_mtime)
     return variables
+
+
+def _described(status: os.stat_result) -> tuple[str, str, dt.datetime]:
+    """Return this machine's name, and a file's owner and modification time as this machine shows them."""
+    try:
+        owner = pwd.getpwuid(status.st_uid).pw_name
+    except KeyError:
+        owner = str(status.st_uid)
+    return os.uname().nodename, owner, dt.datetime.fromtimestamp(status.st_mtime)  # noqa: DTZ006  # local time, as documented
 
 
 def _managed(text: str, changed: float) -> str:
@@ -64,4 +71,4 @@ def _managed(text: str, changed: float) -> str:
         raise TemplateError.of(
             "bad-setting", f"the setting ansible_managed cannot be read: {error}", help=mend
         ) from error
-    return Trusted(time.strftime(filled, time.localtime(changed)))
+    return Trusted(outside.constant(("clock", filled, changed), lambda: time.strftime(filled, time.localtime(changed))))

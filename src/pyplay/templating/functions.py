@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import jinja2
 
+from pyplay.source import outside
 from pyplay.source.text import Trusted
 from pyplay.templating.lookup_call import call_lookup
 from pyplay.templating.marks import lazy, reads_clock
@@ -37,7 +38,7 @@ def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> A
 @reads_clock
 def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT002  # Ansible's signature
     """Return the time, local or `utc`, as a datetime without zone, or as text in the format `fmt`."""
-    moment = dt.datetime.now(dt.UTC).replace(tzinfo=None) if utc else dt.datetime.now()  # noqa: DTZ005  # as documented
+    moment = outside.answer(("clock", utc), lambda: dt.datetime.now(dt.UTC if utc else None).replace(tzinfo=None))
     return moment.strftime(fmt) if fmt else moment
 
 

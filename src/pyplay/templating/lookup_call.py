@@ -9,11 +9,13 @@ import jinja2
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source import outside
 from pyplay.source.collection_homes import home_hint
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.templating.atoms import StandIn
 from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
+from pyplay.templating.lookups.registry import REPEATABLE
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import Undefined, UndefinedUse
@@ -61,8 +63,12 @@ def run_lookup(
         **extra,
     )
     function = find_lookup(templar, name)
-    try:
+
+    def ask() -> list[Any]:
         return trust_kept(list(function(terms, call, **(options or {}))))
+
+    try:
+        return ask() if short_name(name) in REPEATABLE else outside.answer(("lookup", name, terms, options), ask)
     except (PyplayError, jinja2.UndefinedError, LookupFailed):
         raise
     except Exception as error:  # the edge of users' plugins: they may raise anything

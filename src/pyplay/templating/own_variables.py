@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.reads import check_words
+from pyplay.source import outside
+from pyplay.source.reads import check_words, is_credential
 from pyplay.source.text import origin_of
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
@@ -22,5 +23,9 @@ def read_option(templar: Templar, name: str) -> Any:
     if raw is MISSING or raw is None:
         return None
     check_words(name, raw, origin_of(raw))
-    value = templar.resolve(raw)
+    if is_credential(name):
+        with outside.view().live():
+            value = templar.resolve(raw)
+    else:
+        value = templar.resolve(raw)
     return None if value is OMIT else value

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source import outside
 from pyplay.source.text import Trusted
 from pyplay.startup.patterns import late_pattern
 from pyplay.templating import faults
@@ -63,7 +64,7 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     set_options.update(header)
     shift = 1 if header else 0
     if path:
-        templar = templar.searching_first(os.path.dirname(os.path.abspath(path)))  # noqa: PTH100, PTH120  # plain strings
+        templar = templar.searching_first(os.path.dirname(outside.abspath(path)))  # noqa: PTH120  # plain strings
     origin = Origin(path) if path else None
     state = templar.environment.state
     outer = state.enter(Trusted("", origin), templar.notices)

@@ -6,12 +6,12 @@ Source: Ansible documentation, "Special variables". Which of them users' variabl
 
 from __future__ import annotations
 
-import os
 import sys
 from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
+from pyplay.source import outside
 from pyplay.source.text import Trusted, as_written, origin_of
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.scope import MISSING, Missing, SelfReference
@@ -146,7 +146,7 @@ def _of_host(attribute: str) -> Magic:
 
 def _sources(scope: Place) -> list[str]:
     sources = scope.manager.options.inventory_sources
-    return [source if "," in source else os.path.abspath(source) for source in sources]  # noqa: PTH100  # plain text
+    return [source if "," in source else outside.abspath(source) for source in sources]
 
 
 def _address(other: str) -> Magic:

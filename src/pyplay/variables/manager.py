@@ -9,6 +9,7 @@ from pyplay.inventory.layers import host_layers
 from pyplay.inventory.members import Host
 from pyplay.inventory.varfiles import VarsFiles
 from pyplay.playbook.places import search_path, subdirectory
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.watchful import templar_class
@@ -199,7 +200,7 @@ class VariableManager:
         if kind == "top" or task is None:
             return (play.basedir,)
         roles = [task.role.path, *(parent.path for parent in task.role.parents)] if task.role is not None else []
-        roots = dict.fromkeys([*roles, os.path.dirname(os.path.abspath(task.origin.path))])  # noqa: PTH100, PTH120  # links stay
+        roots = dict.fromkeys([*roles, os.path.dirname(outside.abspath(task.origin.path))])  # noqa: PTH120  # links stay
         return tuple(roots)[:1] if kind == "bottom" else tuple(roots)
 
     def _vars_files_of(self, basedir: str) -> VarsFiles:

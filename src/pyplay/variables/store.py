@@ -9,6 +9,7 @@ from __future__ import annotations
 import threading
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.source.combining import add_vars
 from pyplay.variables.changes import change_inventory
 from pyplay.variables.log import Delta
@@ -131,7 +132,7 @@ class Store:
         with self._lock:
             if host in self._from_cache:
                 return
-            cached = cache.load(host)
+            cached = outside.constant(("facts", host), lambda: cache.load(host))
             if cached:
                 cached.update(self._layers["facts"].get(host, _NONE))
                 self._layers["facts"][host] = cached

@@ -15,6 +15,7 @@ from pyplay.actions.spec import names_in, options_in
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.suggest import nearest
+from pyplay.source import outside
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.text import origin_of
 from pyplay.source.yaml import load_text, read_text
@@ -141,7 +142,7 @@ def _paths(call: ActionCall) -> Iterator[str]:
         yield _found(call, name)
         return
     root = _found(call, str(args["dir"]), "directory does not exist: ")
-    if not os.path.isdir(root):  # noqa: PTH112  # a plain string from a user
+    if not outside.is_dir(root):
         raise _failed(f"{root} is not a directory")
     yield from _below(call, root)
 
@@ -177,7 +178,7 @@ def _below(call: ActionCall, root: str) -> Iterator[str]:
     lenient = boolean(args, "ignore_unknown_extensions")
     role = call.task.role
     role_vars = os.path.join(role.path, "vars") if role else None  # noqa: PTH118  # plain strings
-    for base, directories, names in os.walk(root, followlinks=True):
+    for base, directories, names in outside.walk(root, followlinks=True):
         directories.sort()
         level = os.path.relpath(base, root).count(os.sep) + (base != root) + 1
         if depth and level >= depth:

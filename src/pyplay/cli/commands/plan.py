@@ -43,7 +43,7 @@ def command(**params: Any) -> int:
     check_options(params)
     if params["out"] is not None:
         flow.check_can_save(params["out"])
-    proposal, session = flow.propose(params, o.running_program().zygote)
+    proposal, session = flow.propose(params, o.running_program().zygote, only_shown=not params["out"])
     if params["out"]:
         flow.save(proposal, params["out"])
     making.show(proposal.document, session.screen.output, as_json=params["as_json"])

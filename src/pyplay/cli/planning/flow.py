@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import os
 import sys
 from typing import TYPE_CHECKING, Any
@@ -13,10 +12,12 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.about import own_version
 from pyplay.cli.commands.playbook import load_together
 from pyplay.cli.planning import applying, making
+from pyplay.cli.planning.snapshots import replaying, take_snapshot
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.plan.archive import check_destination
 from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
+from pyplay.plan.snapshot.recorder import Recorder
 from pyplay.source.sealing import ensure_key, find_key
 from pyplay.workers.planning.apply_mode import ApplyOptions
 
@@ -30,17 +31,24 @@ if TYPE_CHECKING:
 
 
 def propose(
-    params: Mapping[str, Any], early: Zygote | None = None, held: EarlyLocks | None = None
+    params: Mapping[str, Any], early: Zygote | None = None, held: EarlyLocks | None = None, *, only_shown: bool = False
 ) -> tuple[Proposal, Session]:
-    """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError."""
-    session = making.planning_session(params)
-    with session.screen.keeping_faults():
-        playbooks = load(session)
-        if held is not None:
-            held.take(session)
-        plan = making.make_plan(session, playbooks, early)
-        document = making.describe(session, plan)
-    return Proposal(plan=plan, document=document, options=dict(params), directory=os.getcwd()), session  # noqa: PTH109
+    """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError.
+
+    A proposal that is `only_shown` has an empty snapshot.
+    """
+    recorder = Recorder()
+    with recorder.installed():
+        session = making.planning_session(params)
+        recorder.vault = session.vault
+        with session.screen.keeping_faults():
+            playbooks = load(session)
+            if held is not None:
+                held.take(session)
+            plan = making.make_plan(session, playbooks, early)
+            document = making.describe(session, plan)
+            snapshot = recorder.blank if only_shown else take_snapshot(recorder, session, plan)
+    return Proposal(plan=plan, document=document, options=dict(params), snapshot=snapshot), session
 
 
 def check_can_save(path: str) -> None:
@@ -89,8 +97,11 @@ def carry_out(
 
     `earlier` is the session that made the proposal, if this command did; `locks` are those that it took.
     """
-    with contextlib.chdir(proposal.directory):
+    with replaying(proposal.snapshot, proposal.plan) as replay:
         session = Session({**proposal.options, **params}, earlier=earlier)
+        replay.vault = session.vault
+        for secret in proposal.snapshot.secrets:
+            session.secrets.add(secret)
         with session.screen.keeping_faults():
             options = ApplyOptions(
                 strict=bool(session.words.strict),

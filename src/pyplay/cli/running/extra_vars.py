@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.source import outside
 from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
@@ -87,7 +87,7 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
         fault = Diagnostic(
             "extra-vars",
             f"-e {word}: this sets no variable",
-            help=f"write -e @{word} to read that file" if os.path.isfile(word) else _FORMS,  # noqa: PTH113  # plain text
+            help=f"write -e @{word} to read that file" if outside.is_file(word) else _FORMS,
         )
         raise OptionsError([fault])
     return {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type
@@ -95,6 +95,6 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
 
 def _existing(path: str) -> str:
     """Return `path`; as core, a file of variables that is not there is an error of its own kind."""
-    if not os.path.exists(path):  # noqa: PTH110  # a pipe will do, too
+    if not outside.exists(path):  # a pipe will do, too
         raise AuthorError.of("missing-extra-vars", f"the file of extra variables {path} is not there")
     return path

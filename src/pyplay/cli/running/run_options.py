@@ -6,6 +6,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.passwords import read_password
+from pyplay.source import outside
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import SETTINGS
 from pyplay.startup.dataclass import dataclass
@@ -94,7 +95,7 @@ def _existing(settings: Settings) -> Sequence[str]:
     """Return the inventory sources of the settings; the default one only where it is there."""
     if "inventory" in settings.origins:
         return settings.inventory
-    return [source for source in settings.inventory if os.path.exists(source)]  # noqa: PTH110  # plain text
+    return [source for source in settings.inventory if outside.exists(source)]
 
 
 def _tags(words: Sequence[str] | None) -> tuple[str, ...]:

@@ -42,6 +42,7 @@ class Screen:
         core_form: bool = False,
     ) -> None:
         self._core_form = core_form
+        self.warned: set[tuple[str, str]] = set()
         self._settings, self._options, self._choose = settings, options, choose
         self._secrets, self._mask = secrets, secrets.mask
 
@@ -100,6 +101,7 @@ class Screen:
             palette=_palette(self._settings),
             diff_context=max(0, self._settings.diff_context),
             core_form=self._core_form,
+            warned=self.warned,
         )
 
     def say(self, text: str) -> None:

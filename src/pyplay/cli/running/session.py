@@ -18,10 +18,10 @@ from pyplay.inventory.load import load_inventory
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.inventory.patterns import select
 from pyplay.playbook.loader import PlaybookLoader
+from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collections import split_name
 from pyplay.source.ownership import anybody_may_write, other_owner
-from pyplay.source.paths import can_be_read, is_file
 from pyplay.source.settings import Settings, load_settings
 from pyplay.templating.secrets import SecretTexts
 from pyplay.workers.processes.plugin_services import PluginServices
@@ -48,7 +48,7 @@ class Session:
     """What one command works with; each part is made when first asked for.
 
     `words` are the command's options, `choose_reporters` says which reporters it has (see `Screen`).
-    Passwords that an `earlier` session of the same command asked for are not asked for again.
+    An `earlier` session of the same command hands on its passwords, and its warnings are not repeated.
     """
 
     def __init__(
@@ -59,7 +59,8 @@ class Session:
         earlier: Session | None = None,
     ) -> None:
         self.words = Words(params)
-        self.settings: Settings = load_settings(dict(os.environ), os.getcwd())  # noqa: PTH109  # plain text
+        environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is quicker to ask
+        self.settings: Settings = load_settings(environ, outside.getcwd())
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()
         self._place: Callable[[Diagnostic], Diagnostic] = lambda fault: fault  # where else a warning should be shown
         warnings = [*self.settings.warnings, *deprecations(params)]
@@ -79,6 +80,8 @@ class Session:
         self.screen = Screen(
             self.settings, self.options, self.secrets, choose_reporters, core_form=running_program().is_ansible
         )
+        if earlier:
+            self.screen.warned.update(earlier.screen.warned)
         for warning in warnings:
             self.warn(warning)
         self._warn_of_vars_plugins()
@@ -143,7 +146,7 @@ class Session:
         return load_inventory(
             self.options.inventory_sources,
             self.settings,
-            basedir=os.getcwd(),  # noqa: PTH109  # plain text
+            basedir=outside.getcwd(),
             vault=self.vault,
             on_warning=self.warn,
             render=self.render,
@@ -181,10 +184,10 @@ class Session:
         One that nobody named and that is in the hands of others brings no plugins and modules.
         """
         playbooks: Sequence[str] = [path for path in self.words.playbooks or () if not _is_full_name(path)]
-        beside = [os.path.dirname(os.path.abspath(path)) for path in playbooks]  # noqa: PTH100, PTH120  # links stay as written
+        beside = [os.path.dirname(outside.abspath(path)) for path in playbooks]  # noqa: PTH120  # links stay as written
         if not beside and (self.words.playbook_dir or self.settings.playbook_dir):
             return [self.directory]
-        here = os.getcwd()  # noqa: PTH109  # plain text
+        here = outside.getcwd()
         return list(dict.fromkeys([*beside, *([here] if here in beside or self._is_ours(here) else ())]))
 
     @property
@@ -194,10 +197,10 @@ class Session:
 
     def _is_ours(self, directory: str) -> bool:
         """Whether plugins and modules of a directory count that nobody named; warns where there are some, and not."""
-        owner = other_owner(directory, os.environ)
+        owner = outside.constant(("owner", directory), lambda: other_owner(directory, os.environ))
         if owner is None and not anybody_may_write(directory):
             return True
-        if any(name == "library" or name.endswith("_plugins") for name in os.listdir(directory)):  # noqa: PTH208  # plain text
+        if any(name == "library" or name.endswith("_plugins") for name in outside.listdir(directory)):
             why = f"it belongs to another user, {owner}" if owner else "anybody may write to it"
             self.warn(
                 Diagnostic(
@@ -212,7 +215,7 @@ class Session:
     def directory(self) -> str:
         """The directory that counts as the playbook's where there is no playbook."""
         named = self.words.playbook_dir or self.settings.playbook_dir or ""
-        return os.path.abspath(os.path.expanduser(named))  # noqa: PTH100, PTH111  # links stay as written
+        return outside.abspath(outside.expanduser(named))
 
     def load_plays(self) -> list[tuple[str, list[Play]]]:
         """Return the plays of each playbook that the command names, in that order.
@@ -220,7 +223,7 @@ class Session:
         Raises AuthorError with the faults of all of them.
         """
         paths = {path: self._playbook_path(path) for path in self.words.playbooks}
-        missing = [_no_playbook(path) for path in paths.values() if not can_be_read(path)]
+        missing = [_no_playbook(path) for path in paths.values() if not outside.can_be_read(path)]
         if missing:
             raise AuthorError(missing)
         faults: list[Diagnostic] = []
@@ -242,7 +245,7 @@ class Session:
         if parts is None or collection is None:
             return written
         base = os.path.join(collection.directory("playbooks"), *parts[1].split("."))  # noqa: PTH118  # plain text
-        return next((base + end for end in (".yml", ".yaml") if is_file(base + end)), written)
+        return next((base + end for end in (".yml", ".yaml") if outside.is_file(base + end)), written)
 
     def check_hosts(self, pattern: str = "all") -> None:
         """Warn if there is no host for `pattern` but the implicit localhost."""
@@ -274,10 +277,10 @@ class Session:
 
 def _is_full_name(playbook: str) -> bool:
     """Whether a playbook of the command line is named by its collection: there is no file of that name."""
-    return split_name(playbook) is not None and not is_file(playbook)
+    return split_name(playbook) is not None and not outside.is_file(playbook)
 
 
 def _no_playbook(path: str) -> Diagnostic:
     """Return the fault of a command that names a playbook that is not there (or is no file)."""
-    there = os.path.exists(path)  # noqa: PTH110  # plain text
+    there = outside.exists(path)
     return Diagnostic("missing-playbook", f"the playbook {path} {'is no file' if there else 'is not there'}")

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 
 from pyplay.diagnostics.model import Origin
+from pyplay.source import outside
 
 _DELIMITER = re.compile(r"[=:]")
 
@@ -16,7 +16,7 @@ def find_key(path: str, section: str, key: str) -> tuple[Origin, int]:
     Only the file, and no length, where there is none.
     """
     found, current = Origin(path), ""
-    for number, line in enumerate(Path(path).read_text(encoding="utf-8-sig").splitlines(), 1):
+    for number, line in enumerate(outside.read_bytes(path).decode("utf-8-sig").splitlines(), 1):
         if line.startswith("["):
             current = line[1:].split("]")[0]
         elif current == section and _DELIMITER.split(line, maxsplit=1)[0].strip().lower() == key:

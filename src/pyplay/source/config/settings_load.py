@@ -10,10 +10,10 @@ from pyplay.diagnostics.deprecated import SETTINGS, deprecated
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.config.setting import Kind
 from pyplay.source.ownership import anybody_may_write, other_owner
-from pyplay.source.paths import exists, is_dir, is_file
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.patterns import late_pattern
 
@@ -96,17 +96,17 @@ def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[
     home = _home(environ)
     if named := environ.get("PYPLAY_CONFIG") or environ.get("ANSIBLE_CONFIG"):
         named = os.path.join(cwd, _expand_user(named, home))  # noqa: PTH118  # text, not a Path
-        named = os.path.join(named, "ansible.cfg") if is_dir(named) else named  # noqa: PTH118  # plain text
+        named = os.path.join(named, "ansible.cfg") if outside.is_dir(named) else named  # noqa: PTH118  # plain text
         candidates.append(named)
     local = os.path.join(cwd, "ansible.cfg")  # noqa: PTH118  # as above
     if anybody_may_write(cwd):
-        if exists(local) and local not in candidates:
+        if outside.exists(local) and local not in candidates:
             warnings.append(_passed_over(local, cwd))
     else:
         candidates.append(local)
     candidates += [_expand_user("~/.ansible.cfg", home), "/etc/ansible/ansible.cfg"]
     for candidate in candidates:
-        if not is_file(candidate) or not os.access(candidate, os.R_OK):
+        if not outside.is_file(candidate) or not outside.access(candidate, os.R_OK):
             continue
         if candidate != named:
             if anybody_may_write(candidate):
@@ -115,7 +115,7 @@ def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[
             owner = candidate == local and (other_owner(local, environ) or other_owner(cwd, environ))
             if owner:
                 warnings.append(_of_another(local, owner))
-        return os.path.abspath(candidate), warnings  # noqa: PTH100  # links stay as the user wrote them
+        return outside.abspath(candidate), warnings
     return None, warnings
 
 
@@ -193,7 +193,7 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
 
     parser = configparser.RawConfigParser(inline_comment_prefixes=(";",))
     try:
-        with open(path, encoding="utf-8-sig") as file:  # noqa: PTH123  # plain text
+        with outside.open_text(path, encoding="utf-8-sig") as file:
             parser.read_string(file.read())
     except (configparser.Error, UnicodeDecodeError) as error:
         line = getattr(error, "lineno", None) or next((n for n, _ in getattr(error, "errors", ())), 0)
@@ -353,7 +353,7 @@ def _expand_user(text: str, home: str) -> str:
     """Return `text` with `~` replaced by `home`, `~user` by that user's home."""
     if text == "~" or text.startswith("~/"):
         return home.rstrip("/") + text[1:] or "/"
-    return os.path.expanduser(text) if text.startswith("~") else text  # noqa: PTH111  # plain text
+    return outside.expanduser(text) if text.startswith("~") else text
 
 
 def _home(environ: Mapping[str, str]) -> str:

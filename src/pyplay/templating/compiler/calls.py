@@ -17,6 +17,7 @@ from jinja2 import filters as jinja_filters
 from jinja2 import tests as jinja_tests
 
 from pyplay.diagnostics.errors import PyplayError
+from pyplay.source.outside import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
@@ -259,6 +260,10 @@ class CallTable(dict[str, Any]):
             raise KeyError(name)
         if any(function is vars(jinja_filters)["FILTERS"][ordering] for ordering in ("max", "min", "sort")):
             function = _needing_attribute(function)
+        if not view().is_live and not is_ours(function):
+            from pyplay.templating.compiler.replayed import replayed  # noqa: PLC0415  # only plans
+
+            function = replayed(name, function)
         call = guarded(self._kind, name.rpartition(".")[2], watched(function, self._outside), self._secrets)
         self[name] = call
         return call

@@ -7,6 +7,7 @@ import time
 from datetime import UTC, datetime
 from typing import Any
 
+from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import shown, type_name
 from pyplay.templating.marks import reads_clock
@@ -17,6 +18,10 @@ def strftime(string_format: Any, second: Any = None, utc: Any = False) -> str:  
     """Return a time written by a format such as `%Y-%m-%d`: now, or `second` seconds after 1970; local, or in `utc`."""
     if not isinstance(string_format, str):
         raise FilterError(f"needs a format, not {type_name(string_format)}")
+    return outside.answer(("clock", string_format, second, utc), lambda: _written(string_format, second, utc))
+
+
+def _written(string_format: str, second: Any, utc: Any) -> str:
     try:
         seconds = None if second is None else float(second)
         moment = datetime.fromtimestamp(time.time() if seconds is None else seconds, UTC if utc else None)

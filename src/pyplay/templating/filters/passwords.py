@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import re
-import secrets
 from typing import Any
 
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters import crypt
 from pyplay.templating.filters.errors import FilterError
@@ -72,7 +72,8 @@ def find_scheme(hashtype: str) -> Scheme:
 
 def new_salt(length: int) -> str:
     """Draw a salt of `length` characters."""
-    return "".join(secrets.choice(crypt.ALPHABET) for _ in range(length))
+    source = outside.chance("salt")
+    return "".join(source.choice(crypt.ALPHABET) for _ in range(length))
 
 
 def checked_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
@@ -106,7 +107,7 @@ def _checked_size(scheme: Scheme, size: Any) -> int:
 
 def _new_salt(scheme: Scheme, size: int) -> str:
     if scheme.exact_salt:  # 22 characters carry 128 bits: the last one has only its two high bits
-        return new_salt(scheme.salt_length - 1) + secrets.choice(".Oeu")
+        return new_salt(scheme.salt_length - 1) + outside.chance("salt").choice(".Oeu")
     return new_salt(size)
 
 

@@ -1,15 +1,15 @@
 """Filters on file names. They look at text; only realpath and fileglob look at the controller's disk."""
 
-# ruff: noqa: PTH111, PTH122, PTH113, PTH207  # names in, names out, unchanged otherwise
+# ruff: noqa: PTH122  # names in, names out, unchanged otherwise
 
 from __future__ import annotations
 
-import glob
 import ntpath
 import os
 import posixpath
 from typing import Any
 
+from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_listlike, shown, type_name
 from pyplay.templating.marks import reads_disk
@@ -37,12 +37,13 @@ def dirname(value: Any) -> str:
 
 def expanduser(value: Any) -> str:
     """Return a path with a leading ~ or ~user replaced by the home directory on the controller."""
-    return os.path.expanduser(_text(value, "expanduser"))
+    return outside.expanduser(_text(value, "expanduser"))
 
 
 def expandvars(value: Any) -> str:
     """Return a path with $NAME and ${NAME} replaced by environment variables of the controller; unknown ones stay."""
-    return os.path.expandvars(_text(value, "expandvars"))
+    text = _text(value, "expandvars")
+    return outside.constant(("expandvars", text), lambda: os.path.expandvars(text))
 
 
 def normpath(value: Any) -> str:
@@ -53,7 +54,7 @@ def normpath(value: Any) -> str:
 @reads_disk
 def realpath(value: Any) -> str:
     """Return the absolute path with symbolic links followed, as the controller's disk has them."""
-    return os.path.realpath(_text(value, "realpath"))
+    return outside.realpath(_text(value, "realpath"))
 
 
 def relpath(value: Any, start: str = os.curdir) -> str:
@@ -108,4 +109,4 @@ def win_splitdrive(value: Any) -> tuple[str, str]:
 @reads_disk
 def fileglob(value: Any) -> list[str]:
     """Return the files, not directories, on the controller that a shell pattern matches, sorted."""
-    return sorted(path for path in glob.glob(_text(value, "fileglob")) if os.path.isfile(path))
+    return sorted(path for path in outside.view().glob(_text(value, "fileglob")) if outside.is_file(path))

@@ -3,20 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from random import Random, SystemRandom
+from random import Random
 from typing import Any
 
+from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import is_lazy_sequence, type_name
 
 
-def _source(seed: Any) -> Random:
-    return SystemRandom() if seed is None else Random(seed)  # noqa: S311  # a seed is for repeatable plays
+def _source(seed: Any, size: Any) -> Random:
+    return outside.chance("random", size) if seed is None else Random(seed)  # noqa: S311  # a seed is for repeatable plays
 
 
 def random(end: Any, start: int | None = None, step: int | None = None, seed: Any = None) -> Any:
     """Return one item of a list, or a whole number from `start` (0) to below the value given, in steps of `step`."""
-    source = _source(seed)
+    source = _source(seed, end if isinstance(end, int) else None)
     try:
         if isinstance(end, int):
             return source.randrange(start or 0, end, step or 1)
@@ -41,5 +42,5 @@ def shuffle(value: Any, seed: Any = None) -> Any:
         items = list(value)
     except TypeError:
         return value
-    _source(seed).shuffle(items)
+    _source(seed, len(items)).shuffle(items)
     return items

@@ -6,6 +6,7 @@ from typing import Any
 
 from jinja2 import Undefined, pass_environment
 
+from pyplay.source import outside
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, decrypt, encrypt, is_vault_text
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import raise_undefined, type_name
@@ -26,7 +27,9 @@ def vault(value: Any, secret: Any, salt: Any = None, vault_id: str = _LABEL, wra
     password = _password(secret)
     label = str(vault_id)
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
-    text = encrypt(data, VaultSecret(label, password), salt=str(salt).encode() if salt else None)
+    text = encrypt(
+        data, VaultSecret(label, password), salt=str(salt).encode() if salt else outside.chance("salt").randbytes(32)
+    )
     return VaultText(text, None, VaultSecrets((VaultSecret(label, password),))) if wrap_object else text
 
 

@@ -13,6 +13,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.deprecated import deprecated
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.errors import PluginError
 from pyplay.templating.lookups.search import find_beside_tasks, find_file
@@ -121,7 +122,7 @@ class LookupCall:
         try:
             if self.read_bytes is not None:
                 return self.read_bytes(path)
-            with open(path, "rb") as stream:  # noqa: PTH123  # paths are text here
+            with outside.open_bytes(path) as stream:
                 return stream.read()
         except OSError as error:
             raise LookupFailed(f"cannot read {path}: {error.strerror or error}") from error

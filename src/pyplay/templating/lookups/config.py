@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.diagnostics.suggest import nearest
+from pyplay.source import outside
 from pyplay.source.prefixes import CORE_PREFIXES
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, warn_unknown
@@ -45,7 +46,7 @@ def config(
         raise LookupFailed("lookup 'config': there are no settings here")
     from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few playbooks ask for
 
-    catalogue = Catalogue(cast("Settings", call.settings), os.environ, os.getcwd())  # noqa: PTH109  # plain text
+    catalogue = Catalogue(cast("Settings", call.settings), os.environ, outside.getcwd())
     with_origin = boolean(show_origin, "config", "show_origin")
     values: list[Any] = []
     for term in as_terms(terms):

@@ -1,15 +1,15 @@
 """Lookups that read or find files of the controller, in the directories where tasks look for files."""
 
-# ruff: noqa: PTH113, PTH118, PTH207  # names as users wrote them
+# ruff: noqa: PTH118  # names as users wrote them
 
 from __future__ import annotations
 
-import glob
 import os
 import re
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import is_listlike, is_mapping, shown, type_name
 from pyplay.templating.lookups.base import LookupFailed
@@ -55,9 +55,11 @@ def fileglob(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
     warn_unknown(unknown, "fileglob", call)
     paths: list[str] = []
     for term in as_terms(terms):
-        pattern = os.path.expanduser(text(term, "fileglob", "a pattern"))  # noqa: PTH111
+        pattern = outside.expanduser(text(term, "fileglob", "a pattern"))
         for directory in search_directories(call.templar.search_path, call.templar.basedir, "files"):
-            matches = sorted(path for path in glob.glob(os.path.join(directory, pattern)) if os.path.isfile(path))
+            matches = sorted(
+                path for path in outside.view().glob(os.path.join(directory, pattern)) if outside.is_file(path)
+            )
             if matches:
                 paths.extend(matches)
                 break

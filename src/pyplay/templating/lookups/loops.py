@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import itertools
-import random
 from collections.abc import Iterable, Mapping
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.templating.filters.collections import flatten
 from pyplay.templating.filters.plain import is_listlike, is_mapping, shown, type_name
 from pyplay.templating.lookups.base import LookupFailed
@@ -49,7 +49,7 @@ def random_choice(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
     """Return one of the terms by chance."""
     warn_unknown(unknown, "random_choice", call)
     choices = as_terms(terms)
-    return [random.SystemRandom().choice(choices)] if choices else []
+    return [outside.chance("choice").choice(choices)] if choices else []
 
 
 def _lists(terms: Any, lookup: str) -> list[list[Any]]:

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import os
 import subprocess
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.templating.filters.plain import shown
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, text, warn_unknown
@@ -23,7 +23,7 @@ def env(terms: Any, call: LookupCall, /, *, default: Any = "", **unknown: Any) -
     values: list[Any] = []
     for term in as_terms(terms):
         name = text(term, "env", "a name").strip()
-        value: Any = os.environ.get(name, default)
+        value: Any = outside.environ().get(name, default)
         if type(value) is Undefined and not getattr(value, "_undefined_name", None):  # undef(), no variable
             value = Undefined(f"the environment variable '{name}' is not set")
         values.append("" if value is None else value)

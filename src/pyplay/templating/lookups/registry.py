@@ -35,3 +35,6 @@ LOOKUPS = LateFunctions(
     },
 )
 """Lookup functions; their docstrings are the documentation that `pyplay doc` prints."""
+
+REPEATABLE = frozenset(LOOKUPS) - {"config", "lines", "password", "pipe", "url"}
+"""Lookups that read nothing except through `source.outside`. A plan records the answers of all others."""

@@ -5,12 +5,14 @@ of the search path first its `files/` (or `templates/`, `vars/`), then itself; a
 as well.
 """
 
-# ruff: noqa: PTH100, PTH110, PTH111, PTH117, PTH118, PTH119, PTH120  # names as users wrote them
+# ruff: noqa: PTH117, PTH118, PTH119, PTH120  # names as users wrote them
 
 from __future__ import annotations
 
 import os
 from typing import TYPE_CHECKING
+
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -18,7 +20,7 @@ if TYPE_CHECKING:
 
 def candidates(search_path: Sequence[str], basedir: str, subdir: str, name: str) -> Iterator[str]:
     """Yield the paths where the file `name` may be, best first, without looking at the disk."""
-    name = os.path.expanduser(name)
+    name = outside.expanduser(name)
     if os.path.isabs(name):
         yield os.path.normpath(name)
         return
@@ -33,7 +35,7 @@ def candidates(search_path: Sequence[str], basedir: str, subdir: str, name: str)
 def search_directories(search_path: Sequence[str], basedir: str, subdir: str) -> Iterator[str]:
     """Yield the directories to search for files of the kind `subdir` (`files`, `templates`, …), best first."""
     for place in (*search_path, basedir or os.curdir):
-        root = os.path.abspath(os.path.expanduser(place))
+        root = outside.abspath(outside.expanduser(place))
         if os.path.basename(root) == "tasks":
             parent = os.path.dirname(root)
             yield from _with_subdir(parent, subdir)
@@ -49,7 +51,7 @@ def _with_subdir(root: str, subdir: str) -> Iterator[str]:
 def find_file(search_path: Sequence[str], basedir: str, subdir: str, name: str) -> str | None:
     """Return the absolute path of the first file (or directory) `name` that exists, None if there is none."""
     for path in candidates(search_path, basedir, subdir, name):
-        if os.path.exists(path):
+        if outside.exists(path):
             return path
     return None
 
@@ -65,6 +67,6 @@ def find_beside_tasks(search_path: Sequence[str], basedir: str, name: str) -> st
         around = os.path.dirname(tasks)
         if os.path.basename(tasks) == "tasks" and around != basedir and around in search_path:
             path = os.path.normpath(os.path.join(tasks, name))
-            if os.path.exists(path):
+            if outside.exists(path):
                 return path
     return None

@@ -13,9 +13,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
+from pyplay.source import outside
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import HOME, split_name
-from pyplay.source.paths import is_file
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -121,7 +121,7 @@ class ClassPlugins:
             if file := self._in_collection(kind, f"{collection}.{name}"):
                 return file
         for folder in self._folders(kind):
-            if is_file(path := f"{folder}/{name}.py"):
+            if outside.is_file(path := f"{folder}/{name}.py"):
                 return PluginFile(kind, name, path)
         known = full_name(kind, name)
         return self._in_collection(kind, known) if known else None

@@ -9,6 +9,7 @@ from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.parsers import document
+from pyplay.source import outside
 from pyplay.source.collection_homes import full_name
 from pyplay.source.collections import HOME, split_name
 from pyplay.startup.dataclass import dataclass
@@ -54,10 +55,14 @@ class PluginParser:
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
         """See `SourceParser`."""
-        return bool(self._plugin(source, context, Fragment()).verify_file(source))
+        plugin = self._plugin(source, context, Fragment())
+        return outside.constant(("accepts", self.name, source), lambda: bool(plugin.verify_file(source)))
 
     def parse(self, source: str, context: ParseContext, /) -> Fragment:
         """See `SourceParser`."""
+        return outside.answer(("inventory", self.name, source), lambda: self._parse(source, context))
+
+    def _parse(self, source: str, context: ParseContext) -> Fragment:
         fragment = Fragment()
         plugin = self._plugin(source, context, fragment)
         try:
@@ -113,7 +118,7 @@ class InventoryPlugins:
         if "." not in name:
             for directory in self._directories:
                 path = os.path.join(directory, f"{name}.py")  # noqa: PTH118  # plain text
-                if os.path.isfile(path):  # noqa: PTH113  # plain text
+                if outside.is_file(path):
                     return self._load(name, path, "ansible.plugins.inventory", name)
         full = name if split_name(name) else full_name("inventory", name)
         resolved = self._collections.resolve("inventory", full) if full else None

@@ -6,7 +6,7 @@ where nothing else has the name (see `collection_plugins`). Source: the Ansible 
 plugins locally" and "Developing plugins".
 """
 
-# ruff: noqa: PTH112, PTH113, PTH118  # names as users wrote them
+# ruff: noqa: PTH118  # names as users wrote them
 
 from __future__ import annotations
 
@@ -18,6 +18,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.playbook.builtin import is_builtin
+from pyplay.source import outside
 from pyplay.source.collections import HOME, Collections
 from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
@@ -56,7 +57,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
     def add_directory(self, directory: str, *, last: bool = False) -> None:
         """Search `directory`, after those added before; with `last` after those added later as well."""
         with self._lock:
-            if directory not in self._directories and os.path.isdir(directory):
+            if directory not in self._directories and outside.is_dir(directory):
                 self._directories.append(directory)
                 (self._last if last else self._pending).append(directory)
 
@@ -91,10 +92,10 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         return self._functions
 
     def _load_directory(self, directory: str) -> None:
-        for name in sorted(os.listdir(directory)):  # noqa: PTH208
+        for name in sorted(outside.listdir(directory)):
             path = os.path.join(directory, name)
             stem, extension = os.path.splitext(name)  # noqa: PTH122
-            if extension != ".py" or stem.startswith((".", "__")) or not os.path.isfile(path):
+            if extension != ".py" or stem.startswith((".", "__")) or not outside.is_file(path):
                 continue
             for each, function in self.load_file(path, f"ansible.plugins.{self.kind}.{stem}").items():
                 self._functions.setdefault(str(each), function)
@@ -226,7 +227,7 @@ class UserPlugins:
         for table in self._tables():
             table.add_directory(os.path.join(directory, f"{table.kind}_plugins"))
         utils = os.path.join(directory, "module_utils")
-        if os.path.isdir(utils):
+        if outside.is_dir(utils):
             self._add_utils([utils])
 
     def add_configured(self) -> None:
@@ -267,7 +268,7 @@ class UserPlugins:
         """Return the existing directories with users' plugins of `kind`, in the order in which they are searched."""
         configured: Sequence[str] = getattr(self._settings, f"{kind}_plugins", None) or ()
         beside = [os.path.join(path, f"{kind}_plugins") for path in list(self._searched)]
-        return [folder for folder in (*beside, *configured) if os.path.isdir(folder)]
+        return [folder for folder in (*beside, *configured) if outside.is_dir(folder)]
 
     @cached_property
     def classes(self) -> ClassPlugins:

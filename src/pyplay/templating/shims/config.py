@@ -6,6 +6,7 @@ import os
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.templating.shims.errors import AnsibleError, AnsibleUndefinedConfigEntry
 from pyplay.templating.shims.plugin_options import PluginOptions, read_ini
 
@@ -87,7 +88,7 @@ class PluginConfig:
 
         if self._settings is None:
             raise AnsibleError("there are no settings here")
-        entry = Catalogue(self._settings, os.environ, os.getcwd()).find(name)  # noqa: PTH109
+        entry = Catalogue(self._settings, os.environ, outside.getcwd()).find(name)
         if entry is None:
             raise AnsibleUndefinedConfigEntry(f"there is no setting {name}")
         return plain(entry.value), entry.origin

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
+from pyplay.source import outside
 from pyplay.source.collections import HOME, split_name
 from pyplay.source.prefixes import BUILTIN_PREFIX
 from pyplay.source.shapes import is_list, is_map
@@ -94,8 +95,8 @@ def _documentation(module: Any, path: str) -> Mapping[str, Any]:
     text: Any = getattr(module, "DOCUMENTATION", "")
     for extension in (".yml", ".yaml") if not text else ():
         beside = path.removesuffix(".py") + extension
-        if os.path.isfile(beside):  # noqa: PTH113  # plain text
-            with open(beside, encoding="utf-8") as stream:  # noqa: PTH123  # plain text
+        if outside.is_file(beside):
+            with outside.open_text(beside, encoding="utf-8") as stream:
                 documentation = _loaded(stream.read()).get("DOCUMENTATION")
                 return documentation if is_map(documentation) else {}
     return _loaded(text)

@@ -5,7 +5,7 @@ top level and in its functions alike, so the shims are seen by plugins and by no
 installed beside us. Source: the language reference, "The import statement" and `__builtins__` of a code's globals.
 """
 
-# ruff: noqa: PTH112, PTH113, PTH118, PTH119  # names as users wrote them
+# ruff: noqa: PTH118, PTH119  # names as users wrote them
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.source.collections import HOME
 
 if TYPE_CHECKING:
@@ -71,7 +72,7 @@ class Importer:
         module = ModuleType(name)
         module.__file__ = path
         module.__package__ = package
-        with open(path, "rb") as stream:  # noqa: PTH123
+        with outside.open_bytes(path) as stream:
             code = compile(stream.read(), path, "exec", dont_inherit=True)
         self._run(module, code)
         return module
@@ -161,7 +162,7 @@ class Importer:
             if os.path.basename(path) != "__init__.py":
                 module.__package__ = name.rpartition(".")[0]
             module.__file__ = path
-            with open(path, "rb") as stream:  # noqa: PTH123
+            with outside.open_bytes(path) as stream:
                 self._run(module, compile(stream.read(), path, "exec", dont_inherit=True))
             return
         directory = self._directory(name)
@@ -177,7 +178,7 @@ class Importer:
     def _shipped_members(self, name: str) -> Callable[[str], Any] | None:
         """Return what finds further members of a module of `ansible.module_utils` in what we ship to hosts."""
         stem = os.path.join(_SHIPPED, name.removeprefix(_UTILS).replace(".", os.sep))
-        path = next((each for each in (f"{stem}.py", os.path.join(stem, "__init__.py")) if os.path.isfile(each)), None)
+        path = next((each for each in (f"{stem}.py", os.path.join(stem, "__init__.py")) if outside.is_file(each)), None)
         if path is None or not name.startswith(_UTILS):
             return None
         loaded: list[ModuleType] = []
@@ -201,12 +202,12 @@ class Importer:
         """Return the user's own file for a module, None if there is none."""
         for base in self._bases(name):
             for path in (f"{base}.py", os.path.join(base, "__init__.py")):
-                if os.path.isfile(path):
+                if outside.is_file(path):
                     return path
         return None
 
     def _directory(self, name: str) -> str | None:
-        return next((base for base in self._bases(name) if os.path.isdir(base)), None)
+        return next((base for base in self._bases(name) if outside.is_dir(base)), None)
 
     def _bases(self, name: str) -> list[str]:
         if name.startswith(_UTILS):

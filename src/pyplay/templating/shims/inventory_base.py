@@ -3,7 +3,7 @@
 Source: the Ansible documentation, "Developing dynamic inventory".
 """
 
-# ruff: noqa: PTH113  # the names and paths that plugins know
+# the names and paths that plugins know
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.inventory.construct import Constructor, safe_group_name
 from pyplay.inventory.ranges import expand_host, expand_range, split_port
+from pyplay.source import outside
 from pyplay.source.json_cache import JsonCache
 from pyplay.source.text import SourceMap
 from pyplay.templating.shims.errors import AnsibleError, AnsibleParserError
@@ -223,7 +224,7 @@ class BaseInventoryPlugin(AnsiblePlugin):
 
     def verify_file(self, path: str) -> bool:
         """Whether there is a file at `path`."""
-        return os.path.isfile(path) and os.access(path, os.R_OK)
+        return outside.is_file(path) and outside.access(path, os.R_OK)
 
     def _read_config_data(self, path: str) -> Any:
         """Return the configuration in the file at `path`, and take its options. Raises AnsibleParserError."""

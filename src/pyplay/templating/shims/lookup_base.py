@@ -1,6 +1,6 @@
 """`ansible.plugins.lookup`: the base of users' lookups, and calling one as the lookups of ours are called."""
 
-# ruff: noqa: PTH100, PTH110, PTH112, PTH113, PTH118, PTH123  # names as users wrote them
+# ruff: noqa: PTH118  # names as users wrote them
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ import yaml
 
 from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source import outside
 from pyplay.source.text import Trusted
 from pyplay.templating.filters.plain import is_listlike, type_name
 from pyplay.templating.lookups.base import LookupFailed
@@ -44,7 +45,7 @@ class DataLoader:
 
     def path_dwim(self, given: str) -> str:
         """Return the absolute path of a name."""
-        return os.path.abspath(os.path.join(self.get_basedir(), os.path.expanduser(str(given))))  # noqa: PTH111
+        return outside.abspath(os.path.join(self.get_basedir(), outside.expanduser(str(given))))
 
     def path_dwim_relative(self, path: str, dirname: str, source: str, is_role: bool = False) -> str:  # noqa: FBT001, FBT002
         """Return the path of `source`, searched in `dirname` below `path`, then in the playbook's directory."""
@@ -61,19 +62,19 @@ class DataLoader:
 
     def path_exists(self, path: str) -> bool:
         """Whether there is something at a path."""
-        return os.path.exists(self.path_dwim(path))
+        return outside.exists(self.path_dwim(path))
 
     def is_file(self, path: str) -> bool:
         """Whether there is a file at a path."""
-        return os.path.isfile(self.path_dwim(path))
+        return outside.is_file(self.path_dwim(path))
 
     def is_directory(self, path: str) -> bool:
         """Whether there is a directory at a path."""
-        return os.path.isdir(self.path_dwim(path))
+        return outside.is_dir(self.path_dwim(path))
 
     def list_directory(self, path: str) -> list[str]:
         """Return the names in a directory."""
-        return sorted(os.listdir(self.path_dwim(path)))  # noqa: PTH208
+        return sorted(outside.listdir(self.path_dwim(path)))
 
     def get_text_file_contents(self, file_name: str, encoding: str | None = None) -> str:
         """Return the text of a file, decrypted if it is a vault file."""
@@ -83,7 +84,7 @@ class DataLoader:
         """Return the bytes of a file, and whether they may be shown: the pair that plugins take apart."""
         path = self.path_dwim(file_name)
         try:
-            with open(path, "rb") as stream:
+            with outside.open_bytes(path) as stream:
                 sealed = stream.read(14) == b"$ANSIBLE_VAULT"
         except OSError as error:
             raise AnsibleFileNotFound(f"{path}: {error.strerror}") from error
@@ -119,7 +120,7 @@ class DataLoader:
         try:
             if self._call is not None:
                 return self._call.read_file(path)
-            with open(path, "rb") as stream:
+            with outside.open_bytes(path) as stream:
                 return stream.read()
         except (LookupFailed, OSError) as error:
             raise AnsibleFileNotFound(str(error)) from error

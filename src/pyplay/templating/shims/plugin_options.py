@@ -7,6 +7,7 @@ import os
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import UndefinedError
+from pyplay.source import outside
 from pyplay.templating.context import option_variable
 from pyplay.templating.filters.plain import is_listlike, shown
 from pyplay.templating.shims.errors import AnsibleError, AnsibleRequiredOptionError
@@ -157,8 +158,10 @@ def read_ini(path: str | None) -> configparser.ConfigParser | None:
     """Return the contents of the configuration file at `path`, None if it cannot be read."""
     parser = configparser.ConfigParser(interpolation=None)
     try:
-        parser.read(path or (), "utf-8")
-    except (configparser.Error, UnicodeDecodeError):
+        if path and outside.is_file(path):
+            with outside.open_text(path, encoding="utf-8") as file:
+                parser.read_file(file, path)
+    except (configparser.Error, UnicodeDecodeError, OSError):
         return None  # what is wrong in it was said when the settings were read
     return parser
 

@@ -1,12 +1,13 @@
 """Tests on paths of the controller's disk."""
 
-# ruff: noqa: PTH110, PTH112, PTH113, PTH114, PTH117, PTH121  # names as users wrote them
+# ruff: noqa: PTH117, PTH121  # names as users wrote them
 
 from __future__ import annotations
 
 import os
 from typing import Any
 
+from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import shown, type_name
 from pyplay.templating.marks import reads_disk
@@ -18,45 +19,45 @@ def _path(value: Any) -> str:
     raise FilterError(f"needs a path, not {type_name(value)}: {shown(value)}")
 
 
-def _path_or_number(value: Any) -> str | int:
-    """Return a path, or the number of an open file, which the system takes for one, too."""
-    return value if isinstance(value, int) else _path(value)
+def _path_or_number(value: Any) -> str:
+    """Return a path; the number of an open file counts as one, too."""
+    return f"/dev/fd/{value:d}" if isinstance(value, int) else _path(value)
 
 
 @reads_disk
 def exists(value: Any) -> bool:
     """Whether a path leads to something; a link to nothing does not."""
-    return os.path.exists(_path_or_number(value))
+    return outside.exists(_path_or_number(value))
 
 
 @reads_disk
 def link_exists(value: Any) -> bool:
     """Whether there is something at a path, be it a link to nothing."""
-    return os.path.lexists(_path(value))
+    return outside.exists(_path(value)) or outside.is_link(_path(value))
 
 
 @reads_disk
 def is_file(value: Any) -> bool:
     """Whether a path leads to a regular file."""
-    return os.path.isfile(_path_or_number(value))
+    return outside.is_file(_path_or_number(value))
 
 
 @reads_disk
 def is_directory(value: Any) -> bool:
     """Whether a path leads to a directory."""
-    return os.path.isdir(_path_or_number(value))
+    return outside.is_dir(_path_or_number(value))
 
 
 @reads_disk
 def is_link(value: Any) -> bool:
     """Whether a path is a symbolic link."""
-    return os.path.islink(_path(value))
+    return outside.is_link(_path(value))
 
 
 @reads_disk
 def is_mount(value: Any) -> bool:
     """Whether a path is a mount point."""
-    return os.path.ismount(_path(value))
+    return outside.view().look(os.path.ismount, _path(value))
 
 
 def is_absolute(value: Any) -> bool:
@@ -70,6 +71,6 @@ def is_absolute(value: Any) -> bool:
 def same_file(value: Any, other: Any) -> bool:
     """Whether two paths lead to the same file or directory."""
     try:
-        return os.path.samefile(_path(value), _path(other))
+        return outside.answer(("same file", value, other), lambda: os.path.samefile(_path(value), _path(other)))
     except OSError as error:
         raise FilterError(f"{error.filename}: {(error.strerror or '').lower()}") from error

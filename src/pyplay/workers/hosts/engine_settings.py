@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.source.config.settings_load import read_settings
 
 if TYPE_CHECKING:
@@ -24,7 +25,7 @@ class EngineSettings:
         values = self._known.get(engine.name)
         if values is None:
             rows = [row for row in engine.options if row.env or row.ini]
-            cwd = os.getcwd()  # noqa: PTH109  # plain text
+            cwd = outside.getcwd()
             values = read_settings(rows, os.environ, cwd, whole=False).values if rows else {}
             self._known[engine.name] = values
         return values

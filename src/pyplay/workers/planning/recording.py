@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
+from pyplay.plan.snapshot.occasions import Occasion, during
 from pyplay.plan.values import Pending
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
@@ -64,6 +65,11 @@ def uses_result(task: Task) -> bool:
     )
 
 
+def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occasion:
+    """Return a new attempt at an item, or at the task around its items. Any host may run a `run_once` task."""
+    return Occasion(("" if task.run_once is True else host, task.address, item), templar.environment.state)
+
+
 class _ExaminedRemote:
     """A `Remote` whose calls of modules go through `module`."""
 
@@ -89,8 +95,9 @@ class RecordedItem(ItemRun):
 
     async def run(self) -> ItemOutcome:
         """Run the item to its end, and add its steps to the outcome."""
-        await super().run()
-        self._outcome.steps += self._steps()
+        with during(_occasion(self._base, self._task, self._host, self._position)):
+            await super().run()
+            self._outcome.steps += self._steps()
         return self._outcome
 
     def _steps(self) -> tuple[Step, ...]:
@@ -237,6 +244,18 @@ class RecordedTask(TaskRun):
         self._witness: Witness | None = context.witness
         if self._witness is not None:
             self._witness.begin(self._play, self._base)
+
+    def skipped(self) -> TaskResult | None:
+        """See `TaskRun`. The condition gets the same answers as where the task's only item evaluates it."""
+        if not self._task.when:
+            return None
+        with during(_occasion(self._base, self._task, self._host, 0)):
+            return super().skipped()
+
+    async def run(self) -> TaskResult:
+        """See `TaskRun`."""
+        with during(_occasion(self._base, self._task, self._host, None)):
+            return await super().run()
 
     def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
         position, _ = self._positions.setdefault(id(item_vars), (len(self._positions), item_vars))

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -39,3 +41,4 @@ class WorkerInputs:
     progress: bool = False
     mode: RunMode | None = None  # None: a plain run
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
+    view: outside.View = field(default_factory=outside.view)

@@ -6,11 +6,12 @@ import asyncio
 import time
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.messages import ItemResult, TaskResult
 from pyplay.workers.lookahead.messages import Foretold
 from pyplay.workers.processes.frames import frame
-from pyplay.workers.processes.wire import Secrets
+from pyplay.workers.processes.wire import Records, Secrets
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -58,6 +59,8 @@ class Outbox:
         if len(self._secrets) != self._told:
             messages.insert(0, Secrets(tuple(self._secrets)[self._told :]))
             self._told = len(self._secrets)
+        if news := outside.view().take_news():
+            messages.insert(0, Records(news))
         if messages and not self._writer.is_closing():
             self._writer.write(frame(self._encoded(messages)))
 

@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.model import Origin
+from pyplay.source import outside
 from pyplay.source.collections import Collections
 from pyplay.source.vault import VaultText, is_vault_text
 from pyplay.templating.plugins.user_plugins import UserPlugins
@@ -129,7 +130,7 @@ class PluginServices:
 
     def _read_bytes(self, path: str) -> bytes:
         """Return the contents of a file, decrypted if it is vaulted."""
-        with open(path, "rb") as stream:  # noqa: PTH123  # plain text paths
+        with outside.open_bytes(path) as stream:
             data = stream.read()
         if not is_vault_text(data):
             return data

@@ -9,6 +9,7 @@ from collections import deque
 from dataclasses import field
 from typing import TYPE_CHECKING
 
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract.executor import Notice, Progress, WorkerLost
 from pyplay.workers.contract.messages import ItemResult, JobReport, Round, TaskResult
@@ -20,6 +21,7 @@ from pyplay.workers.processes.wire import (
     CloseDown,
     PromptAnswer,
     PromptRequest,
+    Records,
     Release,
     Reset,
     RunRound,
@@ -228,6 +230,9 @@ class WorkerPool:
             return
         if isinstance(message, Bug):
             worker.bug = message.message
+            return
+        if isinstance(message, Records):
+            outside.view().add_news(message.records)
             return
         if isinstance(message, Secrets):
             for text in message.texts:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Literal, Protocol
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping
 
     from pyplay.playbook.model import Role, Task
     from pyplay.workers.contract.messages import Round
@@ -67,6 +67,13 @@ class CancelAll:
 @dataclass(frozen=True, slots=True)
 class CloseDown:
     """End: stop what runs, close every Runner and connection, exit."""
+
+
+@dataclass(frozen=True, slots=True)
+class Records:
+    """Worker to controller: what it has read for a plan. See `source.outside`."""
+
+    records: Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True)

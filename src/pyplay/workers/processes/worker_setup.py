@@ -8,6 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.registry import find_action
+from pyplay.source import outside
 from pyplay.startup.ssh_library import load_asyncssh
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.codec import Codec
@@ -58,6 +59,8 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     What only some runs need is loaded here if this one will probably need it: the actions of its tasks, what ships
     modules, and asyncssh.
     """
+    outside.install(inputs.view)
+    inputs.view.take_news()  # the controller has those
     setup = setup_of(inputs, log)
     setup.environment.make_ready()
     for name in actions_of(inputs):

@@ -15,6 +15,7 @@ from collections.abc import Mapping
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from pyplay.source import outside
 from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
 
@@ -118,4 +119,6 @@ class Evaluator:
             from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # few runs ask for it
 
             self._executor = ThreadPoolExecutor(self._threads, thread_name_prefix="render")
-        return await asyncio.get_running_loop().run_in_executor(self._executor, function, *args)
+        return await asyncio.get_running_loop().run_in_executor(
+            self._executor, outside.view().for_thread(function), *args
+        )

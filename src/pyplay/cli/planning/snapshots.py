@@ -1,0 +1,108 @@
+"""Taking the snapshot of a session, and replaying it."""
+
+# ruff: noqa: PTH118  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import contextlib
+import os
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.render import source_line
+from pyplay.plan.model import CONTROLLER, Plan, Step, Verdict
+from pyplay.plan.snapshot.replay import Replay
+from pyplay.plan.snapshot.reserve import Reserve
+from pyplay.playbook.action_table import traits_of
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterable, Iterator
+
+    from pyplay.cli.running.session import Session
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.plan.snapshot.model import Snapshot
+    from pyplay.plan.snapshot.recorder import Recorder
+    from pyplay.playbook.model import Task
+
+_NOT_PROBED = (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.ACTION)
+
+
+def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
+    """Return what `session` read for `plan`, and what the apply may read beyond that. Raises AuthorError."""
+    projects = list(dict.fromkeys(play.basedir for play in session.loader.plays.values()))
+    roles = list(dict.fromkeys(role.path for role in session.loader.roles.values()))
+    reserve = Reserve(recorder, _password_files(session))
+    for directory in session.plugins.folders("callback"):  # a plan runs no callbacks
+        reserve.add_tree(directory)
+    steps = [step for step in _steps(plan) if step.verdict in _NOT_PROBED or not step.settled]
+    if plan.has_work or steps:
+        _add_named(reserve, session, steps)
+        for files in session.inventory.vars_files:
+            for name in ("group_vars", "host_vars"):
+                reserve.add_tree(os.path.join(files.basedir, name))
+        for directory in (*roles, *projects):
+            reserve.add_project(directory)
+        if plan.undecided_plays or any(step.open_ended for step in steps):
+            for directory in (*(os.path.join(each, "roles") for each in projects), *session.settings.roles_path):
+                reserve.add_roles(directory)
+        reserve.add_variables()
+    return recorder.finish((*projects, *roles), session.secrets)
+
+
+def _add_named(reserve: Reserve, session: Session, steps: Iterable[Step]) -> None:
+    """Add the files and the modules of collections that `steps` name."""
+    tasks = {task.address: task for task in session.loader.tasks.values()}
+    named: dict[str, Task] = {}
+    for step in steps:
+        if task := tasks.get(step.address):
+            named[step.address] = task
+            reserve.add_sources(task, step.arguments or {}, session.loader.plays[task.play_id].basedir)
+    for task in named.values():
+        reserve.add_sources(task, task.args, session.loader.plays[task.play_id].basedir)
+    for action in {task.resolved_action for task in named.values() if not traits_of(task.resolved_action).name}:
+        with contextlib.suppress(AuthorError):
+            module = session.search.find(action)
+            plugins, in_collection, _ = module.place.rpartition("/plugins/")
+            for path in (module.place, *module.utils, *([f"{plugins}/plugins/module_utils"] if in_collection else ())):
+                reserve.add_tree(path)
+
+
+def _password_files(session: Session) -> Iterator[str]:
+    words, settings = session.words, session.settings
+    yield from (name.split("@", 1)[-1] for name in (*(words.vault_id or ()), *settings.vault_identity_list))
+    yield from words.vault_password_file or ()
+    yield from filter(None, (settings.vault_password_file, os.environ.get("PYPLAY_KEY_FILE")))
+    for source in (words, settings):
+        yield from filter(None, (source.connection_password_file, source.become_password_file))
+
+
+@contextlib.contextmanager
+def replaying(snapshot: Snapshot, plan: Plan) -> Generator[Replay]:
+    """Within the block, the controller looks as it did to `plan`. Raises AuthorError."""
+    writes_here = bool(plan.undecided_plays) or CONTROLLER in plan.hosts or any(map(_may_write_here, _steps(plan)))
+    replay = Replay(snapshot, writes_here=writes_here)
+    with contextlib.chdir(snapshot.directory if os.access(snapshot.directory, os.X_OK) else "."), replay.installed():
+        try:
+            yield replay
+        except AuthorError as error:  # it is shown when the snapshot is gone
+            error.diagnostics = tuple(map(_quoted, error.diagnostics))
+            raise
+
+
+def _quoted(fault: Diagnostic) -> Diagnostic:
+    if fault.origin is None or fault.source is not None:
+        return fault
+    return replace(fault, source=source_line(fault.origin) or "")
+
+
+def _steps(plan: Plan) -> Iterable[Step]:
+    """Return the steps of all hosts; those that hosts share, once."""
+    return {id(step): step for host in plan.hosts.values() for step in host.steps}.values()
+
+
+def _may_write_here(step: Step) -> bool:
+    if step.verdict is Verdict.READ or (step.verdict is Verdict.NONE and step.settled):
+        return False
+    unsure = step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)  # so is its delegate
+    return unsure or step.scope == CONTROLLER or traits_of(step.action).name in ("fetch", "synchronize", "")

@@ -1,0 +1,62 @@
+"""Where a question is asked, so that an apply finds the answer that the plan got at the same place.
+
+A place is a host, a task, an item and the templates under way. Equal questions at one place are numbered. Every attempt
+at a task or item counts from the start, so work that look-ahead drops uses up no answer; a retry by `until` counts on,
+and so asks anew.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+    from pyplay.source.outside import Question
+    from pyplay.templating.rendering import RenderState
+
+_dumps = json.JSONEncoder(default=lambda value: type(value).__name__, skipkeys=True).encode
+
+
+class Occasion:
+    """One attempt at the task or item that `name` identifies; `state` knows which templates are being rendered."""
+
+    __slots__ = ("_counts", "_name", "_state")
+
+    def __init__(self, name: tuple[Any, ...] = (), state: RenderState | None = None) -> None:
+        self._name, self._state = name, state
+        self._counts: dict[str, int] = {}
+
+    def next_key(self, question: Question) -> str:
+        """Return the key of the next answer to `question`."""
+        templates = [label for _, _, label in self._state.stack] if self._state else []
+        key = key_of((*question, self._name, templates))
+        count = self._counts[key] = self._counts.get(key, 0) + 1
+        return f"{key} {count}"
+
+
+NESTED = Occasion()
+"""While an answer is being found: what it is made from needs no record of its own."""
+LIVE = Occasion()
+"""While credentials are read: nothing is recorded."""
+CURRENT: ContextVar[Occasion | None] = ContextVar("occasion", default=None)
+
+
+@contextmanager
+def during(occasion: Occasion | None) -> Generator[None]:
+    """Count the questions of this asyncio task or thread to `occasion`."""
+    before = CURRENT.get()
+    CURRENT.set(occasion)
+    try:
+        yield
+    finally:
+        CURRENT.set(before)  # not `reset`: a coroutine that is dropped may be closed in another context
+
+
+def key_of(question: Question) -> str:
+    """Return the key of the answer to `question`."""
+    return f"{question[0]} {hashlib.blake2s(_dumps(question).encode(), digest_size=16).hexdigest()}"

@@ -1,0 +1,121 @@
+"""The view of a plan: it asks the system once, and records the answer."""
+
+# ruff: noqa: PTH109  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import datetime as dt
+import errno
+import json
+import os
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.plan.codec import encode
+from pyplay.plan.snapshot.model import (
+    CONTENT,
+    STAT,
+    VARIABLE,
+    Failure,
+    Large,
+    Snapshot,
+    Status,
+    file_digest,
+    records_of,
+)
+from pyplay.plan.snapshot.occasions import CURRENT, LIVE, NESTED
+from pyplay.plan.snapshot.view import SnapshotView
+from pyplay.source.outside import PASSWORD
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping
+
+MAX_FILE, MAX_TOTAL = 16 << 20, 256 << 20
+"""The bytes of one file, and of all files, above which only a digest is kept."""
+CREDENTIAL = "credential"
+"""The kind of record that names a file or variable from which a password was read."""
+
+_AT_ONCE = 1 << 20  # bytes; larger files are read when the plan ends, so that not every worker holds and sends them
+
+
+class Recorder(SnapshotView):
+    """Records what is read from now on."""
+
+    def __init__(self) -> None:
+        self.blank = Snapshot(directory=os.getcwd(), began=dt.datetime.now().astimezone(), records={})
+        super().__init__(self.blank)
+        self._news: list[str] = []
+        self._size = 0
+
+    def _add(self, key: str, value: Any) -> None:
+        self.records.setdefault(key, value)
+        self._news.append(key)
+
+    def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        key = f"{kind} {path}"
+        if key not in self.records:
+            if CURRENT.get() is LIVE:
+                return self._add(f"{CREDENTIAL} {path}", None)
+            try:
+                value = self._read(path) if kind == CONTENT else function(path)
+                self._add(key, Status.of(value) if kind == STAT else value)
+            except OSError as error:
+                self._add(key, Failure(error.errno or errno.EIO))
+        return self.records[key]
+
+    def _read(self, path: str) -> bytes | Large:
+        with Path(path).open("rb") as file:
+            status = Status.of(os.fstat(file.fileno()))
+            if status.st_size > min(_AT_ONCE, MAX_TOTAL - self._size):
+                return Large(status)
+            self._size += status.st_size
+            return file.read()
+
+    def _variable(self, name: str) -> str | None:
+        value = os.environ.get(name)
+        if CURRENT.get() in (LIVE, NESTED):
+            self._add(f"{CREDENTIAL} {name}", None)
+        elif f"{VARIABLE} {name}" not in self.records:
+            self._add(f"{VARIABLE} {name}", value)
+        return value
+
+    def _answered(self, key: str, value: Any) -> None:
+        with suppress(TypeError):  # an unknown, or an object of a plugin: the apply asks again
+            self._add(key, encode(value))
+
+    def take_news(self) -> Mapping[str, Any] | None:
+        """See `View`."""
+        keys = self._news[:]
+        del self._news[: len(keys)]  # threads may be adding more
+        return {key: self.records[key] for key in keys}
+
+    def add_news(self, news: Mapping[str, Any]) -> None:
+        """See `View`."""
+        for key, value in news.items():
+            self.records.setdefault(key, value)
+
+    def finish(self, projects: Iterable[str], secrets: Iterable[str]) -> Snapshot:
+        """Return the snapshot, with those `secrets` that its answers hold. Raises AuthorError."""
+        contents = dict(records_of(self.records, CONTENT))
+        room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
+        for path, content in contents.items():
+            if isinstance(content, Large):
+                fits = content.status.st_size <= min(MAX_FILE, room)
+                self.records[f"{CONTENT} {path}"] = _completed(path, content, whole=fits)
+                room -= content.status.st_size if fits else 0
+        answers = "\n".join(
+            {value for key, value in self.records.items() if isinstance(value, str) and not key.startswith(PASSWORD)}
+        )
+        held = tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
+        return replace(self.blank, records=self.records, projects=tuple(projects), secrets=held)
+
+
+def _completed(path: str, large: Large, *, whole: bool) -> bytes | Large:
+    with suppress(OSError):
+        record = Path(path).read_bytes() if whole else Large(large.status, file_digest(path))
+        if Status.of(Path(path).stat()) == large.status:
+            return record
+    raise AuthorError.of("plan-source", f"{path} changed while the plan was made; make a new plan")

@@ -1,0 +1,130 @@
+"""The view of an apply: the controller as the plan saw it, plus what the apply itself writes."""
+
+# ruff: noqa: PTH110, PTH112, PTH116, PTH118, PTH208  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import errno
+import os
+import time
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.plan.snapshot.model import (
+    CONTENT,
+    LISTING,
+    OF_PATHS,
+    STAT,
+    VARIABLE,
+    Failure,
+    Large,
+    Snapshot,
+    file_digest,
+    records_of,
+)
+from pyplay.plan.snapshot.occasions import CURRENT, LIVE, NESTED
+from pyplay.plan.snapshot.view import SnapshotView
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+_ABSENT = Failure(errno.ENOENT)
+
+
+class Replay(SnapshotView):
+    """Answers from `snapshot`. If the plan `writes_here`, paths that change from now on are read from the disk.
+
+    Raises AuthorError if a file that is kept only by its digest has changed.
+    """
+
+    def __init__(self, snapshot: Snapshot, *, writes_here: bool) -> None:
+        super().__init__(snapshot)
+        self._projects = tuple(os.path.join(directory, "") for directory in snapshot.projects)
+        self._planned_ns, self._started_ns = int(snapshot.began.timestamp() * 1e9), time.time_ns()
+        self._writes_here = writes_here
+        watched = self.records if writes_here else {}
+        self._stamps = {path: _stamp(path) for path in dict(records_of(watched, *OF_PATHS))}
+        self._names = {path: _names(path) for path, _ in records_of(watched, LISTING)}
+        for path, content in records_of(self.records, CONTENT):
+            if isinstance(content, Large):
+                self._stamps[path] = _stamp(path)
+                _check_unchanged(path, content.digest)
+
+    def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        del function
+        if path and f"{kind} {path}" not in self.records:
+            path = os.path.normpath(path)
+        record = self.records.get(f"{kind} {path}")
+        if record is None:
+            return self._unrecorded(kind, path)
+        if path not in self._stamps or _stamp(path) == self._stamps[path]:
+            return record
+        if not self._writes_here:
+            raise _stale(path)
+        if kind == LISTING and not isinstance(record, Failure) and os.path.isdir(path):
+            before, now = self._names[path], _names(path)
+            written = {name for name in now if self._is_written(os.path.join(path, name))}
+            return sorted(set(record) - (before - now) | written)
+        return None
+
+    def _unrecorded(self, kind: str, path: str) -> Failure | None:
+        """Answer for a path that the plan did not ask about. Raises OSError for a source that has changed since."""
+        if kind not in (STAT, LISTING, CONTENT) or CURRENT.get() is LIVE or self._is_written(path):
+            return None
+        if absent := self._absent_part(path):
+            return None if self._is_written(absent) else _ABSENT
+        is_source = path.startswith(self._projects) or f"{STAT} {path}" in self.records
+        if kind == CONTENT and is_source and _stamp(path)[0] > self._planned_ns:
+            raise _stale(path)
+        return None
+
+    def _absent_part(self, path: str) -> str:
+        """Return `path` or the directory above it that the plan knows not to exist; "" if there is none."""
+        while True:
+            above, name = os.path.split(path)
+            status, names = self.records.get(f"{STAT} {path}"), self.records.get(f"{LISTING} {above}")
+            if status is not None or not name:
+                return path if status == _ABSENT else ""
+            if isinstance(names, list):
+                return "" if name in names else path
+            path = above
+
+    def _is_written(self, path: str) -> bool:
+        return self._writes_here and _stamp(path)[0] >= self._started_ns
+
+    def _variable(self, name: str) -> str | None:
+        value = os.environ.get(name)
+        return value if CURRENT.get() in (LIVE, NESTED) else self.records.get(f"{VARIABLE} {name}", value)
+
+    def _answered(self, key: str, value: Any) -> None:
+        """Keep nothing: what the plan did not ask is asked each time, as in a run."""
+
+
+def _stamp(path: str) -> tuple[int, ...]:
+    """Return values that change whenever `path` does; the first is the time of the last change, in nanoseconds."""
+    try:
+        link = os.lstat(path)
+        status = os.stat(path) if os.path.exists(path) else link
+    except (OSError, ValueError):
+        return (0,)
+    return max(link.st_ctime_ns, status.st_ctime_ns), status.st_ino, status.st_size
+
+
+def _names(path: str) -> set[str]:
+    try:
+        return set(os.listdir(path))
+    except OSError:
+        return set()
+
+
+def _stale(path: str) -> OSError:
+    return OSError(errno.ESTALE, "it is not in the plan, and has changed since; make a new plan", path)
+
+
+def _check_unchanged(path: str, digest: str) -> None:
+    with suppress(OSError):
+        if file_digest(path) == digest:
+            return
+    message = f"{path} is too large to be kept in the plan, and has changed since; restore it, or make a new plan"
+    raise AuthorError.of("plan-source", message)

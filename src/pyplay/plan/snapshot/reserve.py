@@ -1,0 +1,123 @@
+"""Adds to a snapshot what the plan did not read and its apply may: the sources of tasks that are not decided.
+
+Only the places where playbooks keep their sources are taken, within limits: a playbook may lie in a home directory.
+"""
+
+# ruff: noqa: PTH111, PTH118, PTH120  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import os
+import re
+import shlex
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.snapshot.model import CONTENT, records_of
+from pyplay.plan.snapshot.recorder import CREDENTIAL, MAX_FILE, Recorder
+from pyplay.playbook.action_table import traits_of
+from pyplay.source import outside
+from pyplay.templating.lookups.search import candidates
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+    from pyplay.playbook.model import Task
+
+_MAX_BYTES, _MAX_PATHS = 64 << 20, 20_000
+_FOLDERS = ("tasks", "handlers", "meta", "defaults", "vars", "group_vars", "host_vars", "library", "module_utils",
+            "templates", "files")  # fmt: skip
+_SUFFIXES = (".yml", ".yaml", ".j2")
+_ENV_LOOKUP = re.compile(rb"""env['"]\s{0,9},\s{0,9}['"](\w{1,200})['"]""")
+_NAMES_A_PASSWORD = re.compile(rb"ansible_\w{0,40}(?:pass|private_key|token)")
+
+
+class Reserve:
+    """Reads through `recorder`, which is installed. `passwords` are the files that it must leave out."""
+
+    def __init__(self, recorder: Recorder, passwords: Iterable[str]) -> None:
+        self._records = recorder.records
+        self._credentials = {name for name, _ in records_of(self._records, CREDENTIAL)}
+        self._left_out = {os.path.realpath(os.path.expanduser(path)) for path in (*passwords, *self._credentials)}
+        self._seen: set[str] = set()
+        self._room = _MAX_BYTES
+
+    def add_project(self, directory: str) -> None:
+        """Add the sources of a playbook's directory or of a role."""
+        names = _listed(directory)
+        first = [name for name in names if name.endswith((*_SUFFIXES, "_plugins")) and not name.startswith(".")]
+        for name in (*first, *(name for name in _FOLDERS if name in names)):
+            self.add_tree(os.path.join(directory, name))
+
+    def add_roles(self, directory: str) -> None:
+        """Add every role in `directory`."""
+        for name in _listed(directory):
+            self.add_project(os.path.join(directory, name))
+
+    def add_sources(self, task: Task, args: Mapping[str, Any], basedir: str) -> None:
+        """Add the files that the arguments of `task` name; of a template, all that its fixed directory holds."""
+        traits = traits_of(task.resolved_action)
+        places = [*([task.role.path] if task.role else []), os.path.dirname(task.origin.path)]
+        for name in _file_names(task, args):
+            for path in candidates(places, basedir, "tasks" if traits.statement else traits.subdir, name):
+                self.add_tree(os.path.normpath(path))
+
+    def add_tree(self, path: str) -> None:
+        """Add a file, or a directory with all below it. Links to directories below it are not entered."""
+        if path in self._seen or len(self._seen) >= _MAX_PATHS:
+            return
+        self._seen.add(path)
+        if outside.is_link(path):
+            outside.readlink(path)
+        if outside.is_file(path):
+            self._add_file(path)
+            return
+        for name in _listed(path):
+            below = os.path.join(path, name)
+            if name not in (".git", "__pycache__") and not (outside.is_link(below) and outside.is_dir(below)):
+                self.add_tree(below)
+
+    def _add_file(self, path: str) -> None:
+        size = outside.stat(path).st_size
+        if f"{CONTENT} {path}" in self._records or size > min(MAX_FILE, self._room):
+            return
+        with suppress(OSError):
+            if os.path.realpath(path) not in self._left_out:
+                content = Path(path).read_bytes()
+                if b"PRIVATE KEY-----" not in content[:64]:
+                    self._records[f"{CONTENT} {path}"] = content
+                    self._room -= size
+
+    def add_variables(self) -> None:
+        """Add the variables of the environment that the files so far look up by a literal name."""
+        environ = outside.environ()
+        for _, content in records_of(self._records, CONTENT):
+            for match in _ENV_LOOKUP.finditer(content) if isinstance(content, bytes) else ():
+                line = content[content.rfind(b"\n", 0, match.start()) + 1 : match.start()]
+                if match[1].decode() not in self._credentials and not _NAMES_A_PASSWORD.search(line):
+                    environ.get(match[1].decode())
+
+
+def _listed(directory: str) -> list[str]:
+    with suppress(OSError):
+        if outside.is_dir(directory):
+            return sorted(outside.listdir(directory))
+    return []
+
+
+def _file_names(task: Task, args: Mapping[str, Any]) -> Iterator[str]:
+    traits = traits_of(task.resolved_action)
+    options = ("_raw_params", "file") if traits.statement else traits.local_file
+    for value in (args.get(option) for option in options if not args.get("remote_src")):
+        if not isinstance(value, str):
+            continue
+        name, templated, _ = value.partition("{")
+        if traits.text == "command":
+            with suppress(ValueError, IndexError):
+                first = shlex.split(name)[0]
+                name, templated = first, templated and first == name
+        if templated:  # only a directory below the playbook's is taken as a whole
+            name = os.path.normpath(os.path.dirname(name))
+        if name and not (templated and name.startswith(("/", "~", "."))):
+            yield name

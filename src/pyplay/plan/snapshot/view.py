@@ -1,0 +1,133 @@
+"""What recording and replaying have in common: a question that has a record is answered from it."""
+
+# ruff: noqa: PTH118, PTH120  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import fnmatch
+import os
+from abc import ABC, abstractmethod
+from contextlib import AbstractContextManager, contextmanager, suppress
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from jinja2 import UndefinedError
+
+import pyplay
+from pyplay.plan.codec import decode
+from pyplay.plan.snapshot.environment import Environment
+from pyplay.plan.snapshot.model import CONTENT, LISTING, Failure, Snapshot
+from pyplay.plan.snapshot.occasions import CURRENT, LIVE, NESTED, Occasion, during, key_of
+from pyplay.shipping.search import builtin_directory
+from pyplay.source import outside
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Mapping
+
+    from pyplay.source.vault import VaultSecrets
+
+T = TypeVar("T")
+
+
+class SnapshotView(outside.View, ABC):
+    """A view over the records of `snapshot`. `vault` opens the encrypted values in answers."""
+
+    is_live = False
+
+    def __init__(self, snapshot: Snapshot) -> None:
+        self.began = snapshot.began.replace(tzinfo=None)
+        self.records = dict(snapshot.records)
+        self.vault: VaultSecrets | None = None
+        self._directory = snapshot.directory
+        self._occasion = Occasion()  # outside of tasks
+        self._installation = (f"{os.path.dirname(pyplay.__file__)}/", f"{builtin_directory()}/")
+
+    @contextmanager
+    def installed(self) -> Generator[None]:
+        """Be the view of this process within the block."""
+        before = outside.install(self)
+        try:
+            yield
+        finally:
+            outside.install(before)
+
+    @abstractmethod
+    def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        """Return the record of this kind for an absolute path, or None if the disk is to be asked."""
+
+    @abstractmethod
+    def _variable(self, name: str) -> str | None:
+        """Return a variable of the environment."""
+
+    @abstractmethod
+    def _answered(self, key: str, value: Any) -> None:
+        """Take note of an answer that had no record."""
+
+    def _recall(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
+        record = None if f"{path}/".startswith(self._installation) else self._of_path(kind, path, function)
+        if isinstance(record, Failure):
+            raise OSError(record.errno, os.strerror(record.errno), path)
+        if record is None:
+            return function(path)
+        return record.copy() if kind == LISTING else record
+
+    def _absolute(self, path: outside.StrPath) -> str:
+        text = str.__str__(os.fsdecode(path))
+        return text if not text or text[0] == "/" else os.path.join(self._directory, text)
+
+    def look(self, function: Callable[[Any], T], path: outside.StrPath) -> T:
+        """See `View`."""
+        return self._recall(function.__name__, self._absolute(path), function)
+
+    def content(self, path: outside.StrPath) -> bytes | str:
+        """See `View`."""
+        absolute = self._absolute(path)
+        record = self._recall(CONTENT, absolute, str)
+        return record if isinstance(record, bytes) else absolute
+
+    def glob(self, pattern: str) -> list[str]:
+        """See `View`. The standard library's would read the disk."""
+        if not _has_wildcard(pattern):
+            return [pattern] if outside.exists(pattern) else []
+        above, last = os.path.split(pattern)
+        paths: list[str] = []
+        for directory in self.glob(above) if above else [""]:
+            with suppress(OSError):
+                names = fnmatch.filter(outside.listdir(directory or "."), last) if last not in (".", "..") else [last]
+                paths += [os.path.join(directory, name) for name in names if name[0] != "." or last[0] == "."]
+        return paths
+
+    def getcwd(self) -> str:
+        """See `View`."""
+        return self._directory
+
+    def environ(self) -> Mapping[str, str]:
+        """See `View`."""
+        return Environment(self._variable)
+
+    def answer(self, question: outside.Question, ask: Callable[[], T], *, varies: bool) -> T:
+        """See `View`. An answer that is an exception is not recorded."""
+        occasion = CURRENT.get() or self._occasion
+        if occasion is LIVE or (varies and occasion is NESTED):
+            return ask()
+        try:
+            key = occasion.next_key(question) if varies else key_of(question)
+        except (UndefinedError, ValueError):  # a plugin's argument with an undefined member, or a cycle
+            return ask()
+        if key in self.records:
+            return decode(self.records[key], self.vault)
+        with during(NESTED):
+            value = ask()
+        self._answered(key, value)
+        return value
+
+    def live(self) -> AbstractContextManager[object]:
+        """See `View`."""
+        return during(LIVE)
+
+    def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
+        """See `View`."""
+        return during(CURRENT.get())(function)
+
+
+def _has_wildcard(pattern: str) -> bool:
+    return any(character in pattern for character in "*?[")

@@ -1,0 +1,220 @@
+"""All that a run reads on the controller: files, environment, clock, chance, and the answers of programs and people.
+
+In a plain run these functions ask the system. A plan installs a view that records the answers, and its apply one that
+replays them (`plan.snapshot`). The view belongs to the process, as the working directory and the environment do:
+as an argument it would have to pass through every loader, filter and plugin.
+
+What must stay live, such as keys and password files, does not come through here: see `paths`.
+"""
+
+# ruff: noqa: PTH109, PTH111, PTH117, PTH118, PTH123, PTH207  # paths stay as users wrote them
+
+from __future__ import annotations
+
+import io
+import os
+from contextlib import AbstractContextManager, nullcontext
+from stat import S_ISDIR, S_ISFIFO, S_ISREG
+from typing import TYPE_CHECKING, Any, BinaryIO, TextIO, TypeVar
+
+if TYPE_CHECKING:
+    import datetime as dt
+    from collections.abc import Callable, Iterator, Mapping
+    from random import Random
+
+    StrPath = str | os.PathLike[str]
+
+T = TypeVar("T")
+Question = tuple[Any, ...]
+"""A word for what is asked, followed by the values that the answer depends on."""
+PASSWORD = "password"  # noqa: S105  # a word, not a password
+"""The word of questions whose answers never go into a plan file."""
+
+
+class View:
+    """The controller as it is now. The functions of this module document the methods that they call."""
+
+    is_live = True
+    began: dt.datetime | None = None
+    """When the plan was made, in its local time."""
+
+    def look(self, function: Callable[[Any], T], path: StrPath) -> T:
+        """Return `function(path)`, a question about a path such as `os.stat`. Raises OSError."""
+        return function(path)
+
+    def content(self, path: StrPath) -> bytes | str:
+        """Return the content of a file, or the path to read it from. Raises OSError."""
+        return os.fspath(path)
+
+    def glob(self, pattern: str) -> list[str]:
+        """Return the paths that match a shell pattern."""
+        import glob  # noqa: PLC0415  # few runs need it
+
+        return glob.glob(pattern)
+
+    def getcwd(self) -> str:
+        """Return the working directory."""
+        return os.getcwd()
+
+    def environ(self) -> Mapping[str, str]:
+        """Return the environment."""
+        return os.environ
+
+    def answer(self, question: Question, ask: Callable[[], T], *, varies: bool) -> T:
+        """Return the answer to `question`; if it `varies`, each time that it is asked has its own."""
+        del question, varies
+        return ask()
+
+    def live(self) -> AbstractContextManager[object]:
+        """Return a context in which nothing is recorded, and no answer is replayed."""
+        return nullcontext()
+
+    def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
+        """Return `function`, to be called in another thread on behalf of the current task."""
+        return function
+
+    def take_news(self) -> Mapping[str, Any] | None:
+        """Return what this process has recorded since the last call."""
+
+    def add_news(self, news: Mapping[str, Any]) -> None:
+        """Add what a worker has recorded."""
+
+
+_view = View()
+
+
+def view() -> View:
+    """Return the view of this process."""
+    return _view
+
+
+def install(new: View) -> View:
+    """Make `new` the view of this process, and return the one before it."""
+    global _view  # see the module's docstring
+    old, _view = _view, new
+    return old
+
+
+def answer(question: Question, ask: Callable[[], T]) -> T:
+    """Return `ask()`, which may differ each time; an apply gets what the plan got at the same place."""
+    return _view.answer(question, ask, varies=True)
+
+
+def constant(question: Question, ask: Callable[[], T]) -> T:
+    """Return `ask()`, which is the same for every host and task; an apply gets what the plan got."""
+    return _view.answer(question, ask, varies=False)
+
+
+def chance(*question: Any) -> Random:
+    """Return the source of random numbers for one draw."""
+    from random import Random, SystemRandom  # noqa: PLC0415  # few runs need it
+
+    return SystemRandom() if _view.is_live else Random(answer(question, lambda: os.urandom(32).hex()))  # noqa: S311  # seeded by the system
+
+
+def environ() -> Mapping[str, str]:
+    """Return the environment."""
+    return _view.environ()
+
+
+def getcwd() -> str:
+    """Return the working directory."""
+    return _view.getcwd()
+
+
+def abspath(path: StrPath) -> str:
+    """Return the absolute form of `path`; links stay as written."""
+    return os.path.normpath(path if os.path.isabs(path) else os.path.join(_view.getcwd(), path))
+
+
+def expanduser(path: str) -> str:
+    """Return `path` with a leading `~` replaced by the home directory."""
+    return constant(("home", path), lambda: os.path.expanduser(path)) if path.startswith("~") else path
+
+
+def stat(path: StrPath) -> os.stat_result:
+    """Return the mode, size, owner and modification time of what `path` leads to. Raises OSError."""
+    return _view.look(os.stat, path)
+
+
+def listdir(path: StrPath) -> list[str]:
+    """Return the names in a directory. Raises OSError."""
+    return _view.look(os.listdir, path)
+
+
+def readlink(path: str) -> str:
+    """Return the text of a symbolic link. Raises OSError."""
+    return _view.look(os.readlink, path)
+
+
+def realpath(path: str) -> str:
+    """Return `path` with all links resolved."""
+    return _view.look(os.path.realpath, path)
+
+
+def access(path: str, mode: int) -> bool:
+    """Whether we may read (`os.R_OK`) or run (`os.X_OK`) the file at `path`."""
+    return constant(("access", path, mode), lambda: os.access(path, mode))
+
+
+def _mode(path: StrPath) -> int:
+    try:
+        return _view.look(os.stat, path).st_mode
+    except (OSError, ValueError):
+        return 0
+
+
+def exists(path: StrPath) -> bool:
+    """Whether `path` leads to anything."""
+    return bool(_mode(path))
+
+
+def is_file(path: StrPath) -> bool:
+    """Whether `path` leads to a regular file."""
+    return S_ISREG(_mode(path))
+
+
+def is_dir(path: StrPath) -> bool:
+    """Whether `path` leads to a directory."""
+    return S_ISDIR(_mode(path))
+
+
+def is_link(path: StrPath) -> bool:
+    """Whether `path` is a symbolic link."""
+    return _view.look(os.path.islink, path)
+
+
+def can_be_read(path: StrPath) -> bool:
+    """Whether `path` leads to a regular file or a pipe."""
+    mode = _mode(path)
+    return S_ISREG(mode) or S_ISFIFO(mode)
+
+
+def open_bytes(path: StrPath) -> BinaryIO:
+    """Open a file for reading. Raises OSError."""
+    content = _view.content(path)
+    return io.BytesIO(content) if isinstance(content, bytes) else open(content, "rb")
+
+
+def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newline: str | None = None) -> TextIO:
+    """Open a text file for reading. Raises OSError."""
+    return io.TextIOWrapper(open_bytes(path), encoding, errors, newline)
+
+
+def read_bytes(path: StrPath) -> bytes:
+    """Return the content of a file. Raises OSError."""
+    with open_bytes(path) as file:
+        return file.read()
+
+
+def walk(top: str, *, followlinks: bool = False) -> Iterator[tuple[str, list[str], list[str]]]:
+    """Yield what `os.walk` does, from the top down."""
+    try:
+        kinds = {name: is_dir(os.path.join(top, name)) for name in listdir(top)}
+    except OSError:
+        return
+    directories = [name for name in kinds if kinds[name]]
+    yield top, directories, [name for name in kinds if not kinds[name]]
+    for name in directories:
+        if followlinks or not is_link(os.path.join(top, name)):
+            yield from walk(os.path.join(top, name), followlinks=followlinks)
