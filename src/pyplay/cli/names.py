@@ -43,6 +43,20 @@ ANSIBLE_NAMES = {program: name for name, program, _ in _TABLE if program}
 COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 """Subcommands and the module whose `command` runs them; without one, the arguments are those of `playbook`."""
 
+_TOGETHER = {
+    "Run": ("playbook", "adhoc"),
+    "See, then change": ("plan", "show", "apply", "graph"),
+    "What was applied": ("drift", "ledger", "undo", "destroy"),
+    "Roll out": ("playset", "set"),
+    "Roles and collections": ("install", "galaxy", "mirror"),
+    "Look things up": ("inventory", "config", "doc", "help"),
+}
+GROUPS = {
+    **{title: tuple(name for name in names if name in COMMANDS) for title, names in _TOGETHER.items()},
+    "Other tools": tuple(name for name in COMMANDS if all(name not in names for names in _TOGETHER.values())),
+}
+"""The commands that belong together, by heading."""
+
 TELLING = frozenset(name for name, _, runs_tasks in _TABLE if not runs_tasks)
 """Those that only tell something, or change files here."""
 

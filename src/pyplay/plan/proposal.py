@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.archive import read_archive, refusal, write_archive
 from pyplay.plan.codec import decode, encode
+from pyplay.plan.snapshot.environment import secret_variables
+from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -39,11 +41,19 @@ class Proposal:
 def write_proposal(path: str, proposal: Proposal, key: Key, version: str) -> None:
     """Save `proposal`, which this `version` of pyplay made. Raises AuthorError."""
     created = dt.datetime.now(dt.UTC).isoformat(timespec="seconds")
+    kept = replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())
     entries = {
         "document": encode(proposal.document, share_maps=True).encode(),
-        "plan": encode(replace(proposal, document={}, snapshot=proposal.snapshot.without_passwords())).encode(),
+        "plan": _without_own_secrets(encode(kept)).encode(),
     }
     write_archive(path, key, {"pyplay_version": version, "created": created, "by": _author()}, entries)
+
+
+def _without_own_secrets(text: str) -> str:
+    """Return an encoded plan without our key and passwords, which the facts of localhost list in its environment."""
+    for name in secret_variables() & os.environ.keys():
+        text = text.replace(encode({name: os.environ[name]})[1:-1], encode({name: MASK})[1:-1])
+    return text
 
 
 def read_proposal(path: str, key: Key | None, version: str) -> Proposal:

@@ -279,9 +279,8 @@ class RoleParser:
 
     def _missing_part(self, role: Role | _Home, kind: str, name: str, use: RoleUse) -> None:
         directory = os.path.join(role.path, kind)  # noqa: PTH118  # plain text
-        names = (
-            [os.path.splitext(other)[0] for other in outside.listdir(directory)] if outside.is_dir(directory) else []
-        )
+        others = outside.listdir(directory) if outside.is_dir(directory) else []
+        names = [os.path.splitext(other)[0] for other in others]  # noqa: PTH122  # plain text
         match = nearest(name, names)
         self.space.fault(
             "missing-role-file", f"role '{role.name}' has no {kind} '{name}'", use.origin,

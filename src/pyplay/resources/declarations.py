@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from dataclasses import field
 from pathlib import Path
@@ -11,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.resources.entries import is_name
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
 from pyplay.source.yaml import load_file, load_text
@@ -103,10 +103,10 @@ class Declarations:
 
 def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
     """Return what the files in `directories` and the user's file declare. Raises PlaybookError."""
-    config = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")  # noqa: PTH111  # never raises
+    config = outside.environ().get("XDG_CONFIG_HOME") or outside.expanduser("~/.config")
     by_module: dict[str, Declaration] = {}
     for path in (f"{directory}/{FILE}" for directory in (*directories, f"{config}/pyplay")):
-        if Path(path).is_file() and f"\n{TOP_KEY}:".encode() in b"\n" + Path(path).read_bytes():
+        if outside.is_file(path) and f"\n{TOP_KEY}:".encode() in b"\n" + outside.read_bytes(path):
             by_module = _declarations(load_file(path)) | by_module
     return by_module
 

@@ -118,7 +118,12 @@ def edit(project: Path) -> None:
         (project / name).write_text("of_host: NEW\n")
 
 
-@pytest.mark.parametrize("disturb", [edit, shutil.rmtree])
+def empty(project: Path) -> None:
+    shutil.rmtree(project)
+    project.mkdir()
+
+
+@pytest.mark.parametrize("disturb", [edit, empty])
 def test_what_happens_to_the_project_after_the_plan_makes_no_difference(pyplay: CommandLine, disturb) -> None:
     root = pyplay.root
     (out := root / "out").mkdir()
@@ -210,9 +215,9 @@ def test_an_apply_that_waits_for_the_yes_asks_and_warns_once_and_ignores_edits(p
     """
     pyplay.write({"site.yml": site, "t.j2": "old {{ who }}\n"})
     ours, theirs = pty.openpty()
-    argv = ["timeout", "120", sys.executable, "-m", "pyplay", "apply", "site.yml"]
+    argv = ["setsid", "--ctty", "timeout", "--foreground", "60", sys.executable, "-m", "pyplay", "apply", "site.yml"]
     streams = {"stdin": theirs, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    with subprocess.Popen(argv, cwd=pyplay.root, env=pyplay.environ, start_new_session=True, **streams) as process:
+    with subprocess.Popen(argv, cwd=pyplay.root, env=pyplay.environ, **streams) as process:
         shown = b""
         for question, answer in ((b"Who: ", b"me\n"), (b"does: ", b"yes\n")):
             while not shown.endswith(question):

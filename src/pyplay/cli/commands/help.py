@@ -6,7 +6,7 @@ import importlib
 
 import click
 
-from pyplay.cli.names import COMMANDS
+from pyplay.cli.names import COMMANDS, GROUPS
 from pyplay.cli.options import Command, option
 from pyplay.diagnostics.suggest import did_you_mean
 
@@ -36,10 +36,11 @@ Of the same variable in several places, the one further down wins:
 """,
     "exit-codes": """\
   0    all is well
-  1    an error
-  2    a host failed, or the command line was wrong
+  1    an error; plan: a host failed or is unreachable; apply: refused or not approved
+  2    a host failed, or the command line was wrong; with --detailed-exitcode: there is something to do
   4    a host could not be reached, or a playbook cannot be read
   5    options that do not fit
+  6    apply: a host or the ledger is not as planned
   99   interrupted from the keyboard
   250  a fault of pyplay
 """,
@@ -94,9 +95,11 @@ def _help_of(name: str) -> str:
 
 
 def _overview() -> str:
-    rows = [f"  {name:<12}{_summary(name)}" for name in sorted(COMMANDS)]
+    rows: list[str] = []
+    for title, names in GROUPS.items():
+        rows += ["", f"{title}:", *(f"  {name:<12}{_summary(name)}" for name in names)]
     topics = ", ".join(TOPICS)
-    return "\n".join(["pyplay PLAYBOOK... runs playbooks. Other commands:", "", *rows, "", f"Topics: {topics}"])
+    return "\n".join(["pyplay PLAYBOOK... runs playbooks. Other commands:", *rows, "", f"Topics: {topics}"])
 
 
 def man_page() -> str:

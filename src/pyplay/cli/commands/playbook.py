@@ -8,10 +8,12 @@ import click
 
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
-from pyplay.cli.names import Program
+from pyplay.cli.names import GROUPS, Program
 from pyplay.diagnostics.errors import PlaybookError
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+
     from pyplay.cli.running.session import Session
     from pyplay.playbook.model import Play
 
@@ -30,12 +32,13 @@ TELL = (
     o.option("--list-tags", is_flag=True, help="Tell which tags there are, and end."),
     o.option("--syntax-check", is_flag=True, help="Read everything, tell what is wrong, and end."),
 )
+_COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names in GROUPS.items())
 
 
 @click.command(
     cls=o.Command,
     context_settings={"help_option_names": ["-h", "--help"]},
-    epilog="pyplay help shows the other commands, and some topics.",
+    epilog=f"\b\nCommands (a playbook of such a name is ./NAME):\n{_COMMANDS}\n\npyplay help says more.",
 )
 @o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, TELL, o.COMMON)
 @version_option
@@ -71,7 +74,16 @@ def load_together(session: Session, *, run: bool) -> list[tuple[str, list[Play]]
     except PlaybookError as error:
         from pyplay.cli.running.checks import with_later_faults  # noqa: PLC0415  # only where there is a fault
 
+        _refuse_plan_files(session.words.playbooks)
         raise with_later_faults(session, error, run=run) from error
+
+
+def _refuse_plan_files(paths: Sequence[str]) -> None:
+    """Raise AuthorError if one of the playbooks, which could not be read, is a saved plan."""
+    from pyplay.plan.archive import is_plan_file, refusal  # noqa: PLC0415  # only where there is a fault
+
+    for path in filter(is_plan_file, paths):
+        raise refusal(path, "is a saved plan, not a playbook", "use `pyplay show` or `pyplay apply`")
 
 
 def _tell(session: Any, params: dict[str, Any], plays: Any) -> int:

@@ -14,10 +14,12 @@ from pyplay.cli.commands.playbook import load_together
 from pyplay.cli.planning import applying, making
 from pyplay.cli.planning.snapshots import replaying, take_snapshot
 from pyplay.cli.running.session import Session
-from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.errors import AuthorError, OptionsError
 from pyplay.plan.archive import check_destination
 from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
 from pyplay.plan.snapshot.recorder import Recorder
+from pyplay.source.collections import split_name
+from pyplay.source.paths import exists
 from pyplay.source.sealing import ensure_key, find_key
 from pyplay.workers.planning.apply_mode import ApplyOptions
 
@@ -68,9 +70,12 @@ def restore(path: str) -> Proposal:
 
 
 def check_can_ask(params: Mapping[str, Any]) -> None:
-    """Raise OptionsError if approval is needed and nobody can give it."""
+    """Raise AuthorError if approval is needed and nobody can give it."""
     if not params.get("auto_approve") and not sys.stdin.isatty():
         mend = "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
+        missing = next((path for path in params.get("playbooks") or () if not exists(path)), None)
+        if missing and split_name(missing) is None:
+            raise AuthorError.of("missing-playbook", f"there is no plan or playbook {missing}")
         raise OptionsError.of("no-approval", "there is no terminal to ask for approval", help=mend)
 
 

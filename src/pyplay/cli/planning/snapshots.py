@@ -1,6 +1,6 @@
 """Taking the snapshot of a session, and replaying it."""
 
-# ruff: noqa: PTH118  # paths stay as users wrote them
+# ruff: noqa: PTH112, PTH118  # paths stay as users wrote them
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def take_snapshot(recorder: Recorder, session: Session, plan: Plan) -> Snapshot:
             for directory in (*(os.path.join(each, "roles") for each in projects), *session.settings.roles_path):
                 reserve.add_roles(directory)
         reserve.add_variables()
-    return recorder.finish((*projects, *roles), session.secrets)
+    return recorder.finish(projects, roles, session.secrets)
 
 
 def _add_named(reserve: Reserve, session: Session, steps: Iterable[Step]) -> None:
@@ -80,6 +80,7 @@ def _password_files(session: Session) -> Iterator[str]:
 @contextlib.contextmanager
 def replaying(snapshot: Snapshot, plan: Plan) -> Generator[Replay]:
     """Within the block, the controller looks as it did to `plan`. Raises AuthorError."""
+    _check_local_directories(snapshot, plan)
     writes_here = bool(plan.undecided_plays) or CONTROLLER in plan.hosts or any(map(_may_write_here, _steps(plan)))
     replay = Replay(snapshot, writes_here=writes_here)
     with contextlib.chdir(snapshot.directory if os.access(snapshot.directory, os.X_OK) else "."), replay.installed():
@@ -88,6 +89,18 @@ def replaying(snapshot: Snapshot, plan: Plan) -> Generator[Replay]:
         except AuthorError as error:  # it is shown when the snapshot is gone
             error.diagnostics = tuple(map(_quoted, error.diagnostics))
             raise
+
+
+def _check_local_directories(snapshot: Snapshot, plan: Plan) -> None:
+    """Raise AuthorError if tasks are to run on this machine, and the directory that they run in is gone."""
+    gone = next((directory for directory in snapshot.projects if not os.path.isdir(directory)), None)
+    if gone and any(
+        (step.scope or name) == CONTROLLER and step.answer is None and traits_of(step.action).talks
+        for name, host in plan.hosts.items()
+        for step in host.steps
+    ):
+        message = f"the plan runs tasks on this machine in {gone}, which is gone; restore it, or make a new plan"
+        raise AuthorError.of("plan-source", message)
 
 
 def _quoted(fault: Diagnostic) -> Diagnostic:

@@ -56,7 +56,7 @@ class Snapshot:
         directory: The working directory.
         began: When the plan began, with the offset of its time zone.
         records: The answers, under keys of the form `KIND SUBJECT`.
-        projects: The directories of the playbooks.
+        projects: The directories of the playbooks; `roles` are those of their roles.
         secrets: The texts in those answers that must be masked.
     """
 
@@ -64,6 +64,7 @@ class Snapshot:
     began: dt.datetime
     records: Mapping[str, Any]
     projects: tuple[str, ...] = ()
+    roles: tuple[str, ...] = ()
     secrets: tuple[str, ...] = ()
 
     def without_passwords(self) -> Snapshot:

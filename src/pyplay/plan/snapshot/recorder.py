@@ -97,7 +97,7 @@ class Recorder(SnapshotView):
         for key, value in news.items():
             self.records.setdefault(key, value)
 
-    def finish(self, projects: Iterable[str], secrets: Iterable[str]) -> Snapshot:
+    def finish(self, projects: Iterable[str], roles: Iterable[str], secrets: Iterable[str]) -> Snapshot:
         """Return the snapshot, with those `secrets` that its answers hold. Raises AuthorError."""
         contents = dict(records_of(self.records, CONTENT))
         room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
@@ -110,7 +110,7 @@ class Recorder(SnapshotView):
             {value for key, value in self.records.items() if isinstance(value, str) and not key.startswith(PASSWORD)}
         )
         held = tuple(secret for secret in secrets if json.dumps(secret)[1:-1] in answers)
-        return replace(self.blank, records=self.records, projects=tuple(projects), secrets=held)
+        return replace(self.blank, records=self.records, projects=tuple(projects), roles=tuple(roles), secrets=held)
 
 
 def _completed(path: str, large: Large, *, whole: bool) -> bytes | Large:

@@ -40,7 +40,7 @@ class Replay(SnapshotView):
 
     def __init__(self, snapshot: Snapshot, *, writes_here: bool) -> None:
         super().__init__(snapshot)
-        self._projects = tuple(os.path.join(directory, "") for directory in snapshot.projects)
+        self._projects = tuple(os.path.join(directory, "") for directory in (*snapshot.projects, *snapshot.roles))
         self._planned_ns, self._started_ns = int(snapshot.began.timestamp() * 1e9), time.time_ns()
         self._writes_here = writes_here
         watched = self.records if writes_here else {}

@@ -113,12 +113,13 @@ class SnapshotView(outside.View, ABC):
             key = occasion.next_key(question) if varies else key_of(question)
         except (UndefinedError, ValueError):  # a plugin's argument with an undefined member, or a cycle
             return ask()
-        if key in self.records:
-            return decode(self.records[key], self.vault)
-        with during(NESTED):
-            value = ask()
-        self._answered(key, value)
-        return value
+        if key not in self.records:
+            with during(NESTED):
+                value = ask()
+            self._answered(key, value)
+            if key not in self.records:
+                return value
+        return decode(self.records[key], self.vault)  # of two threads that ask at once, both get the first answer
 
     def live(self) -> AbstractContextManager[object]:
         """See `View`."""
