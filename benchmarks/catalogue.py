@@ -84,6 +84,7 @@ def workloads(field: Field) -> Iterator[Workload]:
     yield from start()
     yield from listings(field)
     yield from thirty_tasks(field)
+    yield from plans(field)
     yield from other_work(field)
     yield from controller_only(field)
     yield from pings(field)
@@ -134,6 +135,25 @@ def thirty_tasks(field: Field) -> Iterator[Workload]:
     yield Workload("w1-warm@50", "W1, 30 tasks, warm, 50 hosts", fifty, done)
     check = field.over_ssh(playbook, 10, "--check")
     yield Workload("w1-check@10", "W1 with --check, 10 hosts", check, answered(10))
+
+
+def plans(field: Field) -> Iterator[Workload]:
+    """Yield W1 as a run, in check mode, as a plan and as an apply. They run in turns, in this order."""
+    playbook, saved = DIRECTORY / "w1" / "site.yml", str(field.directory / "w1.plan")
+    environment = {"PYPLAY_KEY": "benchmark" * 4, "PYPLAY_LEDGER": "never"}
+    for count in (10, 50):
+        run = field.over_ssh(playbook, count)["pyplay"].command
+        program, words, first = run[:3], run[3:], f"w1-run@{count}"
+        steps = {
+            "run": ("a run", words, answered(count)),
+            "diff": ("--check --diff", ["--check", "--diff", *words], answered(count)),
+            "plan": ("plan", ["plan", *words], says(f"{count} hosts")),
+            "save": ("plan -o FILE", ["plan", "-o", saved, *words], says("Saved")),
+            "apply": ("apply FILE", ["apply", saved], answered(count)),
+        }
+        for name, (title, arguments, check) in steps.items():
+            calls = {"pyplay": by.Call([*program, *arguments], environment)}
+            yield Workload(f"w1-{name}@{count}", f"W1, warm, {count} hosts: {title}", calls, check, beside=first)
 
 
 def other_work(field: Field) -> Iterator[Workload]:

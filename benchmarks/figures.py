@@ -38,6 +38,11 @@ class Figures:
         pairs = zip(self.runs(workload), self.runs(workload, "floor"), strict=False)
         return statistics.median(own[key] / floor[key] for own, floor in pairs)
 
+    def over(self, workload: str, other: str, key: str) -> float:
+        """Return workload : other, the median of what was found in each turn."""
+        pairs = zip(self.runs(workload), self.runs(other), strict=True)
+        return statistics.median(own[key] / base[key] for own, base in pairs)
+
     def against(self, workload: str, who: str, key: str, own: str = "pyplay") -> float:
         """Return rival : pyplay; a rival of an earlier day is weighed by what the floor took then and takes now."""
         ratio = self.one(workload, key, who) / self.one(workload, key, own)

@@ -73,6 +73,13 @@ def first_result(count: int) -> Mark:
     )
 
 
+def plan_and_apply(count: int) -> Iterator[Mark]:
+    """Yield the marks on what planning and applying cost more than a run."""
+    title = f"W1, {count} hosts, wall"
+    yield Mark(f"{title}: plan : --check --diff", 1.1, lambda f: f.over(f"w1-plan@{count}", f"w1-diff@{count}", "wall"))
+    yield Mark(f"{title}: apply : run", 1.2, lambda f: f.over(f"w1-apply@{count}", f"w1-run@{count}", "wall"))
+
+
 MARKS = (
     floor("W1, 1 host, wall", 2.5, "w1-warm@1"),
     floor("W1, 10 hosts, wall", 2.0, "w1-warm@10"),
@@ -109,6 +116,8 @@ MARKS = (
         1,
         lambda f: f.peak("w8@10000") / 10_000 / (f.peak("w8@1000") / 1000),
     ),
+    *plan_and_apply(10),
+    *plan_and_apply(50),
     floor("`--version`, wall, floor `import click, yaml`", 1.5, "start--version"),
     floor("`--help`, wall, floor `import click, yaml`", 1.5, "start--help"),
 )

@@ -12,8 +12,6 @@ from pyplay.cli.names import GROUPS, Program
 from pyplay.diagnostics.errors import PlaybookError
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
-
     from pyplay.cli.running.session import Session
     from pyplay.playbook.model import Play
 
@@ -74,16 +72,7 @@ def load_together(session: Session, *, run: bool) -> list[tuple[str, list[Play]]
     except PlaybookError as error:
         from pyplay.cli.running.checks import with_later_faults  # noqa: PLC0415  # only where there is a fault
 
-        _refuse_plan_files(session.words.playbooks)
         raise with_later_faults(session, error, run=run) from error
-
-
-def _refuse_plan_files(paths: Sequence[str]) -> None:
-    """Raise AuthorError if one of the playbooks, which could not be read, is a saved plan."""
-    from pyplay.plan.archive import is_plan_file, refusal  # noqa: PLC0415  # only where there is a fault
-
-    for path in filter(is_plan_file, paths):
-        raise refusal(path, "is a saved plan, not a playbook", "use `pyplay show` or `pyplay apply`")
 
 
 def _tell(session: Any, params: dict[str, Any], plays: Any) -> int:

@@ -10,11 +10,11 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.about import own_version
-from pyplay.cli.commands.playbook import load_together
 from pyplay.cli.planning import applying, making
 from pyplay.cli.planning.snapshots import replaying, take_snapshot
+from pyplay.cli.running.checks import with_later_faults
 from pyplay.cli.running.session import Session
-from pyplay.diagnostics.errors import AuthorError, OptionsError
+from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
 from pyplay.plan.archive import check_destination
 from pyplay.plan.proposal import Proposal, read_proposal, write_proposal
 from pyplay.plan.snapshot.recorder import Recorder
@@ -118,7 +118,10 @@ def carry_out(
 
 def load(session: Session) -> list[Loaded]:
     """Return the session's playbooks. Raises AuthorError with all that can be found before a host is touched."""
-    playbooks = load_together(session, run=True)
+    try:
+        playbooks = session.load_plays()
+    except PlaybookError as error:
+        raise with_later_faults(session, error, run=True) from error
     session.check_hosts()
     session.check_limit()
     return list(playbooks)

@@ -60,6 +60,7 @@ def with_later_faults(session: Session, error: PlaybookError, *, run: bool) -> P
 
     So all is told together; what may only follow from the first faults is left out.
     """
+    _refuse_plan_files(session.words.playbooks or ())
     plays = [play for play in session.loader.plays.values() if play.flush_points]  # which are read to their end
     session.services.add_role_plugins()
     try:
@@ -167,3 +168,11 @@ class _Plays:
             return True
         connection = connection or self._session.options.connection or "ssh"
         return str(connection) not in LOGIN_KINDS or address.startswith(_HERE)
+
+
+def _refuse_plan_files(paths: Sequence[str]) -> None:
+    """Raise AuthorError if one of the playbooks, which could not be read, is a saved plan."""
+    from pyplay.plan.archive import is_plan_file, refusal  # noqa: PLC0415  # only where there is a fault
+
+    for path in filter(is_plan_file, paths):
+        raise refusal(path, "is a saved plan, not a playbook", "use `pyplay show` or `pyplay apply`")
