@@ -99,7 +99,7 @@ def test_every_package_has_its_place() -> None:
 
 
 ROOMS = {
-    "workers": ("processes", "planning", "lookahead", "task", "hosts", "contract"),
+    "workers": ("processes", "plugins", "planning", "lookahead", "task", "hosts", "contract"),
     "connection": ("ssh", "openssh", "login", "engines", "become"),
     "cli": ("commands", "planning", "running", "tools"),
 }

@@ -26,6 +26,9 @@ Only an action of ours can ask: what a host sends has no keys that begin with `_
 HIDES = "_ansible_no_log"
 """Whether the result of an action of ours is shown no more than under `no_log`. It is registered as it is."""
 
+NO_JOB = "_ansible_no_job"
+"""Whether the result of an action plugin is final although its task is `async`: there is no job to wait for."""
+
 
 class ActionFailed(Exception):  # noqa: N818  # it is the task that failed
     """The task failed: `msg` says why, `result` holds further keys of its result. Caught where the task is run."""
@@ -99,6 +102,10 @@ class Remote(Protocol):
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
         """Return how the host is reached and as whom the task runs there, None for the user that logs in."""
+        ...
+
+    def action_plugin(self) -> Action | None:
+        """Return the action plugin of a user or a collection that runs the task, None if it has none."""
         ...
 
     async def is_local(self) -> bool:

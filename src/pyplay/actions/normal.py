@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.action_table import traits_of
 from pyplay.source.prefixes import LEGACY_PREFIX
 
 if TYPE_CHECKING:
@@ -21,5 +22,7 @@ def module_name(task: Task) -> str:
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the task's module on the host."""
+    """Run the task's module on the host, or its action plugin if it has one."""
+    if not traits_of(call.task.resolved_action).name and (plugin := call.remote.action_plugin()):
+        return await plugin(call)
     return await call.remote.module(module_name(call.task), call.args, main=True)

@@ -63,6 +63,8 @@ async def _through_engine(
     """Have rsync start its other half in a container, pod or root."""
     from pyplay.connection.engines.connection import entry_of  # noqa: PLC0415  # few hosts are reached that way
 
+    if connection.plugin is not None:
+        raise ActionFailed(f"rsync cannot run over the connection plugin {connection.kind}: use copy or fetch")
     entry = entry_of(connection)
     if entry.private is not None:
         raise ActionFailed("synchronize cannot log in to the engine with a token or password: use its configuration")

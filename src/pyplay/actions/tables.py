@@ -10,6 +10,8 @@ A table is that of a module (see `remote.module_utils.options`). An action may s
 
 from __future__ import annotations
 
+from pyplay.source import outside
+
 import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
@@ -22,8 +24,7 @@ from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.shipping.module_text import LITERAL, find_options, find_style
 from pyplay.shipping.search import builtin_directory
-from pyplay.source import outside
-from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -121,6 +122,8 @@ class OptionTables:
         return self._tables[key]
 
     def _found(self, name: str, task: Task, homes: Sequence[str]) -> OptionTable | None:
+        if task.resolved_action.startswith(OVERRIDE_PREFIX) or self._search.action_plugin(task):
+            return None  # the plugin decides which options there are
         short = short_name(task.resolved_action)
         own = self._action(short) if is_builtin(task.resolved_action) else None
         if own is not None and "extends" not in own and not self._overridden(name, homes):

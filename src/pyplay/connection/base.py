@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import field
-from typing import TYPE_CHECKING, Protocol
+from typing import TYPE_CHECKING, Any, NamedTuple, Protocol
 
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
 
 class Process(Protocol):
@@ -72,6 +72,51 @@ class Connection(Protocol):
         ...
 
 
+class Completed(NamedTuple):
+    """A program that has run to its end."""
+
+    status: int
+    out: bytes
+    errors: bytes
+
+
+class CommandConnection(Connection, Protocol):
+    """The connection of a plugin. It can always run a whole command, but not always `start` a program."""
+
+    def keeps_processes(self, become: BecomeOptions | None) -> bool:
+        """Whether `start` works for programs that run as `become` says."""
+        ...
+
+    async def execute(self, argv: Sequence[str], become: BecomeOptions | None, stdin: bytes) -> Completed:
+        """Run `argv` to its end. Raises HostUnreachable, BecomeError, RunnerError."""
+        ...
+
+    async def reset(self) -> None:
+        """Drop what would outlive `close`."""
+        ...
+
+
+class ConnectionPlugin(Protocol):
+    """A connection plugin with the values of its options. Those with equal values are equal."""
+
+    @property
+    def values(self) -> Mapping[str, Any]:
+        """The options by name."""
+        ...
+
+    async def connect(self, options: ConnectionOptions) -> CommandConnection:
+        """Return a new connection. Raises HostUnreachable, RunnerError."""
+        ...
+
+
+class BecomePlugin(Protocol):
+    """A become plugin with the values of its options. Those with equal values are equal."""
+
+    async def method(self, become: BecomeOptions, argv: Sequence[str]) -> Any:
+        """Return the `BecomeMethod` that starts `argv`. Raises BecomeError."""
+        ...
+
+
 PLAIN_SHELL = "/bin/sh"
 """The shell where none is named."""
 
@@ -98,6 +143,8 @@ class ConnectionOptions:
     timeout: float = field(default=10.0, compare=False)  # how patient one is makes no other way
     retries: int = 0
     shell_executable: str = PLAIN_SHELL
+    shell_type: str = "sh"  # the family of the login shell
+    plugin: ConnectionPlugin | None = None  # `kind` is its name
     directory: str | None = None  # local: where programs start; None: where the controller stands
     engine_options: tuple[tuple[str, str], ...] = ()  # those of the engine that are set
 
@@ -111,6 +158,7 @@ class BecomeOptions:
     password: str | None = None
     exe: str | None = None
     flags: str | None = None
+    plugin: BecomePlugin | None = None
     chdir: str | None = None  # sudo: the directory to go to before it is called
     prompts: tuple[str, ...] = ()  # more words for "Password" in its prompts
     timeout: float | None = None  # seconds that it may take; None: as the caller says

@@ -90,6 +90,8 @@ class Connector:
             self._openssh = None
 
     async def _connect(self, options: ConnectionOptions) -> Connection:
+        if options.plugin is not None:
+            return await options.plugin.connect(options)
         if options.kind in LOCAL_KINDS:
             return LocalConnection(options)
         if options.kind in OPENSSH_KINDS:

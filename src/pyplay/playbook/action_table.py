@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Literal
 
-from pyplay.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, POSIX_COLLECTION
+from pyplay.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, OVERRIDE_PREFIX, POSIX_COLLECTION
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -221,4 +221,14 @@ _UNKNOWN = ActionTraits("", "")
 
 def traits_of(action: str) -> ActionTraits:
     """Return the row of `action`, a short or full name; the defaults for one that has none."""
-    return _SPELLINGS.get(action, _UNKNOWN)
+    row = _SPELLINGS.get(action)
+    if row is not None:
+        return row
+    return _overridden(action) if action.startswith(OVERRIDE_PREFIX) else _UNKNOWN
+
+
+def _overridden(action: str) -> ActionTraits:
+    """Return the row of a user's action plugin in a built-in's place: tasks are written and read as for that."""
+    row = SHORT_NAMES.get(action.removeprefix(OVERRIDE_PREFIX), _UNKNOWN)
+    kept = ("text", "bare", "subdir", "once_per_batch", "ordered", "layer", "args_are_variables", "shown")
+    return ActionTraits("", "", **{column: getattr(row, column) for column in kept})

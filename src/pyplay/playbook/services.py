@@ -49,6 +49,10 @@ class LoaderServices(Protocol):
         """
         ...
 
+    def is_overridden(self, name: str) -> bool:
+        """Whether a user's action plugin takes the place of the built-in that a task calls `name`."""
+        ...
+
     def check_group(self, name: str) -> None:
         """Raise PlaybookError if `module_defaults` cannot name this group of modules."""
         ...

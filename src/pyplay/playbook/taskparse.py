@@ -14,7 +14,7 @@ from pyplay.playbook.imports import StaticImports
 from pyplay.playbook.model import Block, Task, TaskKind
 from pyplay.playbook.objects import as_items, check_keys, read_keywords, unknown_keyword
 from pyplay.playbook.workspace import is_template
-from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
 from pyplay.startup.late_modules import late_modules
 
@@ -101,6 +101,8 @@ class TaskParser:
         if short in ("import_playbook", "include"):
             self._misplaced(use, short)
             return []
+        if self.space.services.is_overridden(use.name) and builtin.is_builtin(resolved):
+            resolved = OVERRIDE_PREFIX + short_name(use.name)
         task = self._make(raw, use, resolved, values, context)
         self._check_module(task, use)
         if resolved in MODULES:

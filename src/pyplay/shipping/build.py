@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pyplay.source import outside
+
 import ast
 import sys
 from contextlib import suppress
@@ -15,8 +17,8 @@ from pyplay.shipping.archive import make_zip
 from pyplay.shipping.imports import Import, find_imports
 from pyplay.shipping.module_text import OURS, THEIRS, find_options, find_style, named_interpreter
 from pyplay.shipping.parts import Part, PartLibrary
-from pyplay.shipping.search import ModuleFile, needs_action
-from pyplay.source import outside
+from pyplay.shipping.search import ModuleFile
+from pyplay.source.paths import is_file
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -155,13 +157,13 @@ class ModuleBuilder:
         return built
 
     def _make(self, file: ModuleFile) -> BuiltModule:
-        if file.half == file.place:
-            raise needs_action(file.name, file.half)
+        if file.action is not None and file.action.path == file.place:
+            raise PlaybookError.of("only-action", f"'{file.name}' is an action plugin; there is no module of that name")
         if file.path.suffix == ".ps1" or outside.is_file(file.path.with_suffix(".ps1")):
             raise PlaybookError.of(
                 "windows-module", f"'{file.name}' is a module for Windows, which pyplay does not manage"
             )
-        return replace(self._make_any(file), half=file.half)
+        return replace(self._make_any(file), half=file.action.name if file.action else "")
 
     def _make_any(self, file: ModuleFile) -> BuiltModule:
         source = outside.read_bytes(file.place)

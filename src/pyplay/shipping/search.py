@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
+from pyplay.source import outside
+
 import os
 from typing import TYPE_CHECKING, Protocol
 
 from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
+from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action
-from pyplay.source import outside
-from pyplay.source.collection_homes import GROUPS, full_name, install_hint, network_hint
-from pyplay.source.collections import Collections, split_name
-from pyplay.source.paths import is_dir
+from pyplay.source.collection_homes import GROUPS, full_name, install_hint
+from pyplay.source.collections import Collections, Found, split_name
+from pyplay.source.paths import is_dir, is_file
 from pyplay.source.prefixes import (
     BUILTIN_PREFIX,
     CORE_COLLECTIONS,
     CORE_PREFIXES,
     LEGACY_COLLECTION,
+    OVERRIDE_PREFIX,
     POSIX_PREFIX,
     short_name,
 )
@@ -28,6 +31,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.playbook.model import Task
 
 USERS_MODULES = "~/.ansible/plugins/modules"
 """Where a user's modules are without being configured."""
@@ -65,8 +69,8 @@ class LibrarySettings(Protocol):
 class ModuleFile:
     """A module's file. `builtin`: it is one of ours; `utils`: `module_utils` directories that it may import from.
 
-    Of a module in a collection `name` is the full name, and `package` what its relative imports start from. `half` is
-    the action plugin that does a part of its work, empty where there is none; without a module it is `place`, too.
+    Of a module in a collection `name` is the full name, and `package` what its relative imports start from. `action` is
+    the action plugin that does a part of its work, if there is one; without a module its file is `place`.
     """
 
     name: str
@@ -74,7 +78,7 @@ class ModuleFile:
     builtin: bool
     utils: tuple[str, ...] = ()
     package: str = ""
-    half: str = ""
+    action: Found | None = None
     notices: tuple[Diagnostic, ...] = ()
 
     @property
@@ -133,6 +137,8 @@ class ModuleSearch:
         self._roles: dict[str, None] = {}
         after = (*module_path, *configured, outside.expanduser(USERS_MODULES))
         self._after = [os.path.normpath(path) for path in after]
+        self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
+        self._actions: dict[tuple[object, ...], Found | None] = {}
         self._listings: dict[str, dict[str, str]] = {}
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], Canonical] = {}
         self._members: dict[str, frozenset[str]] = {}
@@ -184,6 +190,24 @@ class ModuleSearch:
             canonical = self._canonical[key] = self._resolve(*key)
         return canonical
 
+    def action_plugin(self, task: Task) -> Found | None:
+        """Return the action plugin that runs `task`; None if pyplay runs it, or if its module is unknown."""
+        if traits_of(task.resolved_action).name:
+            return None
+        key = (task.action, task.role, task.collections, len(self._roles))
+        if key not in self._actions:
+            self._actions[key] = self._action_of(task)
+        return self._actions[key]
+
+    def _action_of(self, task: Task) -> Found | None:
+        roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
+        if task.resolved_action.startswith(OVERRIDE_PREFIX):
+            return self._users_action(roles, short_name(task.action))
+        try:
+            return self.find(task.action, roles=roles, collections=task.collections).action
+        except PlaybookError:
+            return None
+
     def in_group(self, name: str, group: str) -> bool:
         """Whether the module of the full name `name` is in the action group `group` of module_defaults.
 
@@ -233,18 +257,31 @@ class ModuleSearch:
                         path,
                         builtin=False,
                         utils=tuple(p for p in utils if outside.is_dir(p)),
-                        half=self._half(homes, bare),
+                        action=self._users_action(roles, bare),
                         notices=() if bare in listed else (deprecated("module-alias", {"name": bare}, None),),
                     )
-            half = self._half(homes, bare)
-            if half and bare not in self._list(self._builtin):  # an action of the user's without a module
-                return ModuleFile(bare, half, builtin=False, half=half)
+            action = self._users_action(roles, bare)
+            if action and bare not in self._list(self._builtin):  # an action of the user's without a module
+                return ModuleFile(bare, action.path, builtin=False, action=action)
         return self._built_in(bare)
 
-    def _half(self, homes: Sequence[str], bare: str) -> str:
-        """Return the user's own action plugin of this name, beside the playbooks or in roles."""
-        candidates = (self._list(os.path.join(home, "action_plugins")).get(bare) for home in homes)  # noqa: PTH118  # plain text
-        return next(filter(None, candidates), "")
+    def _users_action(self, roles: Sequence[str], bare: str) -> Found | None:
+        """Return the user's own action plugin of this name: in `roles`, beside the playbooks, or where settings say."""
+        folders = [*(f"{home}/action_plugins" for home in (*roles, *self._beside, *self._roles)), *self._action_folders]
+        paths = (self._list(folder).get(bare, "") for folder in folders)
+        return next((Found(bare, path) for path in paths if path.endswith(".py")), None)
+
+    def _collection_action(self, name: str, module: Found | None) -> Found | None:
+        """Return the action plugin for the full name `name`, which leads to `module`."""
+        parts = split_name(name if module is None else module.name)
+        collection = self.collections.find(parts[0]) if parts else None
+        if parts and collection and (routed := collection.route("modules", parts[1]).action_plugin):
+            full = routed if split_name(routed) else f"{parts[0]}.{routed}"
+            action = self.collections.resolve("action", full) or Found(full, "")
+        else:
+            action = self.collections.resolve("action", name)
+            action = action or (module and self.collections.resolve("action", module.name))
+        return None if action is None or short_name(action.name) == "normal" else action
 
     def _built_in(self, bare: str) -> ModuleFile | None:
         path = self._list(self._builtin).get(bare)
@@ -255,9 +292,9 @@ class ModuleSearch:
         if name.startswith(POSIX_PREFIX) and (ours := self._built_in(name.removeprefix(POSIX_PREFIX))):
             return ours
         resolved = self.collections.resolve("modules", name)
-        action = self.collections.resolve("action", name if resolved is None else resolved.name)
+        action = self._collection_action(name, resolved)
         if resolved is None:
-            return ModuleFile(name, action.path, builtin=False, half=action.path) if action else None
+            return ModuleFile(name, action.path, builtin=False, action=action) if action else None
         if not resolved.path:
             if not is_builtin(resolved.name):
                 message = f"'{name}' is now '{resolved.name}', which is not there"
@@ -268,9 +305,8 @@ class ModuleSearch:
         assert parts is not None  # noqa: S101  # only full names have files
         inner = "".join(f".{word}" for word in parts[1].split(".")[:-1])
         package = f"ansible_collections.{parts[0]}.plugins.modules{inner}"
-        half = action.path or action.name if action else ""
         return ModuleFile(
-            resolved.name, resolved.path, builtin=False, package=package, half=half, notices=resolved.notices
+            resolved.name, resolved.path, builtin=False, package=package, action=action, notices=resolved.notices
         )
 
     def _elsewhere(self, bare: str) -> ModuleFile | None:
@@ -325,14 +361,6 @@ def _canonical(file: ModuleFile, ours: str) -> Canonical:
     if file.builtin:
         return Canonical(resolve_action(file.name), file.notices)
     return Canonical(file.name if split_name(file.name) else ours, file.notices)
-
-
-def needs_action(name: str, half: str) -> PlaybookError:
-    """Return the error of reaching a module whose other half, an action plugin, we cannot run."""
-    return PlaybookError.of(
-        "needs-action-plugin", f"'{name}' needs the action plugin {half}: pyplay runs none of others",
-        help=network_hint(name) or "use another module for it, or 'when' to leave the task out",
-    )  # fmt: skip
 
 
 def _listed(folder: str) -> dict[str, str]:

@@ -149,4 +149,22 @@ _INVENTORY = {
     "theforeman.foreman": "foreman",
 }
 
-KINDS = {"modules": _MODULES, "filter": _FILTERS, "test": _TESTS, "lookup": _LOOKUPS, "inventory": _INVENTORY}
+_BECOME = {
+    "ansible.netcommon": "enable",
+    "community.general": "dzdo ksu machinectl pbrun pfexec pmrun run0 sesu sudosu",
+}
+_CONNECTIONS = {
+    "amazon.aws": "aws_ssm",
+    "community.general": "funcd qubes saltstack zone",
+    "community.vmware": "vmware_tools",
+}
+
+KINDS = {
+    "become": _BECOME,
+    "connection": _CONNECTIONS,
+    "modules": _MODULES,
+    "filter": _FILTERS,
+    "test": _TESTS,
+    "lookup": _LOOKUPS,
+    "inventory": _INVENTORY,
+}

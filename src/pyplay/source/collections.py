@@ -64,6 +64,7 @@ class Route:
     redirect: str = ""
     tombstone: str | None = None
     deprecation: str | None = None
+    action_plugin: str = ""  # of a module
 
 
 @dataclass(frozen=True, slots=True)
@@ -147,6 +148,7 @@ class Collection:
             str(entry.get("redirect") or ""),
             None if gone is None else _notice(gone, "was removed"),
             None if going is None else _notice(going, "will be removed"),
+            str(entry.get("action_plugin") or ""),
         )
 
     @cached_property

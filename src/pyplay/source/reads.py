@@ -60,6 +60,7 @@ READS = (
          "workers.connection_options: ssh and its words", By.USERS),
     Read("ansible_shell_executable ansible_executable", "workers.connection_options, workers.engine_options: the shell",
          By.USERS),
+    Read("ansible_shell_type", "workers.connection_options: how the login shell quotes", By.USERS),
     Read("ansible_python_interpreter ansible_*_interpreter",
          "workers.connection_options, workers.remote: what runs modules; data names a program alone, and none here",
          By.PLAYBOOKS),
@@ -83,7 +84,7 @@ READS = (
     Read("ansible_group_priority", "inventory.model: read from inventories alone", By.USERS),
     Read("ansible_no_target_syslog ansible_target_log_info ansible_module_compression ansible_deprecation_warnings "
          "ansible_win_async_startup_timeout ansible_python_module_rlimit_nofile ansible_worker_session_isolation "
-         "ansible_connection_path ansible_remote_tmp ansible_local_tmp ansible_pipelining ansible_shell_type "
+         "ansible_connection_path ansible_remote_tmp ansible_local_tmp ansible_pipelining "
          "ansible_network_os ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
          "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "
          "ansible_sftp_batch_mode ansible_system_tmpdirs ansible_admin_users ansible_common_remote_group "
@@ -106,6 +107,7 @@ _HARMLESS = frozenset((
     *("host", "user", "username", "port", "password", "pass"),
     *("timeout", "retries", "remote_addr", "remote_user", "pod", "container"),
     *("namespace", "project", "become_success_timeout", "success_timeout"),
+    *("instance_id", "region", "access_key_id", "secret_access_key", "session_token"),
 ))  # fmt: skip
 """Options of such plugins that name whom to reach, and no program or file: playbooks may set them from data."""
 
@@ -141,6 +143,14 @@ def set_by(name: str) -> By | None:
     return By.PLAYBOOKS if any(option in _HARMLESS for option in options) else By.USERS
 
 
+def set_by_for_plugin(name: str, option: str) -> By:
+    """Return who may set the variable `name`, from which a become or connection plugin reads its `option`."""
+    known = set_by(name)
+    if known is not None and known is not By.HOSTS:
+        return known
+    return By.PLAYBOOKS if option in _HARMLESS or option.rpartition("_")[2] in _HARMLESS else By.USERS
+
+
 def is_for_users(name: str) -> bool:
     """Whether it matters of the variable `name` that a user wrote its value: it takes no other, or not as freely."""
     return set_by(name) is By.USERS or name.endswith("_interpreter")
@@ -163,14 +173,19 @@ def is_data(value: object) -> bool:
 def check_words(name: str, raw: object, origin: Origin | None = None) -> None:
     """Raise OptionsError where `raw` is data and `name` takes only what users wrote."""
     if is_data(raw) and set_by(name) is By.USERS:
-        raise OptionsError.of(
-            "data-as-option",
-            f"{name} chooses a program, its arguments or a file of the controller, and its value is data: "
-            "of a result, or marked as unsafe",
-            origin,
-            help=f"write {name} into the inventory or the 'vars' of a play, block or task; "
-            "a template there may name the result",
-        )
+        raise data_as_option(name, origin)
+
+
+def data_as_option(name: str, origin: Origin | None) -> OptionsError:
+    """Return the error for data in a variable that takes only what users wrote."""
+    return OptionsError.of(
+        "data-as-option",
+        f"{name} chooses a program, its arguments or a file of the controller, and its value is data: "
+        "of a result, or marked as unsafe",
+        origin,
+        help=f"write {name} into the inventory or the 'vars' of a play, block or task; "
+        "a template there may name the result",
+    )
 
 
 _ROWS = {name: read.by for read in READS for name in read.names.split() if "*" not in name}

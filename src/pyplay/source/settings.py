@@ -130,7 +130,7 @@ class Settings:
     )
     action_plugins: tuple[str, ...] = setting(
         _plugins("action"),
-        "Directories in which action plugins are searched; a task that needs one is refused.",
+        "Directories in which action plugins are searched.",
         env="ANSIBLE_ACTION_PLUGINS",
         ini="defaults.action_plugins",
         kind=Kind.PATHS,
@@ -157,7 +157,6 @@ class Settings:
         env="ANSIBLE_CONNECTION_PLUGINS",
         ini="defaults.connection_plugins",
         kind=Kind.PATHS,
-        idle=_STATIC,
     )
     become_plugins: tuple[str, ...] = setting(
         _plugins("become"),
@@ -165,7 +164,6 @@ class Settings:
         env="ANSIBLE_BECOME_PLUGINS",
         ini="defaults.become_plugins",
         kind=Kind.PATHS,
-        idle=_STATIC,
     )
     strategy_plugins: tuple[str, ...] = setting(
         _plugins("strategy"),

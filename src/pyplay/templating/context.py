@@ -69,6 +69,7 @@ def option_variable(variables: Any, name: str) -> Any:
 
     Raises OptionsError where its value is data and must be what a user wrote.
     """
+    variables = getattr(variables, "pyplay_view", variables)  # the `task_vars` of an action plugin
     if isinstance(variables, VarsView):
         scope = variables.templar.scope
         if scope.is_fact(name):

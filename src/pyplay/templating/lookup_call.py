@@ -41,18 +41,13 @@ def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
     return function
 
 
-def run_lookup(
-    templar: Renderer, name: str, terms: Any, options: dict[str, Any] | None = None, *, wantlist: bool = True
-) -> list[Any]:
-    """Return the list that the lookup `name` makes of `terms`, which are resolved, as plain data.
-
-    This is what `with_name:` loops over. Raises LookupFailed, UndefinedUse, or what a lookup raises on purpose.
-    """
+def lookup_call(templar: Renderer, *, wantlist: bool = True) -> LookupCall:
+    """Return what a lookup may see when `templar` calls it."""
     environment = templar.environment
     extra: dict[str, Any] = {}
     if environment.inventory_hostnames is not None:
         extra["inventory_hostnames"] = environment.inventory_hostnames
-    call = LookupCall(
+    return LookupCall(
         templar=templar,
         variables=VarsView(templar),
         settings=environment.settings,
@@ -62,6 +57,16 @@ def run_lookup(
         subdir=templar.subdir,
         **extra,
     )
+
+
+def run_lookup(
+    templar: Renderer, name: str, terms: Any, options: dict[str, Any] | None = None, *, wantlist: bool = True
+) -> list[Any]:
+    """Return the list that the lookup `name` makes of `terms`, which are resolved, as plain data.
+
+    This is what `with_name:` loops over. Raises LookupFailed, UndefinedUse, or what a lookup raises on purpose.
+    """
+    call = lookup_call(templar, wantlist=wantlist)
     function = find_lookup(templar, name)
 
     def ask() -> list[Any]:

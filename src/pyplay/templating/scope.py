@@ -78,6 +78,11 @@ class OverlayScope:
     def __init__(self, extra: Mapping[str, Any], base: Scope) -> None:
         self._extra, self._base = extra, base
 
+    @property
+    def parts(self) -> tuple[Mapping[str, Any], Scope]:
+        """The variables of the overlay, and the scope below it."""
+        return self._extra, self._base
+
     def get(self, name: str, /) -> Any:
         """Return the raw value of `name`, or MISSING."""
         value = self._extra.get(name, MISSING)

@@ -80,6 +80,11 @@ class VariableScope:
                         return values[name]
         return MISSING
 
+    def find_without_facts(self, name: str) -> Any:
+        """Return the raw value that `name` would have if there were no facts, or MISSING."""
+        holders = (values for layer, values in self._layers(name) if layer is not FACTS and name in values)
+        return next((values[name] for values in holders), MISSING)
+
     def source_of(self, name: str) -> ValueSource | None:
         """Return where the value of `name` comes from, None if it is undefined.
 

@@ -28,7 +28,7 @@ with late_modules("pyplay.actions.checks.roles"):
     from pyplay.actions.checks import roles as role_check
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Sequence
 
     from pyplay.actions.tables import OptionTables
     from pyplay.diagnostics.model import Diagnostic
@@ -89,8 +89,10 @@ class EarlyCheck:
         *,
         missing_handlers_fail: bool = True,
         templates: TemplateFaults | None = None,
+        refusal: Callable[[Task], Diagnostic | None] = lambda _: None,
     ) -> None:
-        self._templates = templates
+        """`refusal` returns the error for a task whose action plugin is not supported."""
+        self._templates, self._refusal = templates, refusal
         self._tables, self._options, self._around = tables, options, around
         self._missing_handlers_fail = missing_handlers_fail
         self._found: dict[tuple[Any, ...], Diagnostic] = {}
@@ -159,6 +161,8 @@ class EarlyCheck:
         faults = option_faults(seen.task, table) if table is not None else []
         for fault in faults:
             self._note(fault, seen.task, covered=self._is_covered(seen, play))
+        if table is None and (refusal := self._refusal(seen.task)) and not self._is_covered(seen, play):
+            self._note(refusal, seen.task, covered=False)
         for fault in mode_faults(seen.task):
             self._note(fault, seen.task, covered=True)
 

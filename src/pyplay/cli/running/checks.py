@@ -88,8 +88,18 @@ def _faults(session: Session, plays: Sequence[Play], variables: Variables, *, ru
         around,
         missing_handlers_fail=session.settings.error_on_missing_handler,
         templates=templates,
+        refusal=lambda task: _refusal(session, task) if run else None,
     )
     return checker.check(plays)
+
+
+def _refusal(session: Session, task: Task) -> Diagnostic | None:
+    plugin = session.search.action_plugin(task)
+    if plugin is None:
+        return None
+    from pyplay.source.plugin_refusals import refused  # noqa: PLC0415  # few tasks have a plugin
+
+    return refused("action", plugin.name, task.origin)
 
 
 class _Templates:

@@ -5,8 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.action_table import SHORT_NAMES, traits_of
 from pyplay.playbook.builtin import is_builtin
+from pyplay.source.paths import is_dir, is_file
+from pyplay.source.prefixes import LEGACY_PREFIX
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -25,6 +27,8 @@ class InstalledServices:
     def __init__(self, installed: PluginServices, warn: Callable[[Diagnostic], None]) -> None:
         self._installed, self._warn = installed, warn
         self._roles: dict[str, None] = {}
+        self._overridden: set[str] = set()
+        self._note_overrides(*installed.action_folders)
 
     @property
     def collections(self) -> Collections:
@@ -45,10 +49,12 @@ class InstalledServices:
     def add_playbook(self, directory: str) -> None:
         """Search the plugins and modules in `directory`, too."""
         self._installed.add_playbook(directory)
+        self._note_overrides(f"{directory}/action_plugins")
 
     def add_role(self, directory: str) -> None:
         """Remember the role for names that are not found otherwise."""
         self._roles[directory] = None
+        self._note_overrides(f"{directory}/action_plugins")
 
     def add_role_plugins(self) -> None:
         """Take the plugins of all roles that were read so far."""
@@ -72,6 +78,15 @@ class InstalledServices:
         """Return the full name of a module, and the deprecations on the way to it. Raises PlaybookError."""
         module = self._search(lambda: self._installed.search.canonical(name, collections=collections, roles=roles))
         return module.name, module.notices
+
+    def is_overridden(self, name: str) -> bool:
+        """Whether a user's action plugin takes the place of the built-in that a task calls `name`."""
+        return name.removeprefix(LEGACY_PREFIX) in self._overridden
+
+    def _note_overrides(self, *folders: str) -> None:
+        for folder in filter(is_dir, folders):
+            names = (name for name, row in SHORT_NAMES.items() if not row.statement)
+            self._overridden.update(name for name in names if is_file(f"{folder}/{name}.py"))
 
     def check_group(self, name: str) -> None:
         """Raise PlaybookError if there is no such group of modules."""

@@ -21,6 +21,7 @@ from pyplay.connection.become.sudo import Sudo
 from pyplay.connection.stream import GREETING
 from pyplay.diagnostics.errors import BecomeError, RunnerError
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.source.collection_homes import home_hint
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
 
@@ -65,8 +66,14 @@ def method_of(become: BecomeOptions) -> BecomeMethod:
     """Return the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
     method = METHODS.get(become.method)
     if method is None:
-        raise BecomeError(become.method, become.user, f"unknown become method; known are {', '.join(sorted(METHODS))}")
+        mend = home_hint("become", become.method) or f"known are {', '.join(sorted(METHODS))}"
+        raise BecomeError(become.method, become.user, f"unknown become method; {mend}")
     return method
+
+
+async def method_for(become: BecomeOptions, argv: Sequence[str]) -> BecomeMethod:
+    """Return the method that starts `argv`: a plugin's, or one of ours. Raises BecomeError."""
+    return method_of(become) if become.plugin is None else await become.plugin.method(become, argv)
 
 
 @dataclass(slots=True)
@@ -160,7 +167,7 @@ async def start_program(
     """
     if become is None:
         return await _begin(connection, None, None, argv, marker, first, timeout, pty=False)
-    method = method_of(become)
+    method = await method_for(become, argv)
     seconds = become.timeout or timeout
     try:
         return await _begin(connection, method, become, argv, marker, first, seconds, pty=method.pty)

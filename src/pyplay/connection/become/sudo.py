@@ -45,7 +45,7 @@ class Sudo:
             flags += ["-p", prompt(key)]
         elif "-n" not in flags and "--non-interactive" not in flags:
             flags.append("-n")
-        words = _for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
+        words = for_login_shell(argv) if any(re.fullmatch(SHELL_FLAG, flag) for flag in flags) else list(argv)
         called = [*shlex.split(options.exe or "sudo"), *flags, "-u", options.user, "--", *words]
         return called if options.chdir is None else ["/bin/sh", "-c", ENTER, "sh", options.chdir, *called]
 
@@ -78,7 +78,7 @@ def _ends_asking(said: bytes) -> bool:
     return line.endswith(b":") and b"password" in line.lower()
 
 
-def _for_login_shell(argv: Sequence[str]) -> list[str]:
+def for_login_shell(argv: Sequence[str]) -> list[str]:
     """Return words that survive `sudo -i` and `-s`.
 
     These hand one line to the user's shell and protect every special character but the dollar sign, so there must be

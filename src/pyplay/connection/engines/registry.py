@@ -27,19 +27,12 @@ ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL for name in engi
 
 _WINDOWS = "Windows hosts are not managed"
 _NETWORK = "network devices are not managed: nothing runs on them that modules could be sent to"
-_NO_ENGINE = "delegate such tasks to a host that is reached by ssh, or run them with Ansible"
 _PLAIN: Mapping[str, str] = {
     **dict.fromkeys(("winrm", "psrp"), f"{_WINDOWS}; leave them out with --limit, or run their plays with Ansible"),
     **dict.fromkeys(
         ("network_cli", "netconf", "httpapi", "grpc", "persistent"),
         f"{_NETWORK}; leave them out with --limit, or run their plays with Ansible",
     ),
-    "aws_ssm": "use ssh with ProxyCommand `aws ssm start-session --target %h --document-name AWS-StartSSHSession "
-    "--parameters portNumber=%p`",
-    "iap": "use ssh with ProxyCommand `gcloud compute start-iap-tunnel %h %p --listen-on-stdin`",
-    "proxmox_pct_remote": "use ssh to the container itself, with the Proxmox host as jump host",
-    "wsl": "use ssh to the distribution itself, with the Windows host as jump host",
-    **dict.fromkeys(("funcd", "libvirt_qemu", "qubes", "saltstack", "vmware_tools", "zone"), _NO_ENGINE),
 }
 
 

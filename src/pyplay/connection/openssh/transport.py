@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import asyncio
 import random
-import shlex
 import shutil
 import tempfile
 from functools import partial
@@ -19,6 +18,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.connection.login.config import SshConfigError
 from pyplay.connection.login.queues import LoginQueues, TurnedAway, door_of
+from pyplay.connection.login.shells import command_line
 from pyplay.connection.login.target import plan_login
 from pyplay.connection.openssh.askpass import Answers, Askpass, write_program
 from pyplay.connection.openssh.command import ssh_command
@@ -125,7 +125,7 @@ class OpensshConnection:
         """Log in and start `argv`, its words quoted for the login shell. Raises HostUnreachable."""
         if self._closed:
             raise self._unreachable("the connection was closed")
-        command = shlex.join(argv)
+        command = command_line(argv, self._options.shell_type)
         for attempt in range(self._options.retries + 1):
             logged_in = await self._transport.doors.enter(
                 door_of(self._plan.target), partial(self._log_in, command, pty=pty), self._plan.target.connect_timeout

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import asyncio
-import shlex
 from typing import TYPE_CHECKING, Any, cast
 
 import asyncssh
 
+from pyplay.connection.login.shells import command_line
 from pyplay.connection.ssh.acks import acknowledge_as_usual
 from pyplay.connection.ssh.distance import is_far
 from pyplay.connection.ssh.faults import text_of
@@ -47,7 +47,7 @@ class SshConnection:
 
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> SshProcess:
         """Start `argv` on the host; the words are quoted for its login shell."""
-        command = shlex.join(argv)
+        command = command_line(argv, self._options.shell_type)
         tried = 0
         while True:
             while tried < len(self._connections):

@@ -16,7 +16,7 @@ import sys
 import threading
 from contextlib import contextmanager
 from pathlib import Path
-from types import ModuleType
+from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
@@ -74,6 +74,13 @@ class Importer:
         module.__package__ = package
         with outside.open_bytes(path) as stream:
             code = compile(stream.read(), path, "exec", dont_inherit=True)
+        self._run(module, code)
+        return module
+
+    def load_code(self, code: CodeType, name: str, package: str) -> ModuleType:
+        """Run a compiled plugin file as a new module called `name`. Raises whatever its code raises."""
+        module = ModuleType(name)
+        module.__file__, module.__package__ = code.co_filename, package
         self._run(module, code)
         return module
 

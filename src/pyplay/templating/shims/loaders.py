@@ -6,9 +6,12 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.errors import AuthorError
+from pyplay.playbook.action_table import traits_of
 from pyplay.source.collections import split_name
-from pyplay.source.prefixes import CORE_PREFIXES
+from pyplay.source.plugin_refusals import refusal
+from pyplay.source.prefixes import CORE_PREFIXES, short_name
 from pyplay.templating.shims.errors import AnsibleError, AnsiblePluginRemovedError
+from pyplay.templating.task_bases.table import MODULE_ACTIONS, builtin_class
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
@@ -95,12 +98,16 @@ class PluginLoader:
 
     def has_plugin(self, name: str, *_: Any, **__: Any) -> bool:
         """Whether there is a plugin of this name."""
+        if self.type == "action":
+            return self.get(name, class_only=True) is not None
         return self.find_plugin(name) is not None or self._function(name) is not None
 
     __contains__ = has_plugin
 
     def get(self, name: str, *words: Any, class_only: bool = False, **named: Any) -> Any:
         """Return a plugin object, None if there is none. Lookups need the loader or templar of who asks."""
+        if self.type == "action":
+            return self._action(name, words, named, class_only=class_only)
         function = self._function(name)
         if function is None:
             return None
@@ -115,6 +122,18 @@ class PluginLoader:
         if call is None:
             raise AnsibleError(f"the lookup {name} needs the loader of the plugin that calls it")
         return LookupObject(function, call)
+
+    def _action(self, name: str, words: Any, named: dict[str, Any], *, class_only: bool) -> Any:
+        classes, collections = getattr(self._finder, "classes", None), named.pop("collection_list", None) or ()
+        row = traits_of(name)
+        file = classes.find("action", name, collections) if classes and name != row.full_name else None
+        if classes and file and not refusal("action", file.name):
+            loaded = classes.load(file)
+            return loaded.cls if class_only else loaded.create(*words, **named)
+        if not row.file and short_name(name) not in MODULE_ACTIONS:
+            return None
+        cls = builtin_class(row.full_name if row.name else "normal")
+        return cls if class_only else cls(*words, **named)
 
     def get_with_context(self, name: str, *words: Any, **named: Any) -> Any:
         """Return a plugin object as `get` does, and where it is."""

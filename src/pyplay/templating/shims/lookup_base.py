@@ -136,6 +136,9 @@ class PluginTemplar:
         self._variables = variables
         self._base = templar
         self._templar = templar
+        if templar is None and (call := getattr(loader, "_call", None)) is not None:  # a plugin makes its own
+            self._base = call.templar
+            self.available_variables = variables or {}
 
     @property
     def available_variables(self) -> Any:

@@ -54,6 +54,12 @@ _CONVERSIONS: dict[str, Callable[[Any], Any]] = {
 }  # fmt: skip
 
 
+def ensure_type(value: Any, value_type: str | None, *_: Any, **__: Any) -> Any:
+    """Return `value` as an option of that type has it. Raises TypeError, ValueError."""
+    convert = _CONVERSIONS.get(str(value_type).lower())
+    return value if value is None or convert is None else convert(value)
+
+
 class PluginOptions:
     """The options of one call. `direct` are those given in the template; they go before all else."""
 

@@ -23,7 +23,9 @@ from pyplay.templating.shims.callback_base import CallbackBase
 from pyplay.templating.shims.config import PluginConfig
 from pyplay.templating.shims.constants import constants
 from pyplay.templating.shims.display import display_class
+from pyplay.templating.shims.plugin_options import ensure_type
 from pyplay.templating.shims.versions import LooseVersion, StrictVersion
+from pyplay.templating.task_bases.table import task_modules
 from pyplay.templating.tests.registry import TESTS
 
 if TYPE_CHECKING:
@@ -136,6 +138,8 @@ def contents_table(
 
     return {
         "ansible.constants": partial(constants, config or PluginConfig(settings)),
+        **task_modules(),
+        "ansible.config.manager": just(ensure_type=ensure_type),
         "ansible.errors": partial(_public, errors),
         "ansible.module_utils._text": converters,
         "ansible.module_utils.ansible_release": release,
@@ -179,6 +183,7 @@ def contents_table(
         "ansible.parsing.utils.addresses": lambda: {"parse_address": inventory_base.parse_address},
         "ansible.parsing.vault": vaults.contents,
         "ansible.parsing.yaml.dumper": dumper,
+        "ansible.parsing.yaml.loader": just(AnsibleLoader=yaml.SafeLoader),
         "ansible.parsing.yaml.objects": just(
             AnsibleUnicode=str, AnsibleSequence=list, AnsibleMapping=dict, AnsibleVaultEncryptedUnicode=VaultText
         ),

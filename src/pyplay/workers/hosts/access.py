@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, cast
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
     from pyplay.actions.base import Prompter
-    from pyplay.connection.base import Connection
+    from pyplay.connection.base import CommandConnection, Connection
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.shipping.build import ModuleBuilder
     from pyplay.shipping.client import RunnerClient
@@ -93,8 +93,12 @@ async def start_runner(connection: Connection, destination: Destination, *, shar
     """
     from pyplay.shipping.client import RunnerClient  # noqa: PLC0415  # as said above
 
-    options = destination.connection
-    return await RunnerClient.start(
+    options, client = destination.connection, RunnerClient
+    if options.plugin is not None and not cast("CommandConnection", connection).keeps_processes(destination.become):
+        from pyplay.shipping.single_calls import SingleCallClient  # noqa: PLC0415  # only for plugins
+
+        client = SingleCallClient
+    return await client.start(
         connection,
         destination.become,
         destination.interpreter,

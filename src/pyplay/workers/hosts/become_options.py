@@ -28,14 +28,19 @@ def _bare_method(name: str) -> str:
     return short_name(name).removeprefix("community.general.")
 
 
+def method_name(words: OptionWords) -> str:
+    """Return the become method as it is written."""
+    written = first(words.variable("ansible_become_method"), words.keyword(words.task.become_method))
+    return str(first(written, words.options.become_method, words.settings.become_method) or "sudo")
+
+
 def read_become(words: OptionWords, kind: str) -> BecomeOptions | None:
     """Return as whom to run over a connection of this kind, None for the user that logged in."""
     read, task, options, settings = words.variable, words.task, words.options, words.settings
     wanted = first(read("ansible_become"), words.keyword(task.become), options.become or None, settings.become)
     if not truth(wanted, "become"):
         return None
-    method = _bare_method(str(first(read("ansible_become_method"), words.keyword(task.become_method),
-                                     options.become_method, settings.become_method) or "sudo"))  # fmt: skip
+    method = _bare_method(method_name(words))
     user = first(read("ansible_become_user", f"ansible_{method}_user"), words.keyword(task.become_user),
                   options.become_user, _of_method(words, method, "user"))  # fmt: skip
     password = read(

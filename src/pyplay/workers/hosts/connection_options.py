@@ -18,16 +18,19 @@ from pyplay.connection.base import PLAIN_SHELL, ConnectionOptions
 from pyplay.connection.become.start import method_of
 from pyplay.connection.kinds import BECOME_METHODS, KINDS, PARAMIKO_NAMES
 from pyplay.connection.login.names import check_login
+from pyplay.connection.login.shells import shell_family
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.shipping.interpreter import CANDIDATES, is_candidate
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.values import number, truth
-from pyplay.workers.hosts.become_options import read_become
+from pyplay.workers.hosts.become_options import method_name, read_become
 from pyplay.workers.hosts.engine_settings import EngineSettings
-from pyplay.workers.hosts.option_words import OptionWords, check_program, first, secret, text, texts
+from pyplay.workers.hosts.option_words import OptionWords, RoutePlugins, check_program, first, secret, text, texts
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
+
     from pyplay.connection.base import BecomeOptions
     from pyplay.playbook.model import Task
     from pyplay.source.options import RunOptions
@@ -82,7 +85,9 @@ class OptionReader:
         defined: set[str],
         delegated: bool = False,
         engines: EngineSettings | None = None,
+        plugins: Callable[[], RoutePlugins] | None = None,
     ) -> None:
+        self._plugins = plugins
         self.words = OptionWords(host, templar, task, options, settings, defined)
         self._host, self._task, self.delegated = host, task, delegated
         self._options, self._settings = options, settings
@@ -99,7 +104,10 @@ class OptionReader:
         become = read_become(self.words, connection.kind)
         if become is not None:
             self.reads_more = self.reads_more or become.method not in BECOME_METHODS
-            method_of(become)  # a method that is not there is a fault, needed or not
+            if become.method not in BECOME_METHODS and self._plugins is not None:
+                become = self._plugins().become(method_name(self.words), become, self.words)
+            if become.plugin is None:
+                method_of(become)  # a method that is not there is a fault, needed or not
             if self._is_login_user(connection, become):
                 become = None
         return Destination(
@@ -118,15 +126,19 @@ class OptionReader:
 
     def connection(self) -> ConnectionOptions:
         """Return the options of the connection."""
-        kind = self._kind()
+        named = self._named()
+        kind, self._paramiko = KINDS.get(str(named)), named in PARAMIKO_NAMES
+        self.reads_more = self._paramiko or kind is None
         shell = str(self.words.variable("ansible_shell_executable") or self._settings.executable or PLAIN_SHELL)
         if kind == "local":
             here = self.words.templar.basedir or None  # as core: the playbook's directory
             return ConnectionOptions(
                 kind="local", host="localhost", address="localhost", shell_executable=shell, directory=here
             )
-        if kind not in ("ssh", "openssh"):
-            return self._inside(kind, shell)
+        return self._other(named, shell) if kind is None else self._login(kind, shell)
+
+    def _login(self, kind: str, shell: str) -> ConnectionOptions:
+        """Return the options of a login by ssh; plugins start from these, too."""
         read, options, settings = self._read, self._options, self._settings
         address = str(read("ansible_host", "ansible_ssh_host") or self._host)
         user = text(self._user())
@@ -169,12 +181,18 @@ class OptionReader:
             timeout=self._timeout(),
             retries=int(number(first(read("ansible_ssh_retries"), settings.ssh_retries, 0), "ansible_ssh_retries")),
             shell_executable=shell,
+            shell_type=shell_family(str(read("ansible_shell_type"))),
         )
 
-    def _inside(self, kind: str, shell: str) -> ConnectionOptions:
-        """Return the options of a connection through an engine."""
-        from pyplay.workers.hosts.engine_options import read_engine  # noqa: PLC0415  # few hosts are reached that way
+    def _other(self, named: Any, shell: str) -> ConnectionOptions:
+        """Return the options of a connection through a plugin or an engine. Raises OptionsError if there is none."""
+        from pyplay.workers.hosts.engine_options import engine_name, may_be_plugin, read_engine  # noqa: PLC0415  # few hosts are reached that way
 
+        if self._plugins is not None and may_be_plugin(str(named)):
+            route = self._plugins().connection(self._login(str(named), shell), self.words)
+            if route.plugin is not None:
+                return route
+        kind = engine_name(str(named), self._host, origin_of(named) or origin_of(self._task.connection))
         return read_engine(self.words, kind, self._engines, shell=shell, user=self._user(), timeout=self._timeout())
 
     def interpreter(self, kind: str = "ssh") -> str | None:
@@ -202,17 +220,10 @@ class OptionReader:
             raise OptionsError.of("interpreter-fallback", message)
         return programs
 
-    def _kind(self) -> str:
-        named = first(self.words.variable("ansible_connection"), self.words.keyword(self._task.connection),
-                       self._options.connection, self._settings.transport)  # fmt: skip
-        kind = str(named or "ssh")
-        self._paramiko = kind in PARAMIKO_NAMES
-        self.reads_more = self._paramiko or kind not in KINDS
-        if kind in KINDS:
-            return KINDS[kind]
-        from pyplay.workers.hosts.engine_options import engine_name  # noqa: PLC0415  # few hosts are reached that way
-
-        return engine_name(kind, self._host, origin_of(named) or origin_of(self._task.connection))
+    def _named(self) -> Any:
+        """Return the connection as it is written."""
+        return first(self.words.variable("ansible_connection"), self.words.keyword(self._task.connection),
+                     self._options.connection, self._settings.transport) or "ssh"  # fmt: skip
 
     def _read(self, *names: str) -> Any:
         """Return a variable of ssh by its names; paramiko's own count for hosts that name it."""
@@ -247,7 +258,7 @@ def login_user(connection: ConnectionOptions) -> str | None:
     """Return who programs run as without become, None where that is not known."""
     if connection.kind == "local":
         return pwd.getpwuid(os.geteuid()).pw_name
-    if connection.kind in ("ssh", "openssh") or connection.user is not None:
+    if connection.kind in ("ssh", "openssh") or connection.user is not None or connection.plugin is not None:
         return connection.user
     from pyplay.connection.engines.registry import ENGINES  # noqa: PLC0415  # few hosts are reached that way
 

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable
-from typing import TYPE_CHECKING, Protocol, TypeVar
+from typing import TYPE_CHECKING, Protocol, TypeVar, cast
 
 from pyplay.connection.become.start import NotStarted
 from pyplay.connection.ssh.time_limits import SlowLogin
@@ -20,7 +20,7 @@ from pyplay.workers.hosts.login_limiter import LoginLimiter
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from pyplay.connection.base import Connection, ConnectionOptions
+    from pyplay.connection.base import CommandConnection, Connection, ConnectionOptions
     from pyplay.shipping.client import RunnerClient
     from pyplay.workers.hosts.connection_options import Destination
 
@@ -134,6 +134,9 @@ class Connections:
         for destination, starting in self._runners.items():
             if destination.connection in near and starting.done() and _usable(starting):
                 starting.result().renew()
+        for options in which:
+            if options.plugin is not None and options in self._connections:
+                await cast("CommandConnection", self._connections[options]).reset()
         await self._close_those(list(which - near))
 
     async def drop(self, options: ConnectionOptions) -> None:

@@ -11,6 +11,7 @@ from pyplay.connection.engines.registry import ALL, ENGINES, mend_for
 from pyplay.connection.login.names import check_no_option
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source.collection_homes import home_hint
 from pyplay.source.config.setting import Kind
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.values import number, truth
@@ -25,13 +26,20 @@ if TYPE_CHECKING:
 OTHERS = ("ssh", "openssh", "local")
 
 
+def may_be_plugin(kind: str) -> bool:
+    """Whether the connection `kind` is neither an engine nor known to be unsupported."""
+    return kind not in ENGINES and mend_for(kind) is None
+
+
 def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     """Return the name of the engine that `kind` means. Raises OptionsError for a connection that there is not."""
     engine = ENGINES.get(kind)
     if engine is not None:
         return engine.name
     known = sorted((*OTHERS, *(engine.name for engine in ALL)))
-    mend = mend_for(kind) or did_you_mean(kind, known) or f"there are {', '.join(known)}"
+    mend = (
+        mend_for(kind) or home_hint("connection", kind) or did_you_mean(kind, known) or f"there are {', '.join(known)}"
+    )
     raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} is not supported", origin, help=mend)
 
 

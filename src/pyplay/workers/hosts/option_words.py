@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from pyplay.connection.kinds import BECOME_METHODS
 from pyplay.diagnostics.errors import OptionsError
@@ -16,6 +16,7 @@ from pyplay.workers.contract.values import variable
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Task
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
@@ -37,7 +38,7 @@ NAMES = frozenset({
     "ansible_ssh_executable", "ansible_ssh_pkcs11_provider", "ansible_ssh_private_key",
     "ansible_ssh_private_key_passphrase", "ansible_su_prompt_l10n",
     *(f"ansible_{method}_{option}" for method in BECOME_METHODS for option in _OF_METHODS),
-    "ansible_sudo_chdir",
+    "ansible_shell_type", "ansible_sudo_chdir",
 })  # fmt: skip
 """Variables that are read here; few of them are set for a host."""
 
@@ -77,6 +78,18 @@ class OptionWords:
                 if value is not None:
                     return value
         return None
+
+
+class RoutePlugins(Protocol):
+    """Adds become and connection plugins to a route; asked only for names that are not built in."""
+
+    def become(self, name: str, become: BecomeOptions, words: OptionWords) -> BecomeOptions:
+        """Return `become` with the plugin `name`; as it is if there is none. Raises AuthorError."""
+        ...
+
+    def connection(self, route: ConnectionOptions, words: OptionWords) -> ConnectionOptions:
+        """Return `route` with the plugin that its kind names; as it is if there is none. Raises AuthorError."""
+        ...
 
 
 def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> None:

@@ -11,7 +11,7 @@ from pyplay.workers.contract.executor import Notice
 from pyplay.workers.hosts.access import HostAccess
 from pyplay.workers.task.context import TaskContext
 from pyplay.workers.task.evaluate import Evaluator
-from pyplay.workers.task.remote import TaskRemote
+from pyplay.workers.task.remote import TaskPlugins, TaskRemote
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -43,8 +43,19 @@ def assemble(
     setup.notices.listen(tell_from_anywhere)
     access = HostAccess(setup.search, setup.settings, prompter, tell, setup.options.verbosity)
 
+    runtimes: list[TaskPlugins] = []
+    making = threading.Lock()
+
+    def plugins() -> TaskPlugins:
+        with making:
+            if not runtimes:
+                from pyplay.workers.plugins.runtime import PluginRuntime  # noqa: PLC0415  # few runs have plugins
+
+                runtimes.append(PluginRuntime(setup.plugins))
+        return runtimes[0]
+
     def remote(request: RemoteRequest) -> Remote:
-        return TaskRemote(request, context, access)
+        return TaskRemote(request, context, access, plugins)
 
     context = TaskContext(
         options=setup.options,

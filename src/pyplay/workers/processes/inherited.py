@@ -6,6 +6,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.plugins.user_plugins import UserPlugins
 from pyplay.workers.processes.notices import Notices
 from pyplay.workers.task.mode import PLAIN, RunMode
 
@@ -40,6 +41,7 @@ class WorkerSetup:
     progress: bool = False
     mode: RunMode = PLAIN
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
+    plugins: UserPlugins = field(default_factory=UserPlugins)
     notices: Notices = field(default_factory=Notices)
 
     def follow(self, position: int) -> None:

@@ -81,6 +81,11 @@ class PluginServices:
             self._settings, self.directories, module_path=self._options.module_path, collections=self.collections
         )
 
+    @property
+    def action_folders(self) -> list[str]:
+        """Where users' action plugins may be, outside of roles."""
+        return [*(f"{directory}/action_plugins" for directory in self.directories), *self._settings.action_plugins]
+
     def add_playbook(self, directory: str) -> None:
         """Take the plugins and modules beside a playbook that is imported, after those beside the others."""
         if directory in self.directories:

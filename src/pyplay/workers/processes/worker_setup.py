@@ -121,6 +121,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
             on_role=installed.add_role,
         ),
         search=installed.search,
+        plugins=installed.plugins,
         log=log,
         vault=inputs.vault,
         interactive=inputs.interactive,

@@ -14,9 +14,10 @@ from pyplay.variables.trust import resolve_told
 if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.templating.templar import Templar
+    from pyplay.workers.task.module_defaults import ModuleNames
 
 
-def resolved(task: Task, templar: Templar) -> Task:
+def resolved(task: Task, templar: Templar, names: ModuleNames) -> Task:
     """Return `task` with the name of its module rendered for one host and item.
 
     Raises PlaybookError for what is no name, or names what has to be known before the task is reached, for what works
@@ -34,9 +35,10 @@ def resolved(task: Task, templar: Templar) -> Task:
             "action-name", f"'{name}' cannot be named by a template", origin,
             help=f"write '{name}:' as the task's key, and templates in its arguments",
         )  # fmt: skip
-    if told and traits.file and not traits.harmless:
+    named = replace(task, action=name, resolved_action=full)
+    if told and ((traits.file and not traits.harmless) or names.action_plugin(named)):
         raise PlaybookError.of(
             "action-name", f"'{name}' works on the controller, and its name came from a result", origin,
             help=f"write '{name}:' as the task's key, with 'when' for the hosts that need it",
         )  # fmt: skip
-    return replace(task, action=name, resolved_action=full)
+    return named

@@ -46,6 +46,12 @@ def without_blocking(function: Callable[..., T], *args: Any) -> T:
         _MUST_NOT_BLOCK.reset(token)
 
 
+def leave_the_loop() -> None:
+    """Raise BlockingLookup within `without_blocking`, so that the caller is run again in a thread."""
+    if _MUST_NOT_BLOCK.get():
+        raise BlockingLookup
+
+
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
     """Lookups by name; those that may block refuse to run within `without_blocking`. `found` may load plugins."""
 

@@ -7,7 +7,7 @@ import traceback
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
-from pyplay.actions.base import ASKS, HIDES, ActionCall, ActionFailed, ActionRefused
+from pyplay.actions.base import ASKS, HIDES, NO_JOB, ActionCall, ActionFailed, ActionRefused
 from pyplay.actions.registry import action_of
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.playbook.action_table import traits_of
@@ -212,7 +212,7 @@ class ItemRun:
         if task.kind in _INCLUDES:
             return await self._include(templar)
         if is_template(task.action):
-            self._task = task = await evaluate(resolved, task, templar)
+            self._task = task = await evaluate(resolved, task, templar, self._context.names)
         if self._outcome.delegate is not None:
             self._outcome.delegate_address = await evaluate(address_of, templar, self._outcome.delegate, self._host)
         told = (
@@ -424,7 +424,7 @@ class ItemRun:
     async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
         """Run the action and return its answer; a job in the background is waited for if the task polls."""
         answer = await (self._told_in_check if call.check_mode else action_of(call.task.resolved_action))(call)
-        if background is not None and background.poll and not answer.get("failed"):
+        if background is not None and not answer.pop(NO_JOB, False) and background.poll and not answer.get("failed"):
             answer = await wait_for_job(call.remote, answer, background, self._context.sleep, self._tell_job)
         return answer
 

@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Container, Sequence
 
     from pyplay.playbook.model import Task
+    from pyplay.source.collections import Found
     from pyplay.templating.templar import Templar
 
 GROUP = "group/"
@@ -40,6 +41,10 @@ class ModuleNames(Protocol):
         """Whether the module of a full name is in an action group. Raises PlaybookError if there is none."""
         ...
 
+    def action_plugin(self, task: Task) -> Found | None:
+        """Return the action plugin that runs `task`, None if it has none."""
+        ...
+
 
 class _Named(NamedTuple):
     name: str
@@ -57,6 +62,10 @@ class BuiltinNames:
         """There are no groups."""
         del name, group
         return False
+
+    def action_plugin(self, task: Task) -> Found | None:
+        """There are no plugins."""
+        del task
 
 
 def defaults_of(

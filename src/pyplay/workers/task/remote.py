@@ -8,41 +8,49 @@ from __future__ import annotations
 import asyncio
 import datetime as dt
 from collections.abc import Mapping
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
-from pyplay.actions.registry import find_action
-from pyplay.connection.base import PLAIN_SHELL
+from pyplay.connection.base import PLAIN_SHELL, CommandConnection
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.shipping.result import MEMBERS, has_too_many_lines, parse_result
-from pyplay.shipping.search import needs_action
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
 from pyplay.workers.contract.hints import add_become_hint
 from pyplay.workers.contract.values import variable
 from pyplay.workers.hosts import option_words
 from pyplay.workers.hosts.departures import departing
-from pyplay.workers.hosts.option_words import defined_names
+from pyplay.workers.hosts.option_words import RoutePlugins, defined_names
 from pyplay.workers.task.keywords import environment_of
 
 with late_modules(
-    *("pyplay.connection.become.start", "pyplay.shipping.session", "pyplay.workers.hosts.connection_options", "secrets")
+    *(
+        "pyplay.connection.become.start",
+        "pyplay.connection.login.shells",
+        "pyplay.shipping.session",
+        "pyplay.workers.hosts.connection_options",
+        "secrets",
+    )
 ):
     import secrets
 
     from pyplay.connection.become import start as become
+    from pyplay.connection.login import shells
     from pyplay.shipping import session
     from pyplay.workers.hosts import connection_options
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
+    from pyplay.actions.base import Action, ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
+    from pyplay.source.collections import Found
     from pyplay.workers.hosts.connection_options import Destination
     from pyplay.workers.hosts.connections import Connections
+    from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
 _CHUNK = 1 << 16
@@ -73,10 +81,21 @@ class Examiner(Protocol):
         ...
 
 
+class TaskPlugins(RoutePlugins, Protocol):
+    """Runs the plugins of users and collections; made when the first one is needed (`plugins.runtime`)."""
+
+    async def run_action(self, plugin: Found, call: ActionCall, context: TaskContext, remote: TaskRemote) -> Any:
+        """Run an action plugin and return the task's result. Raises what pyplay's own actions raise."""
+        ...
+
+
 class TaskRemote:
     """One call's way to its host; variables are read and connections made when they are first needed."""
 
-    def __init__(self, request: RemoteRequest, context: TaskContext, access: HostServices) -> None:
+    def __init__(
+        self, request: RemoteRequest, context: TaskContext, access: HostServices, plugins: Callable[[], TaskPlugins]
+    ) -> None:
+        self._plugins = plugins
         self._request, self._context, self._access = request, context, access
         self._destination: Destination | None = None
         self._environment: dict[str, str] = {}
@@ -95,11 +114,7 @@ class TaskRemote:
         examiner: Examiner | None = None,
     ) -> dict[str, Any]:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
-        task = self._request.task
-        module = self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
-        if main and module.half and find_action(task.resolved_action) is None:
-            raise needs_action(module.name, module.half)
-        module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
+        module = self.build(name)
         destination = await self._prepare()
         self._check_lost()
         gate = self._request.gate
@@ -136,6 +151,29 @@ class TaskRemote:
         self._note_interpreter(result, runner, destination)
         return result
 
+    @property
+    def request(self) -> RemoteRequest:
+        """What this remote was made for."""
+        return self._request
+
+    def build(self, name: str) -> BuiltModule:
+        """Return the module that the task would run as `name`. Raises PlaybookError."""
+        task = self._request.task
+        return self._access.builder.build(name, roles=_role_paths(task), collections=task.collections)
+
+    def action_plugin(self) -> Action | None:
+        """Return the action plugin of a user or a collection that runs the task, None if it has none."""
+        plugin = self._context.names.action_plugin(self._request.task)
+        if plugin is None:
+            return None
+        return lambda call: self._plugins().run_action(plugin, call, self._context, self)
+
+    def adjust(self, environment: dict[str, str], *, check_mode: bool, background: Background | None) -> None:
+        """Make the next calls as an action plugin asks, which may have changed its task."""
+        self._environment = environment
+        if (check_mode, background) != (self._request.check_mode, self._request.background):
+            self._request = replace(self._request, check_mode=check_mode, background=background)
+
     async def _make_way(self, module: str, args: Mapping[str, Any], destination: Destination) -> None:
         """End what would be in the way of a call of `module`."""
         departs = None if self._request.check_mode else departing(module, args)
@@ -161,9 +199,14 @@ class TaskRemote:
         connection = await self._access.connections.connection(destination.connection, self._request.owner)
         await self._make_way("raw", {"_raw_params": command}, destination)
         marker = f"PYPLAY-{secrets.token_hex(8)}"
-        exports = "".join(f"export {name}={_quoted(value)}; " for name, value in self._environment.items())
-        line = f"echo; echo {marker}; {exports}{command}"
         shell = executable or named_shell(destination)
+        family = destination.connection.shell_type if shell is None else "sh"
+        command = shells.exports(self._environment, family) + command
+        if destination.connection.plugin is not None:
+            words = [shell or PLAIN_SHELL, "-c", command]
+            done = await cast("CommandConnection", connection).execute(words, destination.become, stdin)
+            return _raw_result(done.status, done.out, done.errors, destination)
+        line = f"echo; echo {marker}; {command}"
         if destination.become is not None and executable is None:  # a POSIX shell, unlike what may be a login shell
             line = f"echo {_ON_ERROR}{marker} >&2; {line}"
         argv = ["eval", line] if shell is None else [shell, "-c", line]
@@ -184,15 +227,7 @@ class TaskRemote:
             )
         finally:
             process.close()
-        result: dict[str, Any] = {
-            "rc": status,
-            "stdout": out.decode("utf-8", "backslashreplace"),
-            "stderr": _since(error, marker).decode("utf-8", "backslashreplace"),
-        }
-        if has_too_many_lines(result):
-            raise RunnerError(f"the command wrote more than {MEMBERS} lines")
-        _add_hint(result, destination)
-        return result
+        return _raw_result(status, out, _since(error, marker), destination)
 
     async def reset(self, connect_timeout: float | None = None) -> None:
         """Close the connection and its Runners; the next call makes them again, within `connect_timeout` seconds."""
@@ -248,6 +283,7 @@ class TaskRemote:
             defined=defined_names(there.scope, request.overlay),
             delegated=request.target != request.owner,
             engines=context.engines,
+            plugins=self._plugins,
         )
         return context.destinations.read(reader), environment_of(request.templar, request.task)
 
@@ -314,8 +350,16 @@ def _add_hint(result: dict[str, Any], destination: Destination) -> None:
         add_become_hint(result, lambda: connection_options.login_user(destination.connection))
 
 
-def _quoted(text: str) -> str:
-    return "'" + text.replace("'", "'\\''") + "'"
+def _raw_result(status: int, out: bytes, errors: bytes, destination: Destination) -> dict[str, Any]:
+    result: dict[str, Any] = {
+        "rc": status,
+        "stdout": out.decode("utf-8", "backslashreplace"),
+        "stderr": errors.decode("utf-8", "backslashreplace"),
+    }
+    if has_too_many_lines(result):
+        raise RunnerError(f"the command wrote more than {MEMBERS} lines")
+    _add_hint(result, destination)
+    return result
 
 
 def _since(errors: bytes, marker: str) -> bytes:

@@ -1,0 +1,36 @@
+"""Command lines for login shells that are not POSIX shells (`ansible_shell_type`). Sources: csh(1), fish-language(1)."""
+
+from __future__ import annotations
+
+import shlex
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+_ESCAPES = {
+    "csh": str.maketrans({"'": "'\\''", "!": "'\\!'", "\n": "\\\n"}),
+    "fish": str.maketrans({"'": "\\'", "\\": "\\\\"}),
+}
+_EXPORTS = {"sh": "export {}={}; ", "csh": "setenv {} {}; ", "fish": "set -x {} {}; "}
+
+
+def shell_family(name: str) -> str:
+    """Return `csh`, `fish` or `sh` for the name of a shell plugin."""
+    short = name.rpartition(".")[2].replace("tcsh", "csh")
+    return short if short in _ESCAPES else "sh"
+
+
+def command_line(argv: Sequence[str], family: str) -> str:
+    """Return the line with which a shell of this family starts `argv`."""
+    return " ".join(_quoted(word, family) for word in argv)
+
+
+def exports(environment: Mapping[str, str], family: str) -> str:
+    """Return the commands that set `environment`, each followed by a semicolon."""
+    return "".join(_EXPORTS[family].format(name, _quoted(value, family)) for name, value in environment.items())
+
+
+def _quoted(word: str, family: str) -> str:
+    quoted = shlex.quote(word)
+    return quoted if family == "sh" or quoted == word else f"'{word.translate(_ESCAPES[family])}'"

@@ -1,0 +1,56 @@
+"""Runs one call in a Runner that ends with it, for connections that cannot keep a process.
+
+Input and output are base64, since such connections may pass them through a terminal. The input is all that the
+controller would write to a Runner; the output is the Runner's frames up to the call's last, and a line with a dot.
+"""
+
+import base64
+import struct
+import subprocess
+import sys
+import threading
+
+HEAD = struct.Struct(">BIII")
+CHUNK, NEED, RESULT, RENEW = 5, 6, 7, 13
+MISSING = b'{"missing": true}'
+
+
+def send(runner, data):
+    """Write to the Runner, which may have ended."""
+    try:
+        runner.stdin.write(data)
+        runner.stdin.flush()
+    except OSError:
+        return
+
+
+def answers(runner):
+    """Yield the frames of the call. All contents came with it, so one that is asked for does not exist."""
+    kind = None
+    while kind not in (RESULT, RENEW):
+        head = runner.stdout.read(HEAD.size)
+        if len(head) < HEAD.size:
+            return
+        kind, call, header, body = HEAD.unpack(head)
+        rest = runner.stdout.read(header + body)
+        if kind == NEED:
+            send(runner, HEAD.pack(CHUNK, call, len(MISSING), 0) + MISSING)
+        else:
+            yield head + rest
+
+
+def main():
+    """Start the Runner with the bootstrap program that is the first line of the input."""
+    bootstrap, _, data = base64.b64decode(sys.stdin.buffer.read()).partition(b"\n")
+    argv = [sys.executable, "-I", "-S", "-c", bootstrap, sys.argv[1]]
+    runner = subprocess.Popen(argv, stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    threading.Thread(target=send, args=(runner, data), daemon=True).start()
+    for _ in range(2):  # an empty line and the greeting
+        runner.stdout.readline()
+    sys.stdout.buffer.write(base64.encodebytes(b"".join(answers(runner))) + b".\n")
+    runner.stdin.close()
+    sys.exit(runner.wait())
+
+
+if __name__ == "__main__":
+    main()

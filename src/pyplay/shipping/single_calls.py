@@ -1,0 +1,147 @@
+"""Calling modules over a connection that only runs whole commands: each call gets a Runner of its own."""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import binascii
+import zlib
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING, cast
+
+from pyplay.diagnostics.errors import RunnerError
+from pyplay.remote.bootstrap import BOOTSTRAP, GREETING
+from pyplay.shipping.client import RunnerClient
+from pyplay.shipping.frames import Kind, encode_frame
+from pyplay.shipping.interpreter import Interpreter, explain_end, interpreter_command, new_marker, parse_hello
+from pyplay.shipping.payload import runner_payload
+from pyplay.shipping.session import Blob, CallHeld, LanePlace, ModuleCall, RunnerSession
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Mapping
+
+    from pyplay.connection.base import CommandConnection, Completed
+    from pyplay.shipping.result import CallResult
+
+_LOADER = "import sys,zlib,base64;exec(zlib.decompress(base64.b64decode(sys.stdin.buffer.readline())))"
+_WEEK = 7 * 24 * 3600
+_SHOWN = 300
+
+
+class SingleCallClient(RunnerClient):
+    """A `RunnerClient` over a `CommandConnection`. Starting it only finds the host's Python."""
+
+    @property
+    def alive(self) -> bool:
+        """Whether the connection is usable."""
+        return self._connection.alive
+
+    async def session(self) -> RunnerSession:
+        """Return a Runner for one call."""
+        return _SingleSession(self._execute, self.interpreter, self._host, self._address, become=bool(self._become))
+
+    async def _begin(self) -> RunnerSession:
+        self.marker = new_marker()
+        words = interpreter_command(self._wanted, self.marker, self._candidates)
+        done = await self._run([GREETING if word == BOOTSTRAP else word for word in words], b"")
+        _, greeted, rest = f"\n{done.out.decode('utf-8', 'replace')}".partition(f"\n{self.marker}")
+        if not greeted:
+            raise RunnerError(explain_end(self._wanted, done.status, _last_words(done)))
+        interpreter = parse_hello(rest.partition("\n")[0].strip(), self._wanted, self._candidates)
+        return _SingleSession(self._execute, interpreter, self._host, self._address, become=bool(self._become))
+
+    async def _execute(self, frames: bytes) -> bytes:
+        """Return the frames with which a new Runner answers `frames`."""
+        words = interpreter_command(self._wanted, self.marker, self._candidates)
+        stdin = _program() + base64.encodebytes(BOOTSTRAP.encode() + b"\n" + runner_payload() + frames)
+        done = await self._run([_LOADER if word == BOOTSTRAP else word for word in words], stdin)
+        text, whole, _ = done.out.partition(b".")
+        try:
+            answer = base64.b64decode(text) if whole and not done.status else b""
+        except binascii.Error:
+            answer = b""
+        if not answer:
+            raise RunnerError(f"the host gave no answer (status {done.status}): {_last_words(done)}")
+        return answer
+
+    async def _run(self, argv: list[str], stdin: bytes) -> Completed:
+        return await cast("CommandConnection", self._connection).execute(argv, self._become, stdin)
+
+
+class _Exchange:
+    """A `Process` that collects its input, and runs when that is complete."""
+
+    def __init__(self, execute: Callable[[bytes], Awaitable[bytes]]) -> None:
+        self._execute = execute
+        self._input: list[bytes] = []
+        self._ran = False
+
+    def write(self, data: bytes) -> None:
+        self._input.append(data)
+
+    async def drain(self) -> None:
+        """Return at once."""
+
+    def write_eof(self) -> None:
+        """Do nothing: the input ends when the output is read."""
+
+    async def read(self, size: int) -> bytes:
+        del size  # the session takes any amount
+        ran, self._ran = self._ran, True
+        return b"" if ran else await self._execute(b"".join(self._input))
+
+    async def read_error(self, size: int) -> bytes:
+        del size
+        return b""
+
+    async def wait(self) -> int:
+        return 0
+
+    def close(self) -> None:
+        """Do nothing."""
+
+
+class _SingleSession(RunnerSession):
+    """A session for one call. All contents go with the call, and there is no heartbeat."""
+
+    def __init__(
+        self,
+        execute: Callable[[bytes], Awaitable[bytes]],
+        interpreter: Interpreter,
+        host: str,
+        address: str,
+        *,
+        become: bool,
+    ) -> None:
+        super().__init__(_Exchange(execute), interpreter, host, address, become=become, compiled=False, rest=b"")
+        self._timer.cancel()
+        self._tasks[0].cancel()  # there is nothing to hear before the call
+        self._write(encode_frame(Kind.SETUP, 0, {"heartbeat": _WEEK}))
+
+    async def send(self, request: ModuleCall, place: LanePlace | None = None) -> CallResult:
+        if place is not None and place.follows is not None:
+            raise CallHeld
+        answer = super().send(request)
+        self._tasks[0] = asyncio.create_task(self._listen(b""))
+        self._tasks[0].add_done_callback(self._stopped)
+        try:
+            return await answer
+        finally:
+            await self.close()
+
+    def _along(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
+        del everything
+        return super()._along(blobs, everything=True)
+
+
+@cache
+def _program() -> bytes:
+    """Return `remote.single_call` as the line that `_LOADER` reads."""
+    source = Path(__file__).resolve().parent.parent / "remote" / "single_call.py"
+    return base64.b64encode(zlib.compress(source.read_bytes())) + b"\n"
+
+
+def _last_words(done: Completed) -> str:
+    """Return the end of the errors. The output is left out: it may hold a result, in a form that is not masked."""
+    return done.errors[-_SHOWN:].decode("utf-8", "replace").strip()

@@ -1,0 +1,32 @@
+"""The plugins that pyplay does not run, and why."""
+
+from __future__ import annotations
+
+from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.source.collection_homes import network_hint
+
+_NETWORK = "it needs a persistent connection to a network device or an API (network_cli, netconf, httpapi)"
+_WINDOWS = "it is for Windows hosts"
+_COLLECTIONS = {
+    **dict.fromkeys(("check_point.mgmt", "dellemc.enterprise_sonic", "splunk.es"), _NETWORK),
+    **dict.fromkeys(("ansible.windows", "community.windows", "microsoft.ad"), _WINDOWS),
+}
+_ON_THE_CONTROLLER = frozenset({"microsoft.ad.debug_ldap_client"})
+
+
+def refusal(kind: str, name: str) -> str:
+    """Return why the plugin with the full name `name` is not run; an empty text if it is."""
+    if kind in ("cliconf", "httpapi", "netconf", "terminal"):
+        return _NETWORK
+    if kind not in ("action", "become", "connection") or name in _ON_THE_CONTROLLER:
+        return ""
+    return _NETWORK if network_hint(name) else _COLLECTIONS.get(".".join(name.split(".")[:2]), "")
+
+
+def refused(kind: str, name: str, origin: Origin | None = None) -> Diagnostic | None:
+    """Return the error of using a plugin that is not run, None for one that is."""
+    reason = refusal(kind, name)
+    if not reason:
+        return None
+    message = f"the {kind} plugin '{name}' is not supported: {reason}"
+    return Diagnostic("unsupported-plugin", message, origin, help="run this play with ansible-core")

@@ -1,0 +1,69 @@
+"""`ansible.plugins.become`: the base of become plugins."""
+
+from __future__ import annotations
+
+import secrets
+import shlex
+import string
+from typing import TYPE_CHECKING, Any
+
+from pyplay.templating.shims.lookup_base import AnsiblePlugin
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+
+class BecomeBase(AnsiblePlugin):
+    """Plugins define `build_become_command`, their `prompt`, and the texts of a wrong and of a missing password."""
+
+    name: str | None = None
+    prompt: Any = ""
+    fail: Iterable[str] = ()
+    missing: Iterable[str] = ()
+    require_tty = False
+    pipelining = True
+    success = ""
+    _id = ""
+
+    def get_option(self, option: str, hostvars: Any = None, playcontext: Any = None) -> Any:
+        """Return the value of an option; of an undocumented one, what `playcontext` has."""
+        if playcontext is not None and not self.has_option(option):
+            return getattr(playcontext, option, None)
+        return super().get_option(option, hostvars)
+
+    def build_become_command(self, cmd: str, shell: Any) -> Any:
+        """Choose the word that tells of success. Plugins call this, then return their command line."""
+        self._id = "".join(secrets.choice(string.ascii_lowercase) for _ in range(32))
+        self.success = f"BECOME-SUCCESS-{self._id}"
+
+    def _build_success_command(self, cmd: str, shell: Any, noexe: bool = False) -> str:
+        """Return `cmd` behind an echo of the word of success, as one word; without `noexe`, with a shell before it."""
+        if not (cmd and shell and self.success):
+            return cmd
+        word = shlex.quote(f"echo {self.success} ; {cmd}")
+        return word if noexe else f"{shell.executable} -c {word}"
+
+    def expect_prompt(self) -> bool:
+        """Whether a password will be asked for, and there is one."""
+        return bool(self.prompt and self.has_option("become_pass") and self.get_option("become_pass"))
+
+    def check_success(self, b_output: bytes) -> bool:
+        """Whether the output holds the word of success."""
+        return _mentions(b_output, [self.success])
+
+    def check_password_prompt(self, b_output: bytes) -> bool:
+        """Whether a line of the output begins with the prompt."""
+        prompt = str(self.prompt or "").strip().encode()
+        return bool(prompt) and prompt in (line.lstrip()[: len(prompt)] for line in b_output.splitlines())
+
+    def check_incorrect_password(self, b_output: bytes) -> bool:
+        """Whether the output says that the password is wrong."""
+        return _mentions(b_output, self.fail)
+
+    def check_missing_password(self, b_output: bytes) -> bool:
+        """Whether the output says that a password is needed."""
+        return _mentions(b_output, self.missing)
+
+
+def _mentions(output: bytes, texts: Iterable[str]) -> bool:
+    return any(text and text.encode() in output for text in texts)

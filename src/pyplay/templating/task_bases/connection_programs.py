@@ -1,0 +1,108 @@
+"""The classes `local` and `ssh` for connection plugins to derive from. Both start one program for each command."""
+
+from __future__ import annotations
+
+import os
+import select
+import shlex
+import subprocess
+from pathlib import Path
+from typing import Any
+
+from pyplay.templating.shims.errors import AnsibleConnectionFailure, AnsibleError
+from pyplay.templating.task_bases.connection import BUFSIZE, ConnectionBase
+
+_SSH_FAILED = 255
+
+
+class _Program(ConnectionBase):
+    has_pipelining = True
+
+    def _words_for(self, command: str) -> list[str]:
+        raise NotImplementedError
+
+    def _connect(self) -> Any:
+        self._connected = True
+        return self
+
+    def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> Any:
+        """Run a command line, and return its status, output and errors."""
+        super().exec_command(cmd)
+        pipe = subprocess.PIPE
+        with subprocess.Popen(self._words_for(cmd), stdin=pipe, stdout=pipe, stderr=pipe) as child:
+            asks = sudoable and self.become is not None and self.become.expect_prompt()
+            out, errors, answer = self.__await_prompt(child) if asks else (b"", b"", b"")
+            more, more_errors = child.communicate(answer + (in_data or b""))
+        return child.returncode, out + more, errors + more_errors
+
+    def put_file(self, in_path: str, out_path: str) -> None:
+        """Copy a local file to the host."""
+        self.__transfer(f"cat > {shlex.quote(out_path)}", Path(in_path).read_bytes())
+
+    def fetch_file(self, in_path: str, out_path: str) -> None:
+        """Copy a file of the host here."""
+        Path(out_path).write_bytes(self.__transfer(f"cat < {shlex.quote(in_path)}", b""))
+
+    def __transfer(self, command: str, data: bytes) -> bytes:
+        status, out, errors = _Program.exec_command(self, command, data, sudoable=False)
+        if status:
+            raise AnsibleError(f"the file was not transferred: {errors.decode('utf-8', 'replace')}")
+        return out
+
+    def __await_prompt(self, child: Any) -> tuple[bytes, bytes, bytes]:
+        """Return both outputs up to the prompt of become, and the line that answers it; no line if none came."""
+        heard = {child.stdout: b"", child.stderr: b""}
+        while not any(map(self.become.check_password_prompt, heard.values())):
+            ready, _, _ = select.select(heard, [], [], self._play_context.timeout)
+            data = os.read(ready[0].fileno(), BUFSIZE) if ready else b""
+            if data:
+                heard[ready[0]] += data
+            if not data or self.become.check_success(heard[child.stdout]) or len(heard[ready[0]]) > BUFSIZE:
+                return heard[child.stdout], heard[child.stderr], b""
+        return heard[child.stdout], heard[child.stderr], f"{self.become.get_option('become_pass')}\n".encode()
+
+
+class Local(_Program):
+    """Runs commands on the controller."""
+
+    transport = "local"
+
+    def _words_for(self, command: str) -> list[str]:
+        return ["/bin/sh", "-c", command]
+
+
+class Ssh(_Program):
+    """Runs commands through the system's ssh, which logs in with keys."""
+
+    transport = "ssh"
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        context = self._play_context
+        self.host, self.port, self.user = context.remote_addr, context.port, context.remote_user
+
+    def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> Any:
+        """Run a command line, and return its status, output and errors. Raises AnsibleConnectionFailure."""
+        status, out, errors = super().exec_command(cmd, in_data, sudoable)
+        if status == _SSH_FAILED:
+            hint = "; plugins that derive from ssh need a key, not a password" if self._play_context.password else ""
+            raise AnsibleConnectionFailure(errors.decode("utf-8", "replace").strip() + hint)
+        return status, out, errors
+
+    def _words_for(self, command: str) -> list[str]:
+        option, context = self.__option, self._play_context
+        words = [option("ssh_executable") or "ssh", "-oBatchMode=yes", f"-oConnectTimeout={context.timeout}"]
+        for name in ("ssh_args", "ssh_common_args", "ssh_extra_args"):
+            words += shlex.split(option(name) or "")
+        if option("host_key_checking") is False:
+            words.append("-oStrictHostKeyChecking=no")
+        values = {
+            "-p": option("port") or self.port,
+            "-l": option("remote_user") or self.user,
+            "-i": option("private_key_file") or context.private_key_file,
+        }
+        words += [f"{flag}{value}" for flag, value in values.items() if value]
+        return [*words, "--", option("host") or self.host, command]
+
+    def __option(self, name: str) -> Any:
+        return self.get_option(name) if self.has_option(name) else None

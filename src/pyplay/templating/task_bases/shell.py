@@ -1,0 +1,76 @@
+"""`ansible.plugins.shell`: command lines for a POSIX shell, which runs all commands of plugins."""
+
+from __future__ import annotations
+
+import posixpath
+import shlex
+from typing import TYPE_CHECKING, Any
+
+from pyplay.templating.shims.lookup_base import AnsiblePlugin
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+
+class ShellBase(AnsiblePlugin):
+    """What plugins find as `connection._shell`."""
+
+    SHELL_FAMILY = "sh"
+    COMPATIBLE_SHELLS = frozenset({"sh", "bash", "dash", "ksh", "zsh"})
+    ECHO = "echo"
+    COMMAND_SEP = ";"
+    _SHELL_AND = "&&"
+    _SHELL_OR = "||"
+    _SHELL_REDIRECT_ALLNULL = "> /dev/null 2>&1"
+
+    def __init__(self, executable: str = "/bin/sh") -> None:
+        self.executable = executable
+        self.tmpdir: str | None = None
+
+    def quote(self, cmd: str) -> str:
+        """Return text as one word."""
+        return shlex.quote(cmd)
+
+    def join(self, cmd_parts: Iterable[str]) -> str:
+        """Return words as a command line."""
+        return shlex.join(cmd_parts)
+
+    def join_path(self, *args: str) -> str:
+        """Return the parts as one path."""
+        return posixpath.join(*args)
+
+    def path_has_trailing_slash(self, path: str) -> bool:
+        """Whether a path ends with a slash."""
+        return path.endswith("/")
+
+    def get_remote_filename(self, pathname: str) -> str:
+        """Return the name that a local file gets on the host."""
+        return posixpath.basename(pathname.strip())
+
+    def env_prefix(self, **kwargs: Any) -> str:
+        """Return the assignments that give a command this environment."""
+        return " ".join(f"{name}={self.quote(str(value))}" for name, value in kwargs.items())
+
+    def append_command(self, cmd: str, cmd_to_append: str) -> str:
+        """Return a line that runs the second command if the first succeeds."""
+        return f"{cmd} && {cmd_to_append}"
+
+    def exists(self, path: str) -> str:
+        """Return a command that succeeds if `path` exists."""
+        return self.join(["test", "-e", path])
+
+    def remove(self, path: str, recurse: bool = False) -> str:
+        """Return a command that removes `path`."""
+        return self.join(["rm", "-rf" if recurse else "-f", "--", path])
+
+    def chmod(self, paths: Iterable[str], mode: str) -> str:
+        """Return a command that sets the mode of `paths`."""
+        return self.join(["chmod", mode, *paths])
+
+    def chown(self, paths: Iterable[str], user: str) -> str:
+        """Return a command that gives `paths` to `user`."""
+        return self.join(["chown", user, *paths])
+
+    def pwd(self) -> str:
+        """Return a command that prints the current directory."""
+        return "pwd"

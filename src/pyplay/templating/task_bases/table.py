@@ -1,0 +1,45 @@
+"""The `ansible.*` modules of this package. Each is loaded when a plugin first imports it."""
+
+from __future__ import annotations
+
+from functools import partial
+from importlib import import_module
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playbook.action_table import SHORT_NAMES
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+MODULE_ACTIONS = ("normal", "command", "dnf")
+"""Action plugins of ansible-core whose work is one call of a module here."""
+
+
+def task_modules() -> dict[str, Callable[[], Mapping[str, Any]]]:
+    """Return, by the name of a module, the function that makes its contents."""
+    actions = [*MODULE_ACTIONS, *(name for name, row in SHORT_NAMES.items() if row.file)]
+    return {
+        "ansible.playbook.play_context": _members("play_context", "PlayContext"),
+        "ansible.plugins.action": _members("action", "ActionBase", "VariableLayer"),
+        **{f"ansible.plugins.action.{name}": partial(_builtin_action, name) for name in actions},
+        "ansible.plugins.become": _members("become", "BecomeBase"),
+        "ansible.plugins.connection": _members("connection", "BUFSIZE", "ConnectionBase", "ensure_connect"),
+        "ansible.plugins.connection.local": _members("connection_programs", Connection="Local"),
+        "ansible.plugins.connection.ssh": _members("connection_programs", Connection="Ssh"),
+        "ansible.plugins.shell": _members("shell", "ShellBase"),
+        "ansible.plugins.shell.sh": _members("shell", ShellModule="ShellBase"),
+    }
+
+
+def _members(file: str, *names: str, **renamed: str) -> Callable[[], Mapping[str, Any]]:
+    pairs = [*zip(names, names, strict=True), *renamed.items()]
+    return lambda: {theirs: getattr(import_module(f"{__package__}.{file}"), ours) for theirs, ours in pairs}
+
+
+def _builtin_action(name: str) -> Mapping[str, Any]:
+    return {"ActionModule": builtin_class(name)}
+
+
+def builtin_class(name: str) -> Any:
+    """Return a class of action plugins whose `run` is pyplay's own action `name`."""
+    return import_module(f"{__package__}.action").builtin_action(name)

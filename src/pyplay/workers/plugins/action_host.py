@@ -1,0 +1,255 @@
+"""Carries the calls of an action plugin from its thread to the worker's loop, and from there to the host."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, TypeVar
+
+from pyplay.actions.base import ASKS, ActionCall, ActionFailed
+from pyplay.actions.copy import put_content
+from pyplay.actions.files import Content, read_content
+from pyplay.actions.registry import action_of
+from pyplay.actions.spec import names_in, options_in
+from pyplay.diagnostics.errors import HostUnreachable, PyplayError
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.prefixes import short_name
+from pyplay.source.shapes import is_map
+from pyplay.startup.dataclass import replace
+from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
+from pyplay.templating.unknowns.value import Unknown, unknown_behind, unknown_in
+from pyplay.workers.contract import outcome
+from pyplay.workers.plugins.action_templar import seeing
+from pyplay.workers.plugins.action_values import as_data, texts_in
+from pyplay.workers.plugins.isolation import Interrupted
+from pyplay.workers.task.background import Background
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Mapping, Sequence
+
+    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.workers.plugins.host_files import HostFiles
+    from pyplay.workers.task.remote import TaskRemote
+
+T = TypeVar("T")
+_DISCOVERED = "discovered_interpreter_python"
+_CLEANUP_SECONDS = 10
+
+
+class UnpredictableError(Exception):
+    """A plan cannot follow the plugin any further."""
+
+
+class TaskHost:
+    """Implements `ActionHost` for one call of a plugin.
+
+    Attributes:
+        ending: What ends the task whatever the plugin catches or returns, such as a contradiction of the plan.
+        extras: Members of the result that only pyplay's own actions may set.
+        facts: Facts that only pyplay may set.
+        notices: The warnings and deprecations of all modules that were called.
+        started_job: Whether a module was sent to the background.
+    """
+
+    def __init__(
+        self, call: ActionCall, remote: TaskRemote, files: HostFiles, world: PluginWorld, *, plans: bool
+    ) -> None:
+        self._call, self._remote, self._files, self.world, self._plans = call, remote, files, world, plans
+        self._loop, self._process = asyncio.get_running_loop(), os.getpid()
+        self._job = remote.request.background or Background(0, 0, call.settings.async_dir)
+        self._pending: set[asyncio.Task[Any]] = set()
+        self._sent: dict[str, Content] = {}  # temporary files that nothing can have altered since
+        self._changed = self._closed = self.started_job = False
+        self.ending: Exception | None = None
+        self.extras: dict[str, Any] = {}
+        self.facts: dict[str, Any] = {}
+        self.notices: dict[str, list[Any]] = {"warnings": [], "deprecations": []}
+
+    def module(self, task: Any, name: str, args: Mapping[str, Any], *, background: bool, lenient: bool) -> Any:
+        """Run a module and return its result. `lenient` drops the options that the module does not have."""
+        values = as_data(args)
+        return self._step(task, name, lambda: self._module(name, values, background=background, lenient=lenient))
+
+    async def _module(self, name: str, args: dict[str, Any], *, background: bool, lenient: bool) -> dict[str, Any]:
+        module = self._remote.build(name)
+        if lenient and module.options:
+            args = {key: args[key] for key in args.keys() & names_in(options_in(module.options)).keys()}
+        elif lenient:
+            args["_ansible_ignore_unknown_opts"] = True
+        if module.ours and module.name == "copy":
+            basename = args.pop("_original_basename", None) or Path(args.get("src") or "").name
+            content = self._sent.get(args.get("src", ""))
+            if content is not None and (isinstance(content.source, bytes) or Path(content.source).exists()):  # noqa: ASYNC240
+                # Without the temporary path the call is the same in every run, as plans and ledgers need it.
+                rest = {key: value for key, value in args.items() if key not in ("src", "remote_src", "content")}
+                return await put_content(self._call, rest, content, name=basename, source="")
+            args["_name"] = basename
+        self._sent.clear()
+        return await self._call.remote.module(module.name if name == short_name(name) else name, args, main=background)
+
+    def builtin(self, task: Any, name: str, variables: Mapping[str, Any] | None) -> Any:
+        """Run one of pyplay's actions with the arguments of `task`, and return its result."""
+        row, outer = traits_of(name), self._call
+        if row.name in ("pause", "wait_for_connection"):
+            self.stop_plan("it waits")
+        call = replace(
+            outer,
+            task=replace(outer.task, action=row.full_name, resolved_action=row.full_name, args=task.args),
+            args=as_data(task.args),
+            templar=seeing(outer.templar, variables),
+            check_mode=bool(task.check_mode),
+        )
+        self._sent.clear()
+        result = self._step(task, name, lambda: action_of(row.full_name)(call))
+        if ASKS in result and self.extras:
+            raise AnsibleError("an action plugin can call add_host, group_by or set_stats once; use a loop on the task")
+        if ASKS in result:
+            self.extras = as_data({key: result[key] for key in result.keys() - {"changed", "failed"}})
+        if row.layer is not None and row.layer not in ("facts", traits_of(outer.task.resolved_action).layer):
+            self.set_variables(row.layer, result.get("ansible_facts") or {})
+        return result
+
+    def _step(self, task: Any, name: str, run: Callable[[], Awaitable[dict[str, Any]]]) -> dict[str, Any]:
+        """Return the result of a module or an action that does a part of the task's work."""
+        if not task.check_mode and not (traits_of(name).reads and not traits_of(name).writes_here):
+            self.stop_plan(f"it calls {name} outside check mode")
+        job = replace(self._job, seconds=int(task.async_val)) if task.async_val else None
+        self._remote.adjust(task.merged_environment(), check_mode=bool(task.check_mode), background=job)
+        result = outcome.completed(self._wait(run))
+        if result.get("skipped") and traits_of(name).talks:
+            self.stop_plan(f"it calls {name}, which does not support check mode")
+        if result["failed"] and self._changed:
+            self.stop_plan(f"its call of {name} may need the changes before it")
+        self._changed |= result["changed"]
+        self.started_job |= bool(task.async_val) and "ansible_job_id" in result
+        if is_map(facts := result.get("ansible_facts")) and _DISCOVERED in facts:
+            self.facts[_DISCOVERED] = facts[_DISCOVERED]
+        for key, notices in self.notices.items():
+            notices.extend(result.get(key) or ())
+        return result
+
+    def read(self, name: str, args: Mapping[str, Any], *, become: bool = True) -> Any:
+        """Return the result of a built-in module's call that changes nothing. It runs in check mode, too."""
+        return self._wait(lambda: self._files.call(name, args, become=become))
+
+    def command(self, line: str, stdin: bytes, executable: str | None, *, become: bool) -> dict[str, Any]:
+        """Run a shell line, and return `rc`, `stdout` and `stderr`. The host needs no Python for it."""
+        self.stop_plan("it runs a command")
+        self._sent.clear()
+
+        async def run() -> dict[str, Any]:
+            remote = self._files.remote(become=become)
+            shell = executable or (await remote.route())[0].shell_executable
+            return await remote.raw(line, executable=shell, stdin=stdin)
+
+        return self._wait(run)
+
+    def reset(self) -> None:
+        """Close the connection, unless it is the local one that all hosts share."""
+        if not self._wait(self._remote.is_local):
+            self._wait(self._remote.reset)
+
+    def make_directory(self) -> str:
+        """Return a new temporary directory, with a slash at its end."""
+        return self._wait(self._files.make_directory)
+
+    def remove_directory(self, path: str) -> None:
+        """Remove a directory that `make_directory` made; any other is left alone."""
+        self._wait(lambda: self._files.remove([path]))
+
+    def put(self, source: bytes | str, path: str) -> None:
+        """Write bytes, or the local file at a path, to the host."""
+        self._writes(path)
+        if isinstance(source, bytes):
+            content = Content.of(source)
+        else:
+            content = read_content(self._call, str(Path(source).absolute()), decrypt=False)
+        self._wait(lambda: self._files.put(content, path))
+        self._sent[path] = content
+
+    def make_executable(self, paths: Sequence[str]) -> None:
+        """Let the owner execute files that `put` wrote."""
+        for path in paths:
+            self._writes(path)
+            self._wait(lambda path=path: self._files.make_executable(path))
+
+    def fetch(self, path: str, local: str) -> None:
+        """Copy a file of the host to the controller."""
+        self.stop_plan("it fetches a file")
+        args, become = {"src": path, "dest": local, "fail_on_missing": True}, self._files.is_temporary(path)
+        with Path(local).open("wb") as stream:
+            self._wait(lambda: self._files.call("fetch", args, become=become, sink=stream.write))
+
+    def _writes(self, path: str) -> None:
+        if not self._files.is_temporary(path):
+            self.stop_plan("it writes a file without a module")
+
+    def set_variables(self, layer: str, variables: Mapping[str, Any]) -> None:
+        """Set variables of the host in a layer of the store."""
+        self._call.store.setdefault(layer, {}).setdefault(self._call.host, {}).update(as_data(variables))
+
+    def keep_secret(self, value: Any) -> None:
+        """Mask the texts in `value` in all output."""
+        for text in texts_in(value):
+            self._call.templar.environment.secrets.add(text)
+
+    def stop_plan(self, reason: str) -> None:
+        """End the plugin if it is being planned: what it does next cannot be predicted."""
+        if self._plans and self._call.check_mode:
+            raise self._end(UnpredictableError(reason))
+
+    def check_known(self, value: Any) -> None:
+        """End the plugin if `value` is unknown in a plan, or is an error that an unknown caused."""
+        if not self._plans:
+            return
+        unknown: Unknown | None = unknown_behind(value) if isinstance(value, Exception) else unknown_in(value)
+        if unknown is not None:
+            try:
+                unknown.refuse()
+            except PyplayError as error:
+                raise self._end(error) from None
+
+    def _end(self, error: Exception) -> Interrupted:
+        self.ending = self.ending or error
+        return Interrupted()
+
+    def _wait(self, run: Callable[[], Awaitable[T]]) -> T:
+        """Run something on the loop and wait for it. Errors become those that plugins know."""
+        if self._closed or self.ending is not None:
+            raise Interrupted
+        if os.getpid() != self._process:
+            raise AnsibleError("a process that a plugin has forked cannot reach the host")
+        try:
+            return asyncio.run_coroutine_threadsafe(self._tracked(run), self._loop).result()
+        except HostUnreachable as error:
+            raise AnsibleConnectionFailure(str(error)) from error
+        except ActionFailed as error:
+            self.check_known(error)
+            raise AnsibleActionFail(error.msg, result=error.result) from error
+        except PyplayError as error:
+            self.check_known(error)
+            raise AnsibleError(str(error)) from error
+        except Exception as error:  # noqa: BLE001  # raised again on the loop
+            raise self._end(error) from None
+
+    async def _tracked(self, run: Callable[[], Awaitable[T]]) -> T:
+        task = asyncio.current_task()
+        if task is None or self._closed:
+            raise asyncio.CancelledError
+        self._pending.add(task)
+        try:
+            return await run()
+        finally:
+            self._pending.discard(task)
+
+    async def close(self, job_seconds: int) -> None:
+        """End the calls that still run, take no further ones, and remove the temporary directories."""
+        self._closed = True
+        for task in self._pending:
+            task.cancel()
+        if self._files.directories:
+            with suppress(PyplayError, ActionFailed, TimeoutError):  # the task's own result says more
+                async with asyncio.timeout(_CLEANUP_SECONDS):
+                    await self._files.remove(self._files.directories, job_seconds if self.started_job else 0)

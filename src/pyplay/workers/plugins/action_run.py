@@ -1,0 +1,138 @@
+"""One call of an action plugin: what it is given, and what becomes of its result or its exception."""
+
+from __future__ import annotations
+
+import io
+from contextlib import nullcontext
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.base import HIDES, NO_JOB, ActionCall, ActionFailed, ActionRefused
+from pyplay.connection.base import BecomeOptions, ConnectionOptions
+from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
+from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.sanitizer import checked
+from pyplay.source.shapes import is_map
+from pyplay.templating.lookup_call import lookup_call
+from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
+from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
+from pyplay.workers.plugins.action_host import TaskHost, UnpredictableError
+from pyplay.workers.plugins.action_templar import ActionLoader, ActionTemplar
+from pyplay.workers.plugins.action_values import TaskVars, as_data
+from pyplay.workers.plugins.action_views import ConnectionView, TaskView, play_context
+from pyplay.workers.plugins.host_files import HostFiles
+from pyplay.workers.plugins.isolation import PluginError, PluginThreads, restored
+
+if TYPE_CHECKING:
+    from pyplay.workers.plugins.action_code import ActionCode
+    from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.remote import TaskRemote
+
+_FOR_PLUGINS = (HIDES, "_ansible_verbose_always", "_ansible_verbose_override", "_ansible_facts_cacheable")
+"""The private members that a plugin's result may have. It may hold whatever a host printed, so others are dropped."""
+
+
+class ActionRun:
+    """One call of the plugin `code`."""
+
+    def __init__(self, code: ActionCode, call: ActionCall, context: TaskContext, remote: TaskRemote) -> None:
+        self._code, self._call, self._request = code, call, remote.request
+        files = HostFiles(context, remote.request)
+        self._host = TaskHost(call, remote, files, code.loaded.world, plans=bool(context.options.planning))
+        self._loader = ActionLoader(lookup_call(call.templar))
+
+    async def result(self, threads: PluginThreads) -> dict[str, Any]:
+        """Run the plugin and return the task's result. Raises what pyplay's own actions raise."""
+        host, printed, background = self._host, io.StringIO(), self._request.background
+        route = await self._route()
+        try:
+            with restored(self._code.patched) if self._code.changes_process else nullcontext():
+                result = await threads.run(lambda: self._run(*route), printed)
+        except PluginError as error:
+            result = {} if host.ending else self._after_error(error.raised)
+        finally:
+            self._loader.cleanup_all_tmp_files()
+            await host.close(background.seconds if background else 0)
+        if isinstance(host.ending, UnpredictableError):
+            return {"skipped": True, "msg": f"{self._call.task.action} is not run in a plan: {host.ending}"}
+        if host.ending is not None:
+            raise host.ending
+        if printed.tell() and not (self._request.private or result.get(HIDES)):
+            host.notices["warnings"].append(f"{self._call.task.action} printed: {printed.getvalue().strip()}")
+        return self._completed(result)
+
+    async def _route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
+        """Return the task's route. A plugin that stays on the controller also serves hosts that cannot be reached."""
+        try:
+            return await self._call.remote.route()
+        except AuthorError:  # raised again by its first call to the host
+            return ConnectionOptions(kind="unknown", host=self._request.target, address=self._request.target), None
+
+    def _run(self, route: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
+        """Make the plugin and run it, in its thread."""
+        call, host, loaded = self._call, self._host, self._code.fresh()
+        self._check_class(loaded)
+        context = play_context(route, become)
+        context.check_mode, context.diff = call.check_mode, call.diff
+        context.no_log, context.verbosity = self._request.private, call.verbosity
+        variables = TaskVars.of(call.templar, host.check_known)
+        plugin = loaded.create(
+            task=TaskView(call, self._request, context),
+            connection=ConnectionView(host, call, route, context),
+            play_context=context,
+            loader=self._loader,
+            templar=ActionTemplar(self._loader, variables, call.templar, host.check_known),
+            shared_loader_obj=None,
+        )
+        if not plugin._supports_check_mode:  # noqa: SLF001
+            host.stop_plan("it does not support check mode")
+        try:
+            result = plugin.run(task_vars=variables)
+        finally:
+            plugin.cleanup()
+        if result is not None and not is_map(result):
+            raise TypeError(f"run() must return a dict, not {type(result).__name__}")
+        return _sanitized(result or {})
+
+    def _check_class(self, loaded: LoadedPlugin) -> None:
+        task = self._call.task
+        once = task.run_once or traits_of(task.resolved_action).once_per_batch
+        if loaded.cls.BYPASS_HOST_LOOP and not once and len(self._call.templar.scope.get("ansible_play_batch")) > 1:
+            message = f"the action plugin '{loaded.file.name}' sets BYPASS_HOST_LOOP, which is not supported"
+            raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
+
+    def _after_error(self, error: BaseException) -> dict[str, Any]:
+        """Return the result of a plugin that skipped its task. Raises the task's failure for any other exception."""
+        if isinstance(error, AnsibleActionSkip):
+            return {**_sanitized(error.result), "skipped": True, "msg": str(error)}
+        if isinstance(error, AnsibleActionFail):
+            raise ActionRefused(**{**_sanitized(error.result), "msg": str(error)})
+        cause = error.__cause__
+        if isinstance(cause, PyplayError) and str(cause) == str(error):  # ours, and the plugin let it pass
+            raise cause
+        if isinstance(error, AnsibleConnectionFailure):
+            raise HostUnreachable(self._request.target, self._request.target, str(error))
+        if isinstance(error, (AuthorError, ActionFailed)):
+            raise error
+        raise ActionRefused(f"Task failed: {describe(error)} ({self._code.loaded.file.origin_of(error)})")
+
+    def _completed(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Add what the plugin's calls have left, whether or not it passed their results on."""
+        host, store = self._host, self._call.store
+        facts: dict[str, Any] = result.pop("ansible_facts") if is_map(result.get("ansible_facts")) else {}
+        if result.get(HIDES):
+            host.keep_secret([store, facts])
+        stored = {name for hosts in store.values() for names in hosts.values() for name in names}
+        if facts := {name: value for name, value in facts.items() if name not in stored} | host.facts:
+            result["ansible_facts"] = facts
+        for key, notices in host.notices.items():
+            if notices:
+                result[key] = [*notices, *(each for each in result.get(key, ()) if each not in notices)]
+        if self._request.background is not None and not (host.started_job and "ansible_job_id" in result):
+            result[NO_JOB] = True
+        return result | host.extras
+
+
+def _sanitized(result: Any) -> dict[str, Any]:
+    data = {str(key): value for key, value in as_data(result).items()}
+    flags = {key: True for key in _FOR_PLUGINS if data.get(key)}
+    return checked(data) | flags

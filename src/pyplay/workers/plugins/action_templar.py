@@ -1,0 +1,173 @@
+"""The `_templar` and the `_loader` of an action plugin."""
+
+from __future__ import annotations
+
+import copy
+import os
+import tempfile
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.files import VAULT_HEADER
+from pyplay.diagnostics.errors import AuthorError, UndefinedError
+from pyplay.source.text import Trusted
+from pyplay.templating.shims.errors import (
+    AnsibleFileNotFound,
+    AnsibleTemplateError,
+    AnsibleUndefinedVariable,
+)
+from pyplay.templating.shims.lookup_base import DataLoader, PluginTemplar
+from pyplay.templating.text_files import HEADER, OPTIONS
+from pyplay.workers.contract.values import explain
+from pyplay.workers.plugins.action_values import TaskVars
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Generator, Mapping, Sequence
+
+    from pyplay.templating.lookups.base import LookupCall
+    from pyplay.templating.templar import Templar
+
+
+class ActionLoader(DataLoader):
+    """Reads files beside the playbook. Decrypted copies last until the task ends."""
+
+    def __init__(self, call: LookupCall) -> None:
+        super().__init__(call)
+        self._copies: dict[str, Any] = {}
+
+    def get_real_file(self, file_path: Any, decrypt: bool = True) -> str:
+        """Return the path of a file, or of a decrypted copy if it is a vault file. Raises AnsibleFileNotFound."""
+        path = self.path_dwim(os.fsdecode(file_path))
+        try:
+            with Path(path).open("rb") as stream:
+                if not decrypt or stream.read(len(VAULT_HEADER)) != VAULT_HEADER:
+                    return path
+        except OSError as error:
+            raise AnsibleFileNotFound(f"{path}: {error.strerror}") from error
+        name, file = private_file(self._read(path))
+        self._copies[name] = file
+        return name
+
+    def cleanup_tmp_file(self, file_path: Any) -> None:
+        """Remove a decrypted copy; other files are left alone."""
+        if file := self._copies.pop(os.fsdecode(file_path), None):
+            file.close()
+
+    def cleanup_all_tmp_files(self) -> None:
+        """Remove all decrypted copies."""
+        for name in list(self._copies):
+            self.cleanup_tmp_file(name)
+
+
+def private_file(data: bytes) -> tuple[str, Any]:
+    """Return the path of a file with `data`, in memory where the system can, and the object that removes it on close."""
+    memory = "/dev/shm"  # noqa: S108  # the name is random, the mode 0600
+    file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=memory if os.access(memory, os.W_OK) else None)  # noqa: SIM115
+    file.write(data)
+    file.flush()
+    return file.name, file
+
+
+def seeing(templar: Templar, variables: Mapping[str, Any] | None) -> Templar:
+    """Return a templar that sees the variables which a plugin passes on."""
+    return templar.with_vars(variables.touched() if isinstance(variables, TaskVars) else variables or {})
+
+
+class ActionTemplar(PluginTemplar):
+    """Renders trusted text. `check` sees every result and every error."""
+
+    def __init__(self, loader: Any, variables: TaskVars, templar: Templar, check: Callable[[Any], None]) -> None:
+        super().__init__(loader, variables, templar=templar)
+        self._own, self._check = templar, check
+        self._overrides: dict[str, Any] = {}
+        self._directories: Sequence[str] = ()
+        self._jinja: Any = None
+
+    @property
+    def basedir(self) -> str:
+        """The playbook's directory."""
+        return self._own.basedir
+
+    @property
+    def environment(self) -> Any:
+        """A copy of Jinja's environment. Delimiters and a search path that are set on it hold for this templar."""
+        if self._jinja is None:
+            self._jinja = copy.copy(self._own.environment.jinja)
+            self._jinja.loader = copy.copy(self._jinja.loader)
+            self._jinja.loader.searchpath = list(self._directories)
+        return self._jinja
+
+    def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **context: Any) -> ActionTemplar:
+        """Return a templar with other variables, another `searchpath` or other options of Jinja."""
+        other = copy.copy(self)
+        path = context.get("searchpath") or self._search_path()
+        other._variables = self._variables if available_variables is None else available_variables
+        other._directories, other._jinja = [path] if isinstance(path, str) else path, None
+        other._overrides = {**self._options(), **{name: context[name] for name in OPTIONS.keys() & context.keys()}}
+        return other
+
+    @contextmanager
+    def set_temporary_context(self, **context: Any) -> Generator[None]:
+        """Be what `copy_with_new_env` returns, for a while."""
+        before = dict(vars(self))
+        vars(self).update(vars(self.copy_with_new_env(**context)))
+        try:
+            yield
+        finally:
+            vars(self).update(before)
+
+    def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **how: Any) -> Any:
+        """Render a value deeply. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
+        options: dict[str, Any] = {**self._options(), **(how.get("overrides") or {})}
+        is_text = isinstance(variable, Trusted)
+        try:
+            if is_text and (options or how.get("escape_backslashes") is False or variable.startswith(HEADER)):
+                value = self._rendered(lambda templar: templar.render_native(variable, **options))
+            else:
+                value = self._rendered(lambda templar: templar.resolve(variable))
+        except AnsibleUndefinedVariable:
+            if fail_on_undefined is False:
+                return variable
+            raise
+        trims = is_text and how.get("preserve_trailing_newlines") is False
+        return value.removesuffix("\n") if trims and isinstance(value, str) else value
+
+    do_template = template
+
+    def evaluate_expression(self, expression: str, **how: Any) -> Any:
+        """Return the value of a trusted expression, which also sees `local_variables`."""
+        if not isinstance(expression, Trusted):
+            raise AnsibleTemplateError("the expression is data; only what a user wrote is evaluated")
+        return self._rendered(lambda templar: templar.with_vars(how.get("local_variables") or {}).evaluate(expression))
+
+    def evaluate_conditional(self, conditional: Any) -> bool:
+        """Whether a trusted condition holds."""
+        return self._rendered(lambda templar: templar.condition(conditional))
+
+    def resolve_variable_expression(self, expression: str, **how: Any) -> Any:
+        """Return the value of a variable's name, with members after dots."""
+        if not all(word.isidentifier() or word.isdecimal() for word in expression.split(".")):
+            raise AnsibleTemplateError(f"{expression!r} does not name a variable")
+        return self.evaluate_expression(Trusted(expression), **how)
+
+    def _search_path(self) -> Sequence[str]:
+        return self._directories if self._jinja is None else self._jinja.loader.searchpath
+
+    def _options(self) -> dict[str, Any]:
+        shared = self._own.environment.jinja
+        mine = {name: getattr(self._jinja or shared, name) for name in OPTIONS}
+        return self._overrides | {name: value for name, value in mine.items() if value != getattr(shared, name)}
+
+    def _rendered(self, render: Callable[[Templar], Any]) -> Any:
+        templar = seeing(self._own, self._variables)
+        for directory in reversed(self._search_path()):
+            templar = templar.searching_first(directory)
+        try:
+            value = render(templar)
+        except AuthorError as error:
+            self._check(error)
+            kind = AnsibleUndefinedVariable if isinstance(error, UndefinedError) else AnsibleTemplateError
+            raise kind(explain(error)) from error
+        self._check(value)
+        return value

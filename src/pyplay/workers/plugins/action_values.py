@@ -1,0 +1,105 @@
+"""The values that go into an action plugin and come out of it."""
+
+from __future__ import annotations
+
+import copy
+from typing import TYPE_CHECKING, Any
+
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import Computed, Trusted
+from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
+from pyplay.templating.context import VarsView
+from pyplay.templating.lazy import RAW_MAP, LazyMap
+from pyplay.templating.values import finish
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from pyplay.templating.templar import Templar
+
+
+class _Unread(str):
+    """The name of a variable, in the place of its value."""
+
+    __slots__ = ()
+
+
+class TaskVars(LazyMap):
+    """`task_vars`: a dict of all variables, not rendered. Each is copied when it is first read."""
+
+    __slots__ = ("pyplay_view",)
+    pyplay_view: VarsView  # what options of plugins are read from
+
+    @classmethod
+    def of(cls, templar: Templar, check: Callable[[Any], None]) -> TaskVars:
+        """Return the variables of `templar`. `check` sees each value that is read."""
+
+        def read(value: Any) -> Any:
+            if type(value) is not _Unread:
+                return value
+            if value == "vars":
+                return LazyMap(read, unread)
+            raw = templar.scope.get(str(value))
+            check(raw)
+            return _copied(raw, templar)
+
+        unread = {name: _Unread(name) for name in templar.scope.names()}
+        variables = cls(read, {**unread, "vars": _Unread("vars")})
+        variables.pyplay_view = VarsView(templar)
+        return variables
+
+    def touched(self) -> dict[str, Any]:
+        """Return the variables that were read or set."""
+        return {name: value for name, value in RAW_MAP.items(self) if type(value) is not _Unread}
+
+    def copy(self) -> TaskVars:
+        """Return a copy, without reading anything."""
+        variables = TaskVars(self._render, dict(RAW_MAP.items(self)))
+        variables.pyplay_view = self.pyplay_view
+        return variables
+
+    def __deepcopy__(self, memo: Any) -> TaskVars:
+        variables = self.copy()
+        for name, value in self.touched().items():
+            if type(value) in (dict, list):
+                variables[name] = copy.deepcopy(value, memo)
+        return variables
+
+
+def _copied(value: Any, templar: Templar) -> Any:
+    """Return a raw value in containers of its own; what is encrypted is opened, and masked from then on."""
+    if is_map(value) and isinstance(value, dict):
+        return {key: _copied(member, templar) for key, member in value.items()}
+    if is_list(value):
+        return [_copied(member, templar) for member in value]
+    if isinstance(value, Secret):
+        templar.environment.secrets.add(value)
+    return templar.render(value) if isinstance(value, (VaultText, *SECRET_NUMBERS)) else value
+
+
+def as_data(value: Any) -> Any:
+    """Return a copy of `value` without classes of plugins, which no other process knows. Raises UnstorableError."""
+    return _exact(finish(value))
+
+
+def _exact(value: Any) -> Any:
+    if is_map(value):
+        return {_exact(key): _exact(member) for key, member in value.items()}
+    if is_list(value):
+        return [_exact(member) for member in value]
+    if isinstance(value, str):
+        return value if isinstance(value, (Trusted, Computed)) else str.__str__(value)
+    if isinstance(value, bytes):
+        return value.decode("utf-8", "surrogateescape")
+    if isinstance(value, int) and not isinstance(value, bool):
+        return int(value)
+    return float(value) if isinstance(value, float) else value
+
+
+def texts_in(value: Any) -> Iterator[str]:
+    """Yield the texts in plain data, without the keys."""
+    if isinstance(value, str):
+        yield value
+    elif is_map(value) or is_list(value):
+        for member in value.values() if is_map(value) else value:
+            yield from texts_in(member)

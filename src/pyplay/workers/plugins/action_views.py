@@ -1,0 +1,155 @@
+"""The task and the connection as an action plugin sees them."""
+
+from __future__ import annotations
+
+import copy
+import os
+from functools import cached_property
+from types import SimpleNamespace
+from typing import TYPE_CHECKING, Any
+
+from pyplay.source.shapes import is_list
+from pyplay.templating.shims.lookup_base import AnsiblePlugin
+from pyplay.templating.shims.text import to_bytes
+from pyplay.templating.task_bases.connection import ConnectionBase
+from pyplay.templating.task_bases.play_context import PlayContext
+from pyplay.workers.contract.values import variable
+from pyplay.workers.plugins.action_values import as_data
+from pyplay.workers.task.keywords import environment_of
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.actions.base import ActionCall
+    from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.playbook.model import Role
+    from pyplay.workers.plugins.action_host import TaskHost
+    from pyplay.workers.task.context import RemoteRequest
+
+_UNRENDERED = frozenset({"when", "until", "changed_when", "failed_when", "vars", "loop", "module_defaults"})
+
+
+class TaskView:
+    """`_task`. Keywords that are not set here are rendered when a plugin reads them."""
+
+    def __init__(self, call: ActionCall, request: RemoteRequest, context: PlayContext) -> None:
+        task, background = call.task, request.background
+        self._call, self._uuid, self._parent = call, str(task.id), None
+        self.action, self.args = str(task.action), as_data(call.args)
+        self.check_mode, self.diff, self.no_log = call.check_mode, call.diff, request.private
+        self.delegate_to, self.connection = call.delegate, context.connection
+        self.become, self.become_method = context.become, context.become_method
+        self.async_val = background.seconds if background else 0
+        self.poll = background.poll if background else call.settings.poll_interval
+        self.environment: Any = [environment_of(call.templar, task)]
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(f"pyplay gives plugins no _task.{name}")
+        raw = getattr(self._call.task, name)
+        return as_data(raw) if name in _UNRENDERED else self._call.templar.resolve(raw)
+
+    @cached_property
+    def name(self) -> str:
+        """The task's name, rendered if that is possible."""
+        written = self._call.task.name or ""
+        rendered = self._call.templar.render(written)
+        return rendered if isinstance(rendered, str) else written
+
+    @cached_property
+    def _role(self) -> Any:
+        return self._call.task.role and _role_view(self._call.task.role)
+
+    def copy(self, *_: Any, **__: Any) -> TaskView:
+        """Return a copy with arguments and an environment of its own."""
+        other = copy.copy(self)
+        other.args, other.environment = dict(self.args), as_data(self.environment)
+        return other
+
+    def get_name(self, *_: Any, **__: Any) -> str:
+        """Return the name as it is shown."""
+        return self._call.task.titled(self.name or self.action)
+
+    def get_path(self) -> str:
+        """Return the task's file and line."""
+        origin = self._call.task.origin
+        return f"{origin.path}:{origin.line}"
+
+    def get_search_path(self) -> list[str]:
+        """Return the directories in which the task's files are searched."""
+        return list(self._call.search_path)
+
+    def merged_environment(self) -> dict[str, str]:
+        """Return `environment`, which the plugin may have changed, as one mapping."""
+        levels: list[Any] = self.environment if is_list(self.environment) else [self.environment]
+        return {str(name): str(value) for level in levels if level for name, value in level.items()}
+
+
+def _role_view(role: Role) -> Any:
+    def get_name(include_role_fqcn: bool = True) -> str:
+        return role.fqcn if include_role_fqcn else role.name
+
+    return SimpleNamespace(_role_path=role.path, _role_name=role.name, get_name=get_name)
+
+
+def play_context(connection: ConnectionOptions, become: BecomeOptions | None) -> PlayContext:
+    """Return the `_play_context` of a route."""
+    context = PlayContext(
+        connection="ssh" if connection.kind == "openssh" else connection.kind,
+        remote_addr=connection.address,
+        port=connection.port,
+        remote_user=connection.user,
+        password=connection.password,
+        private_key_file=connection.private_key_file,
+        timeout=int(connection.timeout),
+        executable=connection.shell_executable,
+    )
+    if become is not None:
+        context.become, context.become_method, context.become_user = True, become.method, become.user
+        context.become_pass, context.become_exe, context.become_flags = become.password, become.exe, become.flags or ""
+    return context
+
+
+class ConnectionView(ConnectionBase):
+    """`_connection`: whichever connection the task has, with the methods of a connection plugin."""
+
+    has_pipelining = True
+
+    def __init__(self, host: TaskHost, call: ActionCall, route: ConnectionOptions, context: PlayContext) -> None:
+        super().__init__(context)
+        self.pyplay_host = host
+        self.transport = self._load_name = self.ansible_name = str(context.connection)
+        self._remote_is_local = route.kind == "local"
+        names = ("port", "password", "private_key_file", "ssh_args", "ssh_common_args", "ssh_extra_args")
+        _set_options(self, {name: getattr(route, name) for name in (*names, "ssh_executable", "host_key_checking")})
+        _set_options(self, {"host": route.address, "remote_addr": route.address, "remote_user": route.user})
+        _set_options(self, {"timeout": context.timeout, **dict(route.engine_options)})
+        _set_options(self, route.plugin.values if route.plugin else {})
+        async_dir = variable(call.templar, "ansible_async_dir") or call.settings.async_dir or "~/.ansible_async"
+        _set_options(self._shell, {"async_dir": async_dir, "remote_tmp": call.settings.remote_tmp})
+        if context.become:
+            self.become: Any = AnsiblePlugin()
+            vars(self.become).update(name=context.become_method)
+            _set_options(self.become, {name: value for name, value in vars(context).items() if "become_" in name})
+
+    def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> tuple[int, bytes, bytes]:
+        """Run a command line as the user who logs in."""
+        result = self.pyplay_host.command(cmd, to_bytes(in_data or b""), None, become=False)
+        return result["rc"], result["stdout"].encode(), result["stderr"].encode()
+
+    def put_file(self, in_path: str, out_path: str) -> None:
+        """Copy a local file to the host."""
+        self.pyplay_host.put(os.fsdecode(in_path), out_path)
+
+    def fetch_file(self, in_path: str, out_path: str) -> None:
+        """Copy a file of the host here."""
+        self.pyplay_host.fetch(in_path, os.fsdecode(out_path))
+
+    def reset(self) -> None:
+        """Close the connection; the next call makes a new one."""
+        self.pyplay_host.reset()
+
+
+def _set_options(plugin: AnsiblePlugin, values: Mapping[str, Any]) -> None:
+    for name, value in values.items():
+        plugin.set_option(name, value)

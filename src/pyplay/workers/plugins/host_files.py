@@ -1,0 +1,77 @@
+"""The files that an action plugin moves, and its temporary directories. Plans and ledgers do not see these calls."""
+
+from __future__ import annotations
+
+import posixpath
+import secrets
+import shlex
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.base import ActionFailed, Remote
+from pyplay.source.prefixes import BUILTIN_PREFIX
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.actions.files import Content
+    from pyplay.workers.task.context import RemoteRequest, TaskContext
+
+_MAKE = 'for d in "$TMPDIR" /tmp /var/tmp ~; do test -d "$d" && mkdir -m 700 "$d/$0" && echo "$d" && exit; done; exit 1'
+
+
+class HostFiles:
+    """Temporary directories belong to the user that the task runs as; other files are moved as the user who logs in."""
+
+    def __init__(self, context: TaskContext, request: RemoteRequest) -> None:
+        self._context, self._request = context, request
+        self.directories: list[str] = []
+
+    def remote(self, *, become: bool) -> Remote:
+        """Return a way to the host without the task's environment, check mode and job."""
+        request = self._request
+        overlay = request.overlay if become else {**request.overlay, "ansible_become": False}
+        task = replace(request.task, environment=())
+        return self._context.remote(
+            replace(request, task=task, overlay=overlay, check_mode=False, diff=False, background=None)
+        )
+
+    async def call(self, name: str, args: Mapping[str, Any], *, become: bool = True, **how: Any) -> dict[str, Any]:
+        """Return the result of a built-in module. Raises ActionFailed if it fails."""
+        result = await self.remote(become=become).module(BUILTIN_PREFIX + name, args, **how)
+        if result.get("failed"):
+            raise ActionFailed(result.get("stderr") or result.get("msg"))
+        return result
+
+    def is_temporary(self, path: str) -> bool:
+        """Whether `path` is in one of the temporary directories."""
+        return f"{posixpath.normpath(path)}/".startswith(tuple(self.directories))
+
+    async def make_directory(self) -> str:
+        """Return a new directory, with a slash at its end."""
+        name = f"pyplay-tmp-{secrets.token_hex(12)}"
+        parent = str((await self._run(["/bin/sh", "-c", _MAKE, name])).get("stdout"))
+        self.directories.append(posixpath.normpath(posixpath.join("/", parent, name)) + "/")
+        return self.directories[-1]
+
+    async def remove(self, paths: Sequence[str], after: int = 0) -> None:
+        """Remove those of `paths` that were made here; if a job needs them, `after` so many seconds."""
+        ours = [each for each in self.directories if each in paths or each[:-1] in paths]
+        if ours:
+            line = shlex.join(["rm", "-rf", *(each[:-1] for each in ours)])
+            later = f"trap '' HUP; (sleep {after}; {line}) </dev/null >/dev/null 2>&1 &"
+            await self._run(["/bin/sh", "-c", later if after else line])
+            self.directories = [each for each in self.directories if each not in ours]
+
+    async def put(self, content: Content, path: str) -> None:
+        """Write a file."""
+        args = {"dest": path, "checksum": content.checksum, "_size": content.size}
+        await self.call("copy", args, become=self.is_temporary(path), blobs={"src": content.source})
+
+    async def make_executable(self, path: str) -> None:
+        """Let the owner execute a file."""
+        if path not in self.directories:
+            await self.call("file", {"path": path, "mode": "u+x"}, become=self.is_temporary(path))
+
+    async def _run(self, argv: list[str]) -> dict[str, Any]:
+        return await self.call("command", {"argv": argv, "expand_argument_vars": False})

@@ -1,0 +1,65 @@
+"""The options of a become or connection plugin for one task. No host can set one."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.source.reads import By, data_as_option, is_data, set_by_for_plugin
+from pyplay.source.shapes import is_map
+from pyplay.templating.omit import OMIT
+from pyplay.templating.scope import MISSING, OverlayScope
+from pyplay.templating.shims.errors import AnsibleError
+from pyplay.workers.plugins.action_values import as_data
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.templating.plugins.class_plugins import LoadedPlugin
+    from pyplay.workers.hosts.option_words import OptionWords
+
+
+def read_options(plugin: LoadedPlugin, words: OptionWords, keywords: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the values of all documented options. Raises OptionsError, and what rendering raises.
+
+    `keywords` are what the task and the command line say: they count after variables, and before settings.
+    """
+    variables = {
+        place["name"]: _variable(words, place["name"], option)
+        for option, definition in plugin.definitions.items()
+        for place in definition.get("vars") or ()
+    }
+    options = plugin.world.config.new_options(plugin.definitions)
+    options.keywords = keywords
+    try:
+        options.use({}, variables)
+        values = {name: as_data(options.get(name)[0]) for name in plugin.definitions}
+    except AnsibleError as error:
+        file = plugin.file
+        message = f"{words.host}: the {file.kind} plugin '{file.name}': {error}"
+        mend = f"`pyplay doc -t {file.kind} {file.name}` lists its options"
+        raise OptionsError.of("plugin-option", message, words.task.origin, help=mend) from error
+    return {name: words.host if value == "inventory_hostname" else value for name, value in values.items()}
+
+
+def _variable(words: OptionWords, name: str, option: str) -> Any:
+    """Return the rendered variable `name` as if there were no facts, None if it is not set."""
+    raw = MISSING if name == "inventory_hostname" else _without_facts(words, name)
+    if raw is MISSING:
+        return words.host if name in ("ansible_host", "inventory_hostname") else None
+    if is_data(raw) and set_by_for_plugin(name, option) is By.USERS:
+        raise data_as_option(name, words.task.origin)
+    value = words.templar.resolve(raw)
+    return None if value is OMIT else value
+
+
+def _without_facts(words: OptionWords, name: str) -> Any:
+    """Return the raw value of a variable, or MISSING. A fact does not even hide the inventory's value."""
+    scope: Any = words.templar.scope
+    facts = scope.get("ansible_facts")
+    is_fact = is_map(facts) and (name in facts or name.removeprefix("ansible_") in facts)
+    while isinstance(scope, OverlayScope):  # the loop's item, and what earlier items have set
+        extra, scope = scope.parts
+        if name in extra and not is_fact:
+            return extra[name]
+    return scope.find_without_facts(name)
