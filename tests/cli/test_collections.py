@@ -181,11 +181,11 @@ def test_a_module_whose_other_half_is_foreign_is_refused_when_reached(project: C
           ignore_errors: true
     """)
     assert done.code == 0, done.out + done.err
-    assert done.out.count("Task failed: 'acme.tools.") == 2
-    assert "needs the action plugin" in done.out
+    assert done.out.count("Task failed: the action plugin 'acme.tools.") == 2
+    assert "has no attribute 'ActionModule'" in done.out
 
 
-def test_a_users_own_action_is_refused_when_reached(pyplay: CommandLine) -> None:
+def test_a_users_broken_action_fails_when_reached(pyplay: CommandLine) -> None:
     pyplay.write({"action_plugins/mine.py": "", "action_plugins/both.py": "", "library/both.py": PLAIN})
     done = pyplay.play("""
         - mine:
@@ -196,8 +196,8 @@ def test_a_users_own_action_is_refused_when_reached(pyplay: CommandLine) -> None
           ignore_errors: true
     """)
     assert done.code == 0, done.out + done.err
-    assert "'mine' needs the action plugin" in done.out
-    assert "'both' needs the action plugin" in done.out
+    assert "the action plugin 'mine' cannot be loaded" in done.out
+    assert "the action plugin 'both' cannot be loaded" in done.out
 
 
 def test_roles_and_playbooks_are_found_by_full_name(project: CommandLine) -> None:

@@ -90,10 +90,10 @@ def test_files_of_this_machine_are_searched(tree: CommandLine, task: str, key: s
     assert result_of(tree, task)["given"][key] == wanted
 
 
-def test_others_with_an_action_plugin_are_refused(tree: CommandLine) -> None:
+def test_other_modules_get_their_own_action_plugin(tree: CommandLine) -> None:
     tree.write(
         {"p.yml": "- hosts: localhost\n  gather_facts: false\n  tasks:\n  - kubernetes.core.k8s_other: {src: x}\n"}
     )
     done = tree("p.yml")
     assert done.code == 2
-    assert "'kubernetes.core.k8s_other' needs the action plugin" in done.out
+    assert "the action plugin 'kubernetes.core.k8s_other' cannot be loaded" in done.out

@@ -1,4 +1,4 @@
-"""Command lines for login shells that are not POSIX shells (`ansible_shell_type`). Sources: csh(1), fish-language(1)."""
+"""Command lines for login shells of each family (`ansible_shell_type`). Sources: csh(1), fish-language(1)."""
 
 from __future__ import annotations
 

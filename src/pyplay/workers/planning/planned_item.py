@@ -232,6 +232,8 @@ class PlannedItem(RecordedItem):
         if reached.keys() - predicted.keys():
             finding = await examine(remote, name, args, Terms(predicted=predicted | reached), **how)
         self._unsure |= finding.unsure
+        if not traits_of(self._task.resolved_action).name:  # an action plugin's call may build on those before it
+            self._unsure |= any(made.changed for made in self._calls)
         return finding
 
     async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
@@ -251,7 +253,10 @@ class PlannedItem(RecordedItem):
             call.task, args, answer, resources, self._forecast, only_looks=self._only_looks, unsure=self._unsure
         )
         answer.pop(LACKS, None)
-        return self._conclude(args, answer, judgement)
+        answer = self._conclude(args, answer, judgement)
+        if call.store and self._planned is not None:  # a replayed answer would not set an action plugin's variables
+            self._planned = replace(self._planned, answer=None)
+        return answer
 
     async def _compute(self, call: ActionCall) -> dict[str, Any]:
         """Plan an action that stays on the controller."""

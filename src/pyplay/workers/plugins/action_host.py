@@ -19,7 +19,7 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
-from pyplay.templating.unknowns.value import Unknown, unknown_behind, unknown_in
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_behind, unknown_in
 from pyplay.workers.contract import outcome
 from pyplay.workers.plugins.action_templar import seeing
 from pyplay.workers.plugins.action_values import as_data, texts_in
@@ -36,10 +36,6 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 _DISCOVERED = "discovered_interpreter_python"
 _CLEANUP_SECONDS = 10
-
-
-class UnpredictableError(Exception):
-    """A plan cannot follow the plugin any further."""
 
 
 class TaskHost:
@@ -198,7 +194,7 @@ class TaskHost:
     def stop_plan(self, reason: str) -> None:
         """End the plugin if it is being planned: what it does next cannot be predicted."""
         if self._plans and self._call.check_mode:
-            raise self._end(UnpredictableError(reason))
+            raise self._end(UnknownUseError(Unknown(f"what the action plugin does ({reason})")))
 
     def check_known(self, value: Any) -> None:
         """End the plugin if `value` is unknown in a plan, or is an error that an unknown caused."""
@@ -206,10 +202,7 @@ class TaskHost:
             return
         unknown: Unknown | None = unknown_behind(value) if isinstance(value, Exception) else unknown_in(value)
         if unknown is not None:
-            try:
-                unknown.refuse()
-            except PyplayError as error:
-                raise self._end(error) from None
+            raise self._end(UnknownUseError(unknown))
 
     def _end(self, error: Exception) -> Interrupted:
         self.ending = self.ending or error

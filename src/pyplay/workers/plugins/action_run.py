@@ -15,7 +15,7 @@ from pyplay.source.shapes import is_map
 from pyplay.templating.lookup_call import lookup_call
 from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
-from pyplay.workers.plugins.action_host import TaskHost, UnpredictableError
+from pyplay.workers.plugins.action_host import TaskHost
 from pyplay.workers.plugins.action_templar import ActionLoader, ActionTemplar
 from pyplay.workers.plugins.action_values import TaskVars, as_data
 from pyplay.workers.plugins.action_views import ConnectionView, TaskView, play_context
@@ -52,8 +52,6 @@ class ActionRun:
         finally:
             self._loader.cleanup_all_tmp_files()
             await host.close(background.seconds if background else 0)
-        if isinstance(host.ending, UnpredictableError):
-            return {"skipped": True, "msg": f"{self._call.task.action} is not run in a plan: {host.ending}"}
         if host.ending is not None:
             raise host.ending
         if printed.tell() and not (self._request.private or result.get(HIDES)):

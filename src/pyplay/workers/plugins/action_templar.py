@@ -61,7 +61,7 @@ class ActionLoader(DataLoader):
 
 
 def private_file(data: bytes) -> tuple[str, Any]:
-    """Return the path of a file with `data`, in memory where the system can, and the object that removes it on close."""
+    """Return the path of a file with `data`, in memory if possible, and the object that removes it on close."""
     memory = "/dev/shm"  # noqa: S108  # the name is random, the mode 0600
     file = tempfile.NamedTemporaryFile(prefix="pyplay-", dir=memory if os.access(memory, os.W_OK) else None)  # noqa: SIM115
     file.write(data)

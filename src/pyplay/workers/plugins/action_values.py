@@ -68,7 +68,7 @@ class TaskVars(LazyMap):
 
 def _copied(value: Any, templar: Templar) -> Any:
     """Return a raw value in containers of its own; what is encrypted is opened, and masked from then on."""
-    if is_map(value) and isinstance(value, dict):
+    if is_map(value):
         return {key: _copied(member, templar) for key, member in value.items()}
     if is_list(value):
         return [_copied(member, templar) for member in value]

@@ -9,8 +9,8 @@ from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.shapes import is_list
-from pyplay.templating.shims.lookup_base import AnsiblePlugin
 from pyplay.templating.shims.text import to_bytes
+from pyplay.templating.task_bases.become import BecomeBase
 from pyplay.templating.task_bases.connection import ConnectionBase
 from pyplay.templating.task_bases.play_context import PlayContext
 from pyplay.workers.contract.values import variable
@@ -23,6 +23,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.playbook.model import Role
+    from pyplay.templating.shims.lookup_base import AnsiblePlugin
     from pyplay.workers.plugins.action_host import TaskHost
     from pyplay.workers.task.context import RemoteRequest
 
@@ -128,8 +129,8 @@ class ConnectionView(ConnectionBase):
         async_dir = variable(call.templar, "ansible_async_dir") or call.settings.async_dir or "~/.ansible_async"
         _set_options(self._shell, {"async_dir": async_dir, "remote_tmp": call.settings.remote_tmp})
         if context.become:
-            self.become: Any = AnsiblePlugin()
-            vars(self.become).update(name=context.become_method)
+            self.become = BecomeBase()
+            self.become.name = context.become_method
             _set_options(self.become, {name: value for name, value in vars(context).items() if "become_" in name})
 
     def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> tuple[int, bytes, bytes]:

@@ -93,7 +93,11 @@ class TaskRemote:
     """One call's way to its host; variables are read and connections made when they are first needed."""
 
     def __init__(
-        self, request: RemoteRequest, context: TaskContext, access: HostServices, plugins: Callable[[], TaskPlugins]
+        self,
+        request: RemoteRequest,
+        context: TaskContext,
+        access: HostServices,
+        plugins: Callable[[], TaskPlugins] | None = None,
     ) -> None:
         self._plugins = plugins
         self._request, self._context, self._access = request, context, access
@@ -115,6 +119,7 @@ class TaskRemote:
     ) -> dict[str, Any]:
         """Run module `name` and return its result. Raises HostUnreachable, BecomeError, RunnerError, PlaybookError."""
         module = self.build(name)
+        module, terms = (module, None) if examiner is None else examiner(module, self._access.builder)
         destination = await self._prepare()
         self._check_lost()
         gate = self._request.gate
@@ -164,9 +169,10 @@ class TaskRemote:
     def action_plugin(self) -> Action | None:
         """Return the action plugin of a user or a collection that runs the task, None if it has none."""
         plugin = self._context.names.action_plugin(self._request.task)
-        if plugin is None:
+        if plugin is None or self._plugins is None:
             return None
-        return lambda call: self._plugins().run_action(plugin, call, self._context, self)
+        plugins = self._plugins()
+        return lambda call: plugins.run_action(plugin, call, self._context, self)
 
     def adjust(self, environment: dict[str, str], *, check_mode: bool, background: Background | None) -> None:
         """Make the next calls as an action plugin asks, which may have changed its task."""

@@ -1,0 +1,1 @@
+- template: {src: page.j2, dest: "{{ work }}/role.html", title: Role}

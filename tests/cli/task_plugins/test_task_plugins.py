@@ -1,0 +1,128 @@
+"""Action, become and connection plugins as users run them. The playbooks in `project/` hold most assertions."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import sys
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import pytest
+
+if TYPE_CHECKING:
+    from tests.cli.conftest import CommandLine
+
+ORACLE = os.environ.get("PYPLAY_ORACLE")
+LOCAL = ("-i", "a,", "-c", "local")
+
+
+@pytest.fixture
+def project(pyplay: CommandLine) -> CommandLine:
+    shutil.copytree(Path(__file__).with_name("project"), pyplay.root, dirs_exist_ok=True)
+    pyplay.write({"group_vars/all.yml": f"work: {pyplay.root}\nansible_python_interpreter: {sys.executable}\n"})
+    pyplay.environ["PYPLAY_KEY"] = "k" * 32
+    return pyplay
+
+
+def passes(project: CommandLine, *words: str, **environ: str):
+    done = project(*words, **environ)
+    assert done.code == 0, done.out + done.err
+    return done
+
+
+def test_action_plugins(project: CommandLine) -> None:
+    passes(project, "actions.yml", *LOCAL)
+
+
+@pytest.mark.slow
+@pytest.mark.parity
+@pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
+def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> None:
+    done = project._run([f"{ORACLE}/ansible-playbook", "actions.yml", *LOCAL], "", {})
+    assert done.code == 0, done.out + done.err
+
+
+def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
+    done = passes(
+        project, "isolation.yml", "-i", "a,b,c", "-c", "local", "--workers", "1", ANSIBLE_STDOUT_CALLBACK="json"
+    )
+    assert json.loads(done.out)["stats"].keys() == {"a", "b", "c"}
+    assert "snippet printed: chatter" in done.out + done.err
+
+
+def test_connection_plugins(project: CommandLine) -> None:
+    project.write({"hosts": "".join(f"{name} ansible_connection={name}\n" for name in ("plain", "piped", "kept"))})
+    passes(project, "connections.yml", "-i", "hosts")
+    assert (project.root / "started").read_text() == "xx"  # one Runner before the reset, one after it
+    assert {path.name for path in project.root.glob("was_*")} == {"was_reset", "was_closed"}
+
+
+def test_become_plugins(project: CommandLine) -> None:
+    done = passes(project, "become.yml", "-vvv")
+    assert "sesame" not in done.out + done.err
+
+
+def test_hosts_choose_no_plugin_and_set_no_option(project: CommandLine) -> None:
+    project.write({"hosts": "a ansible_plain_label=mine\n"})
+    passes(project, "hostile.yml", "-i", "hosts", "-c", "plain")
+
+
+def test_a_decrypted_copy_ends_with_its_task(project: CommandLine) -> None:
+    project.write({"secret": "hunter2-hunter2", "password": "p"})
+    passes(project, "vault", "encrypt", "secret", "--vault-password-file", "password")
+    done = project.play(
+        """
+        - snippet: {do: "path = self._loader.get_real_file('secret'); value = [path, open(path).read()]; print(value)"}
+          register: r
+          failed_when: r.value[0] is exists or r.value[1] | length != 15
+        """,
+        *("-v", "--vault-password-file", "password"),
+    )
+    assert done.code == 0, done.out + done.err
+    assert "hunter2" not in done.out + done.err
+
+
+def test_network_plugins_are_refused_before_any_task(project: CommandLine) -> None:
+    project.write({"collections/ansible_collections/cisco/ios/plugins/action/ios_config.py": ""})
+    done = project.play("- ping:\n- cisco.ios.ios_config:")
+    assert "error[unsupported-plugin]: the action plugin 'cisco.ios.ios_config' is not supported" in done.err
+    assert "TASK" not in done.out
+
+
+def test_a_plan_changes_nothing_and_its_apply_everything(project: CommandLine) -> None:
+    project.write({"p.yml": """
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - site: {root: "{{ work }}/made-site"}
+            - snippet: {do: "module('copy', content='a', dest='made-twice'); r = module('lineinfile', path='made-twice', line='b')"}
+            - snippet: {do: "self._supports_check_mode = False; open('made-here', 'w').close()"}
+            - snippet: {do: "try: self._low_level_execute_command('touch made-raw')\\nexcept: pass"}
+            - snippet: {do: "self._transfer_data('made-file', 'x')"}
+            - snippet: {do: "module('command', _raw_params='touch made-command')"}
+            - snippet: {do: "self._task.check_mode = False; module('file', path='made-forced', state='touch')"}
+              register: unknown
+            - snippet: {do: "task_vars['unknown']; open('made-late', 'w').close()"}
+    """})  # fmt: skip
+    done = project("plan", "p.yml", *LOCAL, "-o", "plan")
+    assert done.code == 2, done.out + done.err
+    assert "made-site/index.html" in done.out
+    assert "does not support check mode" in done.out
+    assert not list(project.root.glob("made-*"))
+    passes(project, "apply", "plan")
+    assert len(list(project.root.glob("made-*"))) == 8
+
+
+def test_a_plugin_cannot_swallow_a_contradiction(project: CommandLine) -> None:
+    project.write({"p.yml": """
+        - hosts: all
+          gather_facts: false
+          tasks:
+            - snippet: {do: "try: r = module('copy', content='a', dest='file')\\nexcept: pass"}
+    """})  # fmt: skip
+    assert project("plan", "p.yml", "-i", "a,", "-c", "plain", "-o", "plan").code == 2
+    project.write({"file": "by hand"})
+    assert "not as planned" in project("apply", "plan").out
+    assert (project.root / "file").read_text() == "by hand"
