@@ -91,8 +91,8 @@ class CommandConnection(Connection, Protocol):
         """Run `argv` to its end. Raises HostUnreachable, BecomeError, RunnerError."""
         ...
 
-    async def reset(self) -> None:
-        """Drop what would outlive `close`."""
+    def reset_on_close(self) -> None:
+        """Have `close` also drop what would outlive it, such as a shared tunnel."""
         ...
 
 

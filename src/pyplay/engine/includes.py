@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.engine.freeze import frozen
-from pyplay.engine.selection import select, walk
+from pyplay.engine.selection import select
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.compile import role_handlers
 from pyplay.playbook.model import Block, TaskKind
@@ -171,7 +171,7 @@ class Includes:
                 raise MissingIncludeError(error.diagnostics) from error
             raise
         paths = dict.fromkeys(block.role.path for block in blocks if block.role)
-        for warning in unused_plugins(paths, (), walk(blocks)):
+        for warning in unused_plugins(paths):
             self._batch.context.reporter.warn(warning)
         roles = self._batch.play.roles
         if role.public or all(other.public or other.name != role.name for other in roles):

@@ -15,18 +15,14 @@ if TYPE_CHECKING:
 @pytest.mark.parametrize(
     ("path", "told"),
     [
-        ("vars_plugins/site_vars.py", True),
-        ("callback_plugins/chatty.py", True),
-        ("roles/r/vars_plugins/of_a_role.py", True),
-        ("roles/late/vars_plugins/of_an_included_role.py", True),
-        ("configured/by_setting.py", True),
-        ("action_plugins/debug.py", True),
+        ("roles/r/become_plugins/sudo.py", True),
+        ("roles/late/shell_plugins/of_an_included_role.py", True),
         ("action_plugins/unused.py", False),
         ("connection_plugins/local.py", True),
         ("connection_plugins/unused.py", False),
         ("become_plugins/unused.py", False),
         ("strategy_plugins/linear.py", True),
-        ("callback_plugins/__init__.py", False),
+        ("shell_plugins/__init__.py", False),
         ("filter_plugins/ours.py", False),
     ],
 )
@@ -46,7 +42,7 @@ def test_what_a_run_would_use_is_told(pyplay: CommandLine, path: str, told: bool
                   connection: local
         """,
     })  # fmt: skip
-    done = pyplay("site.yml", ANSIBLE_VARS_PLUGINS="configured")
+    done = pyplay("site.yml")
     assert done.code == 0
     assert ("warning[unused-plugin]" in done.err) == told, done.err
     assert (path in done.err) == told

@@ -46,7 +46,7 @@ def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> No
 
 def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
     done = passes(
-        project, "isolation.yml", "-i", "a,b,c", "-c", "local", "--workers", "1", ANSIBLE_STDOUT_CALLBACK="json"
+        project, "isolation.yml", "-i", "a,b,c", "-c", "local", PYPLAY_WORKERS="1", ANSIBLE_STDOUT_CALLBACK="json"
     )
     assert json.loads(done.out)["stats"].keys() == {"a", "b", "c"}
     assert "snippet printed: chatter" in done.out + done.err
@@ -106,8 +106,7 @@ def test_a_plan_changes_nothing_and_its_apply_everything(project: CommandLine) -
               register: unknown
             - snippet: {do: "task_vars['unknown']; open('made-late', 'w').close()"}
     """})  # fmt: skip
-    done = project("plan", "p.yml", *LOCAL, "-o", "plan")
-    assert done.code == 2, done.out + done.err
+    done = passes(project, "plan", "p.yml", *LOCAL, "-o", "plan")
     assert "made-site/index.html" in done.out
     assert "does not support check mode" in done.out
     assert not list(project.root.glob("made-*"))
@@ -122,7 +121,7 @@ def test_a_plugin_cannot_swallow_a_contradiction(project: CommandLine) -> None:
           tasks:
             - snippet: {do: "try: r = module('copy', content='a', dest='file')\\nexcept: pass"}
     """})  # fmt: skip
-    assert project("plan", "p.yml", "-i", "a,", "-c", "plain", "-o", "plan").code == 2
+    passes(project, "plan", "p.yml", "-i", "a,", "-c", "plain", "-o", "plan")
     project.write({"file": "by hand"})
     assert "not as planned" in project("apply", "plan").out
     assert (project.root / "file").read_text() == "by hand"

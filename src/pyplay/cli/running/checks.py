@@ -42,9 +42,7 @@ def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *
     """
     if run:
         places = [*session.directories, *(role.path for role in session.loader.roles.values())]
-        for warning in unused_plugins(
-            dict.fromkeys(places), plays, session.loader.tasks.values(), session.settings.vars_plugins
-        ):
+        for warning in unused_plugins(dict.fromkeys(places)):
             session.warn(warning)
     faults = _faults(session, plays, variables, run=run)
     errors = [fault for fault in faults if fault.severity is Severity.ERROR]

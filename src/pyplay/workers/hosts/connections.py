@@ -136,7 +136,7 @@ class Connections:
                 starting.result().renew()
         for options in which:
             if options.plugin is not None and options in self._connections:
-                await cast("CommandConnection", self._connections[options]).reset()
+                cast("CommandConnection", self._connections[options]).reset_on_close()
         await self._close_those(list(which - near))
 
     async def drop(self, options: ConnectionOptions) -> None:

@@ -9,6 +9,8 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import jinja2
+
 from pyplay.actions.files import VAULT_HEADER
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.source.text import Trusted
@@ -94,8 +96,7 @@ class ActionTemplar(PluginTemplar):
         """A copy of Jinja's environment. Delimiters and a search path that are set on it hold for this templar."""
         if self._jinja is None:
             self._jinja = copy.copy(self._own.environment.jinja)
-            self._jinja.loader = copy.copy(self._jinja.loader)
-            self._jinja.loader.searchpath = list(self._directories)
+            self._jinja.loader = jinja2.FileSystemLoader(self._directories)
         return self._jinja
 
     def copy_with_new_env(self, available_variables: Mapping[str, Any] | None = None, **context: Any) -> ActionTemplar:

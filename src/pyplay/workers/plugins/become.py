@@ -53,9 +53,12 @@ class _ConfiguredBecome:
     """Implements `BecomePlugin`."""
 
     path: str
-    values: Mapping[str, Any] = field(hash=False)
+    values: Mapping[str, Any]
     plugin: LoadedPlugin = field(compare=False)
     threads: PluginThreads = field(compare=False)
+
+    def __hash__(self) -> int:
+        return hash(self.plugin.file.path)  # values may be lists
 
     async def method(self, become: BecomeOptions, argv: Sequence[str]) -> _PluginMethod:
         try:

@@ -58,9 +58,12 @@ def with_connection_plugin(
 class _ConfiguredConnection:
     """Implements `ConnectionPlugin`."""
 
-    values: Mapping[str, Any] = field(hash=False)
+    values: Mapping[str, Any]
     plugin: LoadedPlugin = field(compare=False)
     threads: PluginThreads = field(compare=False)
+
+    def __hash__(self) -> int:
+        return hash(self.plugin.file.path)  # values may be lists
 
     async def connect(self, options: ConnectionOptions) -> PluginConnection:
         connection = PluginConnection(options, self.plugin, self.threads)
@@ -94,6 +97,7 @@ class PluginConnection:
         self._turn = asyncio.Lock()
         self._processes: list[LocalProcess] = []
         self._directory = ""
+        self._resets = False
         self.alive = True
 
     async def open(self, values: Mapping[str, Any]) -> None:
@@ -149,21 +153,22 @@ class PluginConnection:
         reason = method.refusal(done.out + done.errors) or _summary(done, become.password)
         raise BecomeError(become.method, become.user, reason)
 
-    async def reset(self) -> None:
-        """Let the plugin drop what outlives its `close`."""
-        with suppress(PyplayError):
-            await self._call(self._plugin.reset)
+    def reset_on_close(self) -> None:
+        """Have `close` call the plugin's `reset` first."""
+        self._resets = True
 
     async def close(self) -> None:
         """End what was started, remove the directory for uploads, and let the plugin close."""
         for process in self._processes:
             process.close()
         await asyncio.gather(*(process.reap() for process in self._processes))
-        with suppress(PluginError, PyplayError, TimeoutError):
-            async with asyncio.timeout(_CLOSE_SECONDS):
-                if self._directory and self.alive:
-                    await self._call(lambda: self._exec(f"rm -rf {self._directory}"))
-                await self._threads.run(self._plugin.close)
+        steps: list[Callable[[], Any]] = [self._plugin.reset] if self._resets else []
+        if self._directory and self.alive:
+            steps.insert(0, lambda: self._exec(f"rm -rf {self._directory}"))
+        for step in (*steps, self._plugin.close):
+            with suppress(PluginError, TimeoutError):
+                async with asyncio.timeout(_CLOSE_SECONDS), self._turn:
+                    await self._threads.run(step)
         self.alive = False
 
     def _exec(self, line: str, stdin: bytes = b"", prompts: _Prompts | None = None) -> Completed:

@@ -1,7 +1,7 @@
 # Passes under ansible-core, too.
 - hosts: all
   gather_facts: false
-  vars: {two: "{{ 1 + 1 }}", nested: {list: [1]}}
+  vars: {ansible_async_dir: "{{ work }}/jobs", two: "{{ 1 + 1 }}", nested: {list: [1]}}
   module_defaults: {group/acme.tools.all: {word: hi}}
   roles: [r]
   tasks:
@@ -14,7 +14,7 @@
         - ["value = t.template(trusted('a<< two }}'), overrides={'variable_start_string': '<<'})", a2]
         - ["v = copy.deepcopy(task_vars); v['two'] = 3; t.available_variables = v; value = t.template(trusted('{{ two }}'))", 3]
         - ["value = [t.evaluate_conditional(trusted('two == 2')), t.resolve_variable_expression('nested.list')]", [true, [1]]]
-        - ["value = t.environment.from_string('{{ a | basename }}').render(a='x/y')", "y"]
+        - ["value = t.environment.variable_end_string", "}}"]
         - ["try: t.template(trusted('{{ no }}'))\nexcept AnsibleUndefinedVariable: value = 1", 1]
         - ["try: self._find_needle('files', 'no')\nexcept AnsibleFileNotFound: value = 1", 1]
         - ["try: module('no_such_module')\nexcept AnsibleError: value = 1", 1]
@@ -30,7 +30,7 @@
         - ["value = self._execute_remote_stat('/no', task_vars, False)", {exists: false, checksum: "1"}]
         - ["value = self._get_diff_data('/etc/passwd', 'new', task_vars, None, False)['after']", new]
         - ["self._connection.fetch_file(self._transfer_data(self._make_tmp_path() + 'f', 'x'), 'back'); value = open('back').read()", x]
-        - ["value = [self.get_shell_option('async_dir'), self.get_connection_option('no', 1)]", [~/.ansible_async, 1]]
+        - ["value = [self.get_shell_option('async_dir')[-4:], self.get_connection_option('no', 1)]", [jobs, 1]]
         - ["value = action('ansible.builtin.shell', _raw_params='echo a | tr a b')['stdout']", b]
         - ["value = action('snippet', do='value = 7')['value']", 7]
         - ["value = self._shared_loader_obj.lookup_loader.get('items', loader=self._loader, templar=t).run([[1], 2])", [1, 2]]

@@ -1,1 +1,1 @@
-- template: {src: page.j2, dest: "{{ work }}/role.html", title: Role}
+- assemble: {src: page.j2, dest: "{{ work }}/role.html", title: Role}
