@@ -45,10 +45,8 @@ def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> No
 
 
 def test_a_plugin_hurts_only_its_task(project: CommandLine) -> None:
-    done = passes(
-        project, "isolation.yml", "-i", "a,b,c", "-c", "local", PYPLAY_WORKERS="1", ANSIBLE_STDOUT_CALLBACK="json"
-    )
-    assert json.loads(done.out)["stats"].keys() == {"a", "b", "c"}
+    done = passes(project, "isolation.yml", "-i", "a,b,c,d", "-c", "local", ANSIBLE_STDOUT_CALLBACK="json")
+    assert json.loads(done.out)["stats"].keys() == set("abcd")
     assert "snippet printed: chatter" in done.out + done.err
 
 

@@ -94,7 +94,7 @@ class ActionRun:
     def _check_class(self, loaded: LoadedPlugin) -> None:
         task = self._call.task
         once = task.run_once or traits_of(task.resolved_action).once_per_batch
-        if loaded.cls.BYPASS_HOST_LOOP and not once and len(self._call.templar.scope.get("ansible_play_batch")) > 1:
+        if loaded.cls.BYPASS_HOST_LOOP and not once:
             message = f"the action plugin '{loaded.file.name}' sets BYPASS_HOST_LOOP, which is not supported"
             raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
 

@@ -8,10 +8,10 @@ from ansible.template import trust_as_template as trusted
 
 
 class ActionModule(ActionBase):
-    _supports_async = True
     calls = []
 
     def run(self, tmp=None, task_vars=None):
+        self._supports_async = bool(self._task.async_val)
         super().run(tmp, task_vars)
 
         def module(name, **args):
