@@ -49,6 +49,8 @@ GENERAL = {
     "workers/hosts/connection_options.py": "hands on what its callers name, and the table of paramiko",
     "workers/hosts/destinations.py": "the names of option_words.NAMES",
     "workers/hosts/engine_options.py": "the tables of engines",
+    "workers/plugins/action_values.py": "what an action plugin reads of `task_vars`",
+    "workers/plugins/runtime.py": "ansible_connection and ansible_become_method, to see what their templates read",
     "workers/task/loops.py": "whether a loop's variable hides another",
     "workers/hosts/option_words.py": "the accessor itself",
     "workers/contract/values.py": "the accessor itself",

@@ -10,8 +10,6 @@ A table is that of a module (see `remote.module_utils.options`). An action may s
 
 from __future__ import annotations
 
-from pyplay.source import outside
-
 import os
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
@@ -24,6 +22,7 @@ from pyplay.playbook.builtin import is_builtin
 from pyplay.playbook.statements import STATEMENTS
 from pyplay.shipping.module_text import LITERAL, find_options, find_style
 from pyplay.shipping.search import builtin_directory
+from pyplay.source import outside
 from pyplay.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.startup.dataclass import dataclass
 

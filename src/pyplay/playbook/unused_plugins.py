@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import os
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.source.paths import is_dir
+from pyplay.source import outside
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -29,7 +28,7 @@ def unused_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
     for directory in directories:
         for kind, (names, mend) in _KINDS.items():
             folder = f"{directory}/{kind}_plugins"
-            for file in sorted(os.listdir(folder)) if is_dir(folder) else ():  # noqa: PTH208  # plain text
+            for file in sorted(outside.listdir(folder)) if outside.is_dir(folder) else ():
                 name = file.removesuffix(".py")
                 if name != file and not name.startswith("_") and (names is None or name in names):
                     message = f"the {kind} plugin '{name}' is not run: pyplay uses its own"

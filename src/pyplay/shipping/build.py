@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from pyplay.source import outside
-
 import ast
 import sys
 from contextlib import suppress
@@ -18,7 +16,7 @@ from pyplay.shipping.imports import Import, find_imports
 from pyplay.shipping.module_text import OURS, THEIRS, find_options, find_style, named_interpreter
 from pyplay.shipping.parts import Part, PartLibrary
 from pyplay.shipping.search import ModuleFile
-from pyplay.source.paths import is_file
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from pyplay.source import outside
-
 import os
 from typing import TYPE_CHECKING, Protocol
 
@@ -12,9 +10,10 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action
+from pyplay.source import outside
 from pyplay.source.collection_homes import GROUPS, full_name, install_hint
 from pyplay.source.collections import Collections, Found, split_name
-from pyplay.source.paths import is_dir, is_file
+from pyplay.source.paths import is_dir
 from pyplay.source.prefixes import (
     BUILTIN_PREFIX,
     CORE_COLLECTIONS,

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import SHORT_NAMES, traits_of
 from pyplay.playbook.builtin import is_builtin
-from pyplay.source.paths import is_dir, is_file
+from pyplay.source import outside
 from pyplay.source.prefixes import LEGACY_PREFIX
 
 if TYPE_CHECKING:
@@ -84,9 +84,9 @@ class InstalledServices:
         return name.removeprefix(LEGACY_PREFIX) in self._overridden
 
     def _note_overrides(self, *folders: str) -> None:
-        for folder in filter(is_dir, folders):
+        for folder in filter(outside.is_dir, folders):
             names = (name for name, row in SHORT_NAMES.items() if not row.statement)
-            self._overridden.update(name for name in names if is_file(f"{folder}/{name}.py"))
+            self._overridden.update(name for name in names if outside.is_file(f"{folder}/{name}.py"))
 
     def check_group(self, name: str) -> None:
         """Raise PlaybookError if there is no such group of modules."""

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import ast
-from pathlib import Path
 from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source import outside
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ class ActionCode:
 
     def __init__(self, loaded: LoadedPlugin) -> None:
         self.loaded = loaded
-        tree = ast.parse(Path(loaded.file.path).read_bytes(), loaded.file.path)
+        tree = ast.parse(outside.read_bytes(loaded.file.path), loaded.file.path)
         self._code = compile(tree, loaded.file.path, "exec", dont_inherit=True)
         nodes = list(ast.walk(tree))
         imported = _imported(nodes)

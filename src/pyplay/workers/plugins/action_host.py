@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -15,6 +15,7 @@ from pyplay.actions.registry import action_of
 from pyplay.actions.spec import names_in, options_in
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError
 from pyplay.playbook.action_table import traits_of
+from pyplay.source import outside
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
@@ -98,7 +99,7 @@ class TaskHost:
             check_mode=bool(task.check_mode),
         )
         self._sent.clear()
-        result = self._step(task, name, lambda: action_of(row.full_name)(call))
+        result = self._step(task, name, lambda: _act(call))
         if ASKS in result and self.extras:
             raise AnsibleError("an action plugin can call add_host, group_by or set_stats once; use a loop on the task")
         if ASKS in result:
@@ -161,7 +162,8 @@ class TaskHost:
         if isinstance(source, bytes):
             content = Content.of(source)
         else:
-            content = read_content(self._call, str(Path(source).absolute()), decrypt=False)
+            with outside.view().live():  # the plugin may have just written it, or decrypted it
+                content = read_content(self._call, str(Path(source).absolute()), decrypt=False)
         self._wait(lambda: self._files.put(content, path))
         self._sent[path] = content
 
@@ -246,3 +248,11 @@ class TaskHost:
             with suppress(PyplayError, ActionFailed, TimeoutError):  # the task's own result says more
                 async with asyncio.timeout(_CLEANUP_SECONDS):
                     await self._files.remove(self._files.directories, job_seconds if self.started_job else 0)
+
+
+async def _act(call: ActionCall) -> dict[str, Any]:
+    """Run one of pyplay's actions. A source that the plugin has made stays out of a plan's snapshot."""
+    source = str(call.args.get("src"))
+    made = source.startswith("/") and not source.startswith((call.templar.basedir, *call.search_path))
+    with outside.view().live() if made else nullcontext():
+        return await action_of(call.task.resolved_action)(call)
