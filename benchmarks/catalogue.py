@@ -138,9 +138,12 @@ def thirty_tasks(field: Field) -> Iterator[Workload]:
 
 
 def plans(field: Field) -> Iterator[Workload]:
-    """Yield W1 as a run, in check mode, as a plan and as an apply. They run in turns, in this order."""
+    """Yield W1 as a run, in check mode, as a plan and as an apply. They run in turns, in this order.
+
+    Plan and apply use the ledger, as they do by default.
+    """
     playbook, saved = DIRECTORY / "w1" / "site.yml", str(field.directory / "w1.plan")
-    environment = {"PYPLAY_KEY": "benchmark" * 4, "PYPLAY_LEDGER": "never"}
+    environment = {"PYPLAY_KEY": "benchmark" * 4, "PYPLAY_LEDGER_URL": str(field.directory / "ledger.db")}
     for count in (10, 50):
         run = field.over_ssh(playbook, count)["pyplay"].command
         program, words, first = run[:3], run[3:], f"w1-run@{count}"

@@ -54,7 +54,7 @@ def read_content(call: ActionCall, path: str, *, decrypt: bool) -> Content:
                 size += len(data)
     except OSError as error:
         raise ActionFailed(f"cannot read {path}: {error.strerror or error}") from error
-    return Content(outside.view().content(path), digest.hexdigest(), size)
+    return Content(path, digest.hexdigest(), size)
 
 
 def read_bytes(call: ActionCall, path: str, *, decrypt: bool = True) -> bytes:

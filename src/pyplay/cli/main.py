@@ -19,6 +19,8 @@ if TYPE_CHECKING:
 
     from pyplay.workers.processes.zygote import Zygote
 
+_MODES = {"plan": "pyplay.workers.planning.plan_mode", "apply": "pyplay.workers.planning.apply_mode"}
+
 
 def main(argv: Sequence[str] | None = None) -> None:
     """Run pyplay with `argv` (default: the process's arguments) and exit with its code."""
@@ -27,7 +29,7 @@ def main(argv: Sequence[str] | None = None) -> None:
     open_missing()
     zygote = None
     try:
-        zygote = _zygote() if will_run(words) else None
+        zygote = _zygote(words[1]) if will_run(words) else None
         from pyplay.cli.edge import run_command  # noqa: PLC0415  # as said above
 
         code = run_command(words, zygote)
@@ -41,13 +43,13 @@ def main(argv: Sequence[str] | None = None) -> None:
     sys.exit(code)
 
 
-def _zygote() -> Zygote | None:
+def _zygote(command: str) -> Zygote | None:
     """Return a zygote that loads beside us, None where there is nothing beside us."""
     if len(os.sched_getaffinity(0)) < 2:
         return None
     try:
-        from pyplay.workers.processes.preload import early_zygote  # noqa: PLC0415  # most commands run nothing
+        from pyplay.workers.processes.preload import early_zygote, planning_zygote  # noqa: PLC0415  # most commands run nothing
 
-        return early_zygote()
+        return planning_zygote(_MODES[command]) if command in _MODES else early_zygote()
     except Exception:  # noqa: BLE001  # whatever it is (no process, no file to be opened): it is met again at the edge, and told
         return None

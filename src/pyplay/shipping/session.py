@@ -5,12 +5,12 @@ from __future__ import annotations
 import asyncio
 from contextlib import suppress
 from dataclasses import field
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
 from pyplay.shipping.frames import HEAD, FrameSplitter, Kind, encode_frame
 from pyplay.shipping.result import CallResult
+from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -238,8 +238,8 @@ class RunnerSession:
             if isinstance(blob, bytes):
                 if everything or len(blob) <= EAGER:
                     along[name] = blob
-            elif everything or Path(blob).stat().st_size <= EAGER:
-                along[name] = Path(blob).read_bytes()
+            elif everything or outside.stat(blob).st_size <= EAGER:
+                along[name] = outside.read_bytes(blob)
         return along
 
     async def _feed(self, number: int, call: _Call, name: str) -> None:
@@ -419,6 +419,6 @@ async def _pieces(blob: Blob) -> AsyncIterator[bytes]:
         for at in range(0, len(blob), PIECE):
             yield blob[at : at + PIECE]
         return
-    with Path(blob).open("rb") as file:  # noqa: ASYNC230  # a local disk is faster than a thread
+    with outside.open_bytes(blob) as file:  # a local disk is faster than a thread
         while piece := file.read(PIECE):
             yield piece

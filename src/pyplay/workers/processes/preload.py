@@ -39,6 +39,25 @@ def early_zygote() -> Zygote:
     return Zygote(load, _unpack)
 
 
+def planning_zygote(mode: str) -> Zygote:
+    """Return the early zygote of a command whose workers run in the mode that the module `mode` defines.
+
+    The controller makes the mode, so it needs what workers are made of, too. That is loaded once, before they part,
+    and the zygote loads SSH while the controller reads.
+    """
+    load_shared()
+    load()
+    for name in (mode, "pyplay.plan.snapshot.view", "pyplay.workers.planning.ledger.witness"):
+        importlib.import_module(name)
+    return Zygote(_load_ssh, _unpack)
+
+
+def _load_ssh() -> None:
+    from pyplay.workers.processes.worker_setup import load_for_hosts  # noqa: PLC0415  # only after `load`
+
+    load_for_hosts(talks=True, connects=True)
+
+
 def load_shared() -> None:
     """Load what controller and workers are both made of."""
     with late_patterns():

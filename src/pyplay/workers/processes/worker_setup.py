@@ -65,14 +65,19 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     setup.environment.make_ready()
     for name in actions_of(inputs):
         find_action(name)
-    if will_talk(inputs):
+    load_for_hosts(talks=will_talk(inputs), connects=will_connect(inputs))
+    return partial(run_worker, setup=setup)
+
+
+def load_for_hosts(*, talks: bool, connects: bool) -> None:
+    """Load what ships modules, if a task `talks` to a host, and what speaks SSH, if one `connects`."""
+    if talks:
         for name in TALKING:
             importlib.import_module(name)
-    if will_connect(inputs):
+    if connects:
         load_asyncssh()
         importlib.import_module("pyplay.connection.ssh.transport")
         importlib.import_module("ssl")  # asyncio looks whether a socket is one of its own
-    return partial(run_worker, setup=setup)
 
 
 def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
