@@ -23,7 +23,7 @@ from pyplay.source.vault import Secret, SecretFloat, SecretInt, VaultSecrets, Va
 from pyplay.templating.sealed import Opened
 from pyplay.templating.secrets import Word
 
-_TAG, _ROW = "$", "@"
+_TAG, _ROW, _TUPLE = _MARKS = "$", "@", "()"
 _SCALARS = frozenset({str, int, float, bool, type(None)})
 _dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 _text = str.__str__
@@ -47,7 +47,6 @@ def _secret(text: str, origin: Any, literal: Any) -> Secret:
 
 _FORMS: Mapping[type, _Form] = {
     Pending: _Form("unknown", lambda value: [value.reason, value.text], Pending),
-    tuple: _Form("tuple", lambda value: [list(value)], tuple),
     set: _Form("set", lambda value: [list(value)], set),
     frozenset: _Form("frozenset", lambda value: [list(value)], frozenset),
     dict: _Form("map", lambda value: [_pairs(value)], dict),
@@ -87,6 +86,8 @@ def decode(text: str, vault: VaultSecrets | None = None) -> Any:
     def revive(data: dict[str, Any]) -> Any:
         if _ROW in data:
             return rows[data[_ROW]]
+        if _TUPLE in data:
+            return tuple(data[_TUPLE])
         tag = data.pop(_TAG, None)
         if tag is None:
             return data
@@ -115,10 +116,12 @@ class _Encoder:
         if kind in _SCALARS:
             return value
         if kind is list:
-            return [self.data(member) for member in value]
+            return [each if each.__class__ in _SCALARS else self.data(each) for each in value]
+        if kind is tuple:
+            return {_TUPLE: [each if each.__class__ in _SCALARS else self.data(each) for each in value]}
         if shared := self._shared.get(id(value)):
             return shared[0]
-        if kind is dict and _TAG not in value and _ROW not in value and all(type(key) is str for key in value):
+        if kind is dict and value.keys().isdisjoint(_MARKS) and {str}.issuperset(map(type, value)):
             data = {key: each if each.__class__ in _SCALARS else self.data(each) for key, each in value.items()}
             return self._share(value, data) if self._share_maps else data
         if form := _FORMS.get(kind):
@@ -129,8 +132,8 @@ class _Encoder:
         data: dict[str, Any] = {_TAG: f"{kind.__module__}:{kind.__name__}"}
         for name, default in _fields(kind):
             if (member := getattr(value, name)) is not default:
-                data[name] = self.data(member)
-        return data if kind.__hash__ is None else self._share(value, data)
+                data[name] = member if member.__class__ in _SCALARS else self.data(member)
+        return data if kind.__hash__ in (None, tuple.__hash__) else self._share(value, data)
 
     def _share(self, value: Any, data: Any) -> dict[str, int]:
         reference = self.rows.setdefault(_dumps(data), {_ROW: len(self.rows)})

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -31,7 +30,7 @@ def document_of(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any
         for step in host.steps:
             if id(step) not in shown:
                 entry = _step(step, hide, diff_text)
-                shown[id(step)] = numbers.setdefault(json.dumps(entry, sort_keys=True), len(numbers)), entry
+                shown[id(step)] = numbers.setdefault(repr(entry), len(numbers)), entry
         key = host.status, tuple(shown[id(step)][0] for step in host.steps)
         if key not in groups:
             steps = [shown[id(step)][1] for step in host.steps]
@@ -69,7 +68,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str
         "handler": step.handler,
         "open_ended": step.open_ended,
         "resources": [_resource(each, None if step.private else hide) for each in resources],
-        "diff": "" if step.private else diff_text(hide(diffs)),
+        "diff": "" if step.private or not diffs else diff_text(hide(diffs)),
     }
 
 

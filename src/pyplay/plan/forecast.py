@@ -71,7 +71,7 @@ class Forecast:
 
     def marked(self, *marks: str) -> str:
         """Return the task that left one of `marks`."""
-        return first_cause(self._marks.get(mark, "") for mark in marks)
+        return first_cause(self._marks.get(mark, "") for mark in marks) if self._marks else ""
 
     def changes_kind(self, *kinds: str) -> str:
         """Return a task that changes a resource of one of `kinds`."""
@@ -79,6 +79,8 @@ class Forecast:
 
     def writes(self, path: str) -> str:
         """Return a task that alters `path`, or anything below it if it ends with a slash."""
+        if not self._written:
+            return ""
         bare = path.rstrip("/")
         cause = first_cause(self._written.get(other, "") for other in (bare, bare + "/", *_directories_above(path)))
         return cause or self._written_below.get(path, "")

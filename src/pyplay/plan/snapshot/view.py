@@ -92,7 +92,8 @@ class SnapshotView(outside.View, ABC):
         paths: list[str] = []
         for directory in self.glob(above) if above else [""]:
             with suppress(OSError):
-                names = fnmatch.filter(outside.listdir(directory or "."), last) if last not in (".", "..") else [last]
+                listed = outside.listdir(directory or ".")
+                names = [last] if last in (".", "..") else fnmatch.filter(listed, last)
                 paths += [os.path.join(directory, name) for name in names if name[0] != "." or last[0] == "."]
         return paths
 

@@ -91,6 +91,7 @@ class RecordedItem(ItemRun):
         self._witness: Witness | None = self._context.witness
         self._route: Mapping[str, Any] = {}
         self._ran_on = ""
+        self._machines: dict[str, str] = {}  # by target, which changes when the delegate is known
         self._pretends = self._detached = self._cut_off = False
 
     async def run(self) -> ItemOutcome:
@@ -150,6 +151,11 @@ class RecordedItem(ItemRun):
         """Return the name of the machine on which the item runs; all local connections lead to one machine."""
         if self._ran_on:
             return self._ran_on
+        if self._target not in self._machines:
+            self._machines[self._target] = self._machine_of_target()
+        return self._machines[self._target]
+
+    def _machine_of_target(self) -> str:
         context = self._context
         try:
             there = context.variables.templar(self._target, self._play, self._task)
