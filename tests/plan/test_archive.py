@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import zipfile
 from contextlib import suppress
-from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.plan.archive import check_destination, read_archive, write_archive
 from pyplay.source.sealing import Key, ensure_key, find_key
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 KEY = Key(b"key")
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import glob
 import os
-from pathlib import Path
+from typing import TYPE_CHECKING
 
 import pytest
 
@@ -14,6 +14,9 @@ from pyplay.plan.snapshot.recorder import MAX_FILE, Recorder
 from pyplay.plan.snapshot.replay import Replay
 from pyplay.source import outside
 from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from pathlib import Path
 
 
 def test_a_large_file_is_kept_by_its_digest_and_must_not_change(tmp_path: Path) -> None:

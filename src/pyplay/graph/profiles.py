@@ -19,6 +19,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.arguments import RAW, VARIABLE
 from pyplay.playbook.keywords import LOOP_CONTROL, TASK_FIELDS, Takes, When
 from pyplay.playbook.model import Task, TaskKind
+from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.templating.syntax import has_template
@@ -212,9 +213,9 @@ def _actions(task: Task) -> list[Task]:
 def _template_text(path: str) -> str | None:
     """Return the text of a template file; None if it is unreadable, huge, encrypted or has its own delimiters."""
     try:
-        if not Path(path).is_file() or Path(path).stat().st_size > _TEMPLATE_BYTES:
+        if not outside.is_file(path) or outside.stat(path).st_size > _TEMPLATE_BYTES:
             return None
-        text = Path(path).read_text("utf-8", "replace")
+        text = outside.read_bytes(path).decode("utf-8", "replace")
     except OSError:
         return None
     first = text.partition("\n")[0]

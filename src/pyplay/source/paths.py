@@ -1,4 +1,7 @@
-"""What stands at a path that a user named; one that cannot be looked at (too long, forbidden, a NUL in it) is none."""
+"""What stands at a path that a user named; one that cannot be looked at (too long, forbidden, a NUL in it) is none.
+
+These functions always ask the disk. Whatever an apply must see as its plan did goes through `outside` instead.
+"""
 
 from __future__ import annotations
 

@@ -6,7 +6,7 @@ import json
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-import jsonschema
+import pytest
 
 from pyplay.plan.model import HostStatus, Verdict
 from pyplay.resources.model import Change
@@ -47,7 +47,6 @@ def test_a_plan_is_told_by_its_content_and_shown_as_documented(pyplay: CommandLi
     pyplay.write({"plan": SITE})
     made = pyplay("plan", "plan", "-o", "saved.yml", "--json", "--detailed-exitcode")
     assert made.code == 2, made.err
-    jsonschema.validate(json.loads(made.out), json.loads(SCHEMA, object_hook=closed))
     assert pyplay("show", "saved.yml", "--json").out == made.out
 
     (pyplay.root / "cut").write_bytes((pyplay.root / "saved.yml").read_bytes()[:-30])
@@ -61,3 +60,4 @@ def test_a_plan_is_told_by_its_content_and_shown_as_documented(pyplay: CommandLi
         assert message in done.err
     assert pyplay("apply", "plan").code == 5  # no terminal to ask
     assert not (pyplay.root / "one").exists()
+    pytest.importorskip("jsonschema").validate(json.loads(made.out), json.loads(SCHEMA, object_hook=closed))

@@ -27,6 +27,7 @@ from pyplay.plan.snapshot.model import (
 )
 from pyplay.plan.snapshot.occasions import CURRENT, LIVE, NESTED
 from pyplay.plan.snapshot.view import SnapshotView
+from pyplay.source import paths
 from pyplay.source.outside import PASSWORD
 from pyplay.startup.dataclass import replace
 
@@ -102,7 +103,9 @@ class Recorder(SnapshotView):
         contents = dict(records_of(self.records, CONTENT))
         room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
         for path, content in contents.items():
-            if isinstance(content, Large):
+            if isinstance(content, Large) and not paths.exists(path):  # a temporary file of a plugin
+                del self.records[f"{CONTENT} {path}"]
+            elif isinstance(content, Large):
                 fits = content.status.st_size <= min(MAX_FILE, room)
                 self.records[f"{CONTENT} {path}"] = _completed(path, content, whole=fits)
                 room -= content.status.st_size if fits else 0
