@@ -14,8 +14,6 @@ import threading
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.source import outside
-
 if TYPE_CHECKING:
     import io
     from collections.abc import Callable, Generator, Iterable
@@ -68,7 +66,7 @@ class PluginThreads:
     async def run(self, function: Callable[[], T], printed: io.StringIO | None = None) -> T:
         """Return `function()`, and collect what it prints. Raises PluginError. Cancelling interrupts the thread."""
         done: asyncio.Future[T] = asyncio.get_running_loop().create_future()
-        arguments = (self._work, outside.view().for_thread(function), printed, done)
+        arguments = (self._work, function, printed, done)
         thread = threading.Thread(target=contextvars.copy_context().run, args=arguments, daemon=True)
         thread.start()
         try:

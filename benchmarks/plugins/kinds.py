@@ -1,0 +1,163 @@
+"""Load every plugin of the ansible package that is a class, and write the tables of docs/compatibility.md.
+
+    python -m benchmarks.plugins.kinds COLLECTIONS --core CORE.json --ours OURS.json --write docs/compatibility.md
+
+COLLECTIONS holds `ansible_collections`. The JSON files are the output of `compared/site.yml` with the json callback,
+under ansible-core and under pyplay. Only plugins that this playbook names count as compared.
+"""
+
+from __future__ import annotations
+
+import argparse
+import ast
+import inspect
+import json
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from pyplay.connection.engines.registry import ENGINES
+from pyplay.connection.kinds import KINDS as CONNECTIONS
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.playbook.action_table import traits_of
+from pyplay.source.collections import Collections
+from pyplay.source.plugin_refusals import refusal
+from pyplay.source.settings import Settings
+from pyplay.templating.plugins.class_plugins import PLUGIN_FAILURES, PluginFile, describe
+from pyplay.templating.plugins.user_plugins import UserPlugins
+from pyplay.templating.task_bases.action import ActionBase
+from pyplay.templating.task_bases.play_context import PlayContext
+from pyplay.templating.task_bases.shell import ShellBase
+from pyplay.workers.plugins.action_templar import ActionLoader, ActionTemplar
+from pyplay.workers.plugins.action_views import ConnectionView, TaskView
+
+KINDS = ("action", "become", "cache", "callback", "connection", "inventory", "shell", "strategy", "vars",
+         "cliconf", "httpapi", "netconf", "terminal")  # fmt: skip
+STATES = ("same as core", "differs", "loads", "built in", "does not load", "refused")
+BEGIN, END = "<!-- kinds: generated -->", "<!-- kinds: end -->"
+OWNERS = {
+    "self": ActionBase, "_connection": ConnectionView, "_shell": ShellBase, "_loader": ActionLoader,
+    "_play_context": PlayContext, "_task": TaskView, "_templar": ActionTemplar,
+}  # fmt: skip
+VARYING = {"start", "end", "delta", "invocation", "action", "deprecations", "warnings", "privatekey", "fingerprint"}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("collections", type=Path)
+    parser.add_argument("--core", type=Path, required=True)
+    parser.add_argument("--ours", type=Path, required=True)
+    parser.add_argument("--write", type=Path, required=True)
+    options = parser.parse_args()
+    collections = Collections([str(options.collections / "ansible_collections")])
+    plugins = UserPlugins(Settings(), collections=collections, owns_process=True)
+    verdicts = compared(results(options.core), results(options.ours))
+    files = [file for kind in KINDS for file in plugins.classes.in_collections(kind)]
+    states = {file: verdicts.get(f"{file.kind} {file.name}") or state(file, plugins) for file in files}
+    actions = [file for file in files if file.kind == "action" and states[file][0] not in ("refused", "built in")]
+    tables = "\n".join([*figures(states), "", *names(states), "", *members(actions)])
+    before, rest = options.write.read_text().split(BEGIN)
+    options.write.write_text(f"{before}{BEGIN}\n{tables}\n{END}{rest.split(END)[1]}")
+
+
+def results(path: Path) -> dict[str, dict[str, Any]]:
+    """Return the result of each task by its name, without what is empty or varies between runs."""
+    return {
+        task["task"]["name"]: {
+            key: value for key, value in result.items() if value and key not in VARYING and key[0] != "_"
+        }
+        for play in json.loads(path.read_text())["plays"]
+        for task in play["tasks"]
+        for result in task["hosts"].values()
+    }
+
+
+def compared(core: dict[str, dict[str, Any]], ours: dict[str, dict[str, Any]]) -> dict[str, tuple[str, str]]:
+    """Return the state of the plugins whose task succeeded under ansible-core."""
+    verdicts: dict[str, tuple[str, str]] = {}
+    for name, theirs in core.items():
+        keys = sorted(key for key in {*theirs, *ours[name]} if theirs.get(key) != ours[name].get(key))
+        if not theirs.get("failed"):
+            verdicts[name] = ("differs", "in " + ", ".join(keys)) if keys else ("same as core", "")
+    return verdicts
+
+
+def state(file: PluginFile, plugins: UserPlugins) -> tuple[str, str]:
+    """Return one of STATES, and the reason for it."""
+    built_in = {
+        "action": bool(traits_of(file.name).file),
+        "become": file.name == "community.general.doas",
+        "connection": file.name in ENGINES or file.name in CONNECTIONS,
+        "shell": True,
+    }
+    if built_in.get(file.kind):
+        return "built in", ""
+    if reason := refusal(file.kind, file.name):
+        return "refused", reason
+    try:
+        if file.kind == "inventory":
+            plugins.world().importer.import_module(file.module)
+        else:
+            plugins.classes.load(file)
+    except PLUGIN_FAILURES as error:
+        cause = error.__cause__ if isinstance(error, PlaybookError) else None
+        return "does not load", re.split(r"; | \(|\n", describe(cause or error))[0]
+    return "loads", ""
+
+
+def figures(states: dict[PluginFile, tuple[str, str]]) -> Iterator[str]:
+    yield f"| kind | plugins | {' | '.join(STATES)} |"
+    yield "|---" * (2 + len(STATES)) + "|"
+    for kind in (*KINDS, "all"):
+        counts = Counter(word for file, (word, _) in states.items() if kind in (file.kind, "all"))
+        if counts:
+            yield f"| {kind} | {counts.total()} | {' | '.join(str(counts[word]) for word in STATES)} |"
+
+
+def names(states: dict[PluginFile, tuple[str, str]]) -> Iterator[str]:
+    groups: dict[tuple[str, str, str], dict[str, list[str]]] = defaultdict(lambda: defaultdict(list))
+    for file, (word, reason) in states.items():
+        collection, _, name = file.name.rpartition(".")
+        groups[file.kind, word, reason][collection].append(name)
+    yield from ("| kind | state | plugins |", "|---|---|---|")
+    for (kind, word, reason), homes in sorted(groups.items()):
+        cells = (
+            f"`{home}`: {len(short) if word == 'refused' or len(short) > 40 else ', '.join(sorted(short))}"
+            for home, short in homes.items()
+        )
+        yield f"| {kind} | {word}{': ' if reason else ''}{reason} | {'; '.join(cells)} |"
+
+
+def members(actions: list[PluginFile]) -> Iterator[str]:
+    """Yield the table of what these action plugins use of their base class, and of the objects that it holds."""
+    used: dict[str, Counter[str]] = defaultdict(Counter)
+    for file in actions:
+        for owner, name in uses(Path(file.path).read_text()):
+            used[owner][name] += 1
+    yield from ("| object | members that action plugins use (how many plugins) | missing |", "|---|---|---|")
+    for owner, cls in OWNERS.items():
+        has = {*dir(cls), *re.findall(r"self\.(\w+)", "".join(map(inspect.getsource, cls.__mro__[:-1])))}
+        cells = ", ".join(f"`{name}` ({count})" for name, count in sorted(used[owner].items()))
+        yield f"| `{owner}` | {cells} | {', '.join(sorted(used[owner].keys() - has)) or 'none'} |"
+
+
+def uses(source: str) -> set[tuple[str, str]]:
+    """Return the members that the class ActionModule reads and does not define, each with its owner."""
+    nodes = [
+        node for top in ast.parse(source).body if getattr(top, "name", "") == "ActionModule" for node in ast.walk(top)
+    ]
+    stores = [node for node in nodes if isinstance(getattr(node, "ctx", None), ast.Store)]
+    own = {getattr(node, "attr", None) or getattr(node, "id", "") for node in stores}
+    own |= {node.name for node in nodes if isinstance(node, ast.FunctionDef)}
+    pairs = {
+        (getattr(node.value, "attr", None) or getattr(node.value, "id", ""), node.attr)
+        for node in nodes
+        if isinstance(node, ast.Attribute)
+    }
+    return {(owner, name) for owner, name in pairs if owner in OWNERS and not (owner == "self" and name in own)}
+
+
+if __name__ == "__main__":
+    main()
