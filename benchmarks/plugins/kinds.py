@@ -14,9 +14,8 @@ import inspect
 import json
 import re
 from collections import Counter, defaultdict
-from collections.abc import Iterator
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.engines.registry import ENGINES
 from pyplay.connection.kinds import KINDS as CONNECTIONS
@@ -32,6 +31,9 @@ from pyplay.templating.task_bases.play_context import PlayContext
 from pyplay.templating.task_bases.shell import ShellBase
 from pyplay.workers.plugins.action_templar import ActionLoader, ActionTemplar
 from pyplay.workers.plugins.action_views import ConnectionView, TaskView
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
 
 KINDS = ("action", "become", "cache", "callback", "connection", "inventory", "shell", "strategy", "vars",
          "cliconf", "httpapi", "netconf", "terminal")  # fmt: skip
@@ -68,10 +70,15 @@ def results(path: Path) -> dict[str, dict[str, Any]]:
         task["task"]["name"]: {
             key: value for key, value in result.items() if value and key not in VARYING and key[0] != "_"
         }
-        for play in json.loads(path.read_text())["plays"]
+        for play in json.loads(path.read_text().replace("\\r\\n", "\\n"), object_hook=without_keys)["plays"]
         for task in play["tasks"]
         for result in task["hosts"].values()
     }
+
+
+def without_keys(values: dict[str, Any]) -> dict[str, Any]:
+    """Return a mapping without what follows from a random key."""
+    return {name: value for name, value in values.items() if not name.startswith("public_key")}
 
 
 def compared(core: dict[str, dict[str, Any]], ours: dict[str, dict[str, Any]]) -> dict[str, tuple[str, str]]:
@@ -79,7 +86,7 @@ def compared(core: dict[str, dict[str, Any]], ours: dict[str, dict[str, Any]]) -
     verdicts: dict[str, tuple[str, str]] = {}
     for name, theirs in core.items():
         keys = sorted(key for key in {*theirs, *ours[name]} if theirs.get(key) != ours[name].get(key))
-        if not theirs.get("failed"):
+        if not (theirs.get("failed") or theirs.get("unreachable")):
             verdicts[name] = ("differs", "in " + ", ".join(keys)) if keys else ("same as core", "")
     return verdicts
 

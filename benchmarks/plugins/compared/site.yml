@@ -17,6 +17,7 @@
                 useradd -m -p '*' -s /usr/bin/$name $name; cp -r ~deploy/.ssh /home/$name; chown -R $name /home/$name
             done
     - ignore_errors: true
+      ignore_unreachable: true
       block:
         - name: action ansible.utils.cli_parse
           ansible.utils.cli_parse: {command: "echo '{\"a\": 1}'", parser: {name: ansible.utils.json}, set_fact: parsed}
@@ -51,6 +52,7 @@
           environment: {WORD: "it's"}
           vars: {ansible_user: fish, ansible_shell_type: fish}
     - ignore_errors: true
+      ignore_unreachable: true
       become: true
       become_user: plain
       vars: {ansible_become_password: sesame, ansible_pfexec_wrap_execution: true}

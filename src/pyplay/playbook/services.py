@@ -53,6 +53,10 @@ class LoaderServices(Protocol):
         """Whether a user's action plugin takes the place of the built-in that a task calls `name`."""
         ...
 
+    def runs_once(self, task: Task) -> bool:
+        """Whether the action plugin of `task` asks to run once for all hosts."""
+        ...
+
     def check_group(self, name: str) -> None:
         """Raise PlaybookError if `module_defaults` cannot name this group of modules."""
         ...

@@ -105,6 +105,8 @@ class TaskParser:
             resolved = OVERRIDE_PREFIX + short_name(use.name)
         task = self._make(raw, use, resolved, values, context)
         self._check_module(task, use)
+        if not resolved.startswith(BUILTIN_PREFIX) and "{{" not in resolved and self.space.services.runs_once(task):
+            task.run_once = True
         if resolved in MODULES:
             self.space.deprecate("module", use.origin, length=len(use.name), name=use.name, instead=MODULES[resolved])
         return [task]

@@ -362,6 +362,7 @@ def test_another_connection_fails_the_task_that_needs_it_with_the_mend(bench: Be
     debug, ping = (bench.run(text) for text in ("debug:", "ping:"))
     assert not debug.failed
     assert ping.failed
-    assert f"connection {kind!r} is not supported" in ping.result["msg"]
+    fault = "was not found" if "pyplay install" in mend else "is not supported"
+    assert f"connection {kind!r} {fault}" in ping.result["msg"]
     assert mend in ping.result["msg"]
     assert "\n" not in ping.result["msg"]

@@ -83,6 +83,11 @@ class InstalledServices:
         """Whether a user's action plugin takes the place of the built-in that a task calls `name`."""
         return name.removeprefix(LEGACY_PREFIX) in self._overridden
 
+    def runs_once(self, task: Task) -> bool:
+        """Whether the action plugin of `task` asks to run once for all hosts. Its code is not run for this."""
+        plugin = None if traits_of(task.resolved_action).name else self._installed.search.action_plugin(task)
+        return bool(plugin and plugin.path and b"\n    BYPASS_HOST_LOOP = True" in outside.read_bytes(plugin.path))
+
     def _note_overrides(self, *folders: str) -> None:
         for folder in filter(outside.is_dir, folders):
             names = (name for name, row in SHORT_NAMES.items() if not row.statement)

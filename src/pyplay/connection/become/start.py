@@ -66,7 +66,7 @@ def method_of(become: BecomeOptions) -> BecomeMethod:
     """Return the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
     method = METHODS.get(become.method)
     if method is None:
-        mend = home_hint("become", become.method) or f"known are {', '.join(sorted(METHODS))}"
+        mend = "; ".join(filter(None, (f"known are {', '.join(sorted(METHODS))}", home_hint("become", become.method))))
         raise BecomeError(become.method, become.user, f"unknown become method; {mend}")
     return method
 

@@ -36,11 +36,12 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     engine = ENGINES.get(kind)
     if engine is not None:
         return engine.name
+    fault = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
     known = sorted((*OTHERS, *(engine.name for engine in ALL)))
     mend = (
         mend_for(kind) or home_hint("connection", kind) or did_you_mean(kind, known) or f"there are {', '.join(known)}"
     )
-    raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} is not supported", origin, help=mend)
+    raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {fault}", origin, help=mend)
 
 
 def read_engine(

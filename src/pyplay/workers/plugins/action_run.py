@@ -95,7 +95,7 @@ class ActionRun:
         task = self._call.task
         once = task.run_once or traits_of(task.resolved_action).once_per_batch
         if loaded.cls.BYPASS_HOST_LOOP and not once:
-            message = f"the action plugin '{loaded.file.name}' sets BYPASS_HOST_LOOP, which is not supported"
+            message = f"the action plugin '{loaded.file.name}' must run once for all hosts (BYPASS_HOST_LOOP)"
             raise PlaybookError.of("unsupported-plugin", message, task.origin, help="add `run_once: true` to the task")
 
     def _after_error(self, error: BaseException) -> dict[str, Any]:

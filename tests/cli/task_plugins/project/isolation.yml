@@ -9,8 +9,10 @@
     - snippet: {do: "pid = os.fork(); pid and os.waitpid(pid, 0); self.calls.append(1)"}
     - {patcher: , register: patched}
     - {snippet: {do: "import string; value = [os.getcwd(), self.calls, os.getenv('PROFILE'), string.octdigits]"}, register: after}
+    - {once: , register: first}
     - assert:
         that:
+          - first.host == 'a'
           - (hung is failed) == (inventory_hostname == 'a')
           - "'exit(3)' in left.msg and 'snippet.py' in left.msg and odd is failed"
           - patched.value == [inventory_hostname] * 2
