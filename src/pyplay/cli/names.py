@@ -47,7 +47,7 @@ _TOGETHER = {
     "Run": ("playbook", "adhoc"),
     "See, then change": ("plan", "show", "apply", "graph"),
     "What was applied": ("drift", "ledger", "undo", "destroy"),
-    "Roll out": ("playset", "set"),
+    "Roll out": ("playset", "rollout"),
     "Roles and collections": ("install", "galaxy", "mirror"),
     "Look things up": ("inventory", "config", "doc", "help"),
 }

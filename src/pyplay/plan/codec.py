@@ -15,11 +15,12 @@ import json
 from collections.abc import Callable, Mapping
 from enum import Enum
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any
 
 from pyplay.plan.values import Pending
 from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, SecretFloat, SecretInt, VaultSecrets, VaultText
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.sealed import Opened
 from pyplay.templating.secrets import Word
 
@@ -29,7 +30,8 @@ _dumps = json.JSONEncoder(separators=(",", ":"), check_circular=False).encode
 _text = str.__str__
 
 
-class _Form(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class _Form:
     """How a type is written: `parts` takes a value apart, and `make` is called with those parts."""
 
     tag: str
@@ -108,7 +110,7 @@ class _Encoder:
     def __init__(self, *, share_maps: bool) -> None:
         self.rows: dict[str, dict[str, int]] = {}  # the reference to each row, by its text
         self._share_maps = share_maps
-        self._shared: dict[int, tuple[dict[str, int], Any]] = {}  # by identity; the value is kept so that its id is
+        self._shared: dict[int, tuple[dict[str, int], Any]] = {}  # by identity; holding the value keeps its id unique
 
     def data(self, value: Any) -> Any:
         """Return `value` as JSON data."""
@@ -133,7 +135,7 @@ class _Encoder:
         for name, default in _fields(kind):
             if (member := getattr(value, name)) is not default:
                 data[name] = member if member.__class__ in _SCALARS else self.data(member)
-        return data if kind.__hash__ in (None, tuple.__hash__) else self._share(value, data)
+        return data if kind.__hash__ is None or isinstance(value, tuple) else self._share(value, data)
 
     def _share(self, value: Any, data: Any) -> dict[str, int]:
         reference = self.rows.setdefault(_dumps(data), {_ROW: len(self.rows)})
@@ -152,10 +154,10 @@ def _as_builtin(value: Any) -> Any:
 
 
 @cache
-def _is_record(kind: type) -> bool:
+def _is_record(kind: Any) -> bool:
     if not kind.__module__.startswith("pyplay.") or kind.__module__ == VaultSecrets.__module__:  # never passwords
         return False
-    return issubclass(kind, Enum) or hasattr(kind, "_fields") or dataclasses.is_dataclass(kind)
+    return Enum in kind.__mro__ or hasattr(kind, "_fields") or dataclasses.is_dataclass(kind)
 
 
 @cache

@@ -19,7 +19,12 @@ if TYPE_CHECKING:
     from pyplay.source.outside import Question
     from pyplay.templating.rendering import RenderState
 
-_dumps = json.JSONEncoder(default=lambda value: type(value).__name__, skipkeys=True).encode
+
+def _type_name(value: object) -> str:
+    return type(value).__name__
+
+
+_dumps = json.JSONEncoder(default=_type_name, skipkeys=True).encode
 
 
 class Occasion:
