@@ -15,6 +15,7 @@ def plain_loader(settings: Any, *, extra_vars: Any = None, vault: Any = None, **
     defaults = {
         **dict.fromkeys(("warn", "add_playbook", "add_role", "check_group"), lambda _: None),
         **dict.fromkeys(("find_module", "find_lookup"), lambda *_: True),
+        **dict.fromkeys(("is_overridden", "runs_once"), lambda _: False),
         **dict.fromkeys(("known_modules", "known_lookups"), tuple),
         "collections": Collections.of(settings),
         "render": lambda value, _: value,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import posixpath
 import secrets
 import shlex
 import subprocess
@@ -96,7 +97,6 @@ class PluginConnection:
         self._plugin: Any = None
         self._turn = asyncio.Lock()
         self._processes: list[LocalProcess] = []
-        self._directory = ""
         self._resets = False
         self.alive = True
 
@@ -143,7 +143,11 @@ class PluginConnection:
         if become is not None:
             method = await method_for(become, words)
             words, prompts = method.command(become, words, key), _Prompts(method, become, key)
-        line = shlex.join(words) + outside + (f"; status=$?; rm -f {file}; exit $status" if file else "")
+        line = (
+            shlex.join(words)
+            + outside
+            + (f"; status=$?; rm -rf {posixpath.dirname(file)}; exit $status" if file else "")
+        )
         done = await self._call(lambda: self._exec(line, stdin if pipes else b"", prompts))
         _, begun, out = (b"\n" + done.out).partition(f"\n{_marker(key)}".encode())
         if begun:
@@ -158,13 +162,11 @@ class PluginConnection:
         self._resets = True
 
     async def close(self) -> None:
-        """End what was started, remove the directory for uploads, and let the plugin close."""
+        """End what was started, and let the plugin close."""
         for process in self._processes:
             process.close()
         await asyncio.gather(*(process.reap() for process in self._processes))
         steps: list[Callable[[], Any]] = [self._plugin.reset] if self._resets else []
-        if self._directory and self.alive:
-            steps.insert(0, lambda: self._exec(f"rm -rf {self._directory}"))
         for step in (*steps, self._plugin.close):
             with suppress(PluginError, TimeoutError):
                 async with asyncio.timeout(_CLOSE_SECONDS), self._turn:
@@ -182,16 +184,15 @@ class PluginConnection:
 
     def _upload(self, data: bytes, reader: BecomeOptions | None) -> str:
         """Put `data` into a private file of the host, which `reader` may open, and return its path."""
-        directory = self._directory or f"/tmp/.pyplay-{secrets.token_hex(12)}"  # noqa: S108  # 0700, and checked
-        path = f"{directory}/{secrets.token_hex(8)}"
-        self._require(f"test -O {directory} -a ! -h {directory} || mkdir -m 700 {directory}", f"make {directory}")
-        self._directory = directory
+        directory = f"/tmp/.pyplay-{secrets.token_hex(12)}"  # noqa: S108  # new, and 0700
+        path = f"{directory}/input"
+        self._require(f"mkdir -m 700 {directory}", f"make {directory}")
         name, file = private_file(data)
         with file:
             self._plugin.put_file(name, path)
         if reader is not None and reader.user != "root":
             user = shlex.quote(reader.user)
-            line = f"setfacl -m u:{user}:x {directory} && setfacl -m u:{user}:r {path}"
+            line = f"setfacl -m u:{user}:x {directory} && setfacl -m u:{user}:r {path} || ! rm -rf {directory}"
             self._require(line, f"let {reader.user} read the module (install acl on the host)")
         return path
 
