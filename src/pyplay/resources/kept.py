@@ -1,9 +1,11 @@
-"""What a host keeps of a change so that it can be undone (`Resource.kept`). It is sent back to that host alone.
+"""What a host keeps of a change so that it can be undone (`Resource.kept`). Only that host reads the values.
 
-- `content`: the former content of a file, compressed, in base64;
-- `edits`: the lines of files that were replaced, oldest first;
-- `made`: further paths that the call made, each with a fingerprint; `rewritten`: those that were there and changed;
-- `packages`: the packages that came along; `configured`: those of them whose configuration was there before.
+- `content`: the former content of a file, packed; false if it was too large;
+- `written`: the digest of what pyplay itself last wrote into the file;
+- `edits`: the lines that were replaced, packed, one member for each call;
+- `live`: the kernel's former value of a parameter;
+- `configured`: the package had left its configuration from an earlier installation;
+- `directory`: the directory of a working copy was there before.
 """
 
 from __future__ import annotations
@@ -15,28 +17,33 @@ from pyplay.source.shapes import is_list, is_map
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-_MOST_EDITS = 500
+_LONGEST = {"content": 1_500_000, "written": 40, "live": 8_192, "configured": 0, "directory": 8}
+_LONGEST_EDITS = 1_500_000
+_MOST_EDITS = 100
+
+
+def checked(sent: Any) -> dict[str, Any]:
+    """Return what a host has sent, without anything of another name, shape or size."""
+    if not is_map(sent):
+        return {}
+    kept: dict[str, Any] = {
+        name: value
+        for name, most in _LONGEST.items()
+        if isinstance(value := sent.get(name), bool) or (isinstance(value, str) and len(value) <= most)
+    }
+    edits = sent.get("edits")
+    if is_list(edits) and all(isinstance(each, str) for each in edits) and sum(map(len, edits)) <= _LONGEST_EDITS:
+        kept["edits"] = list(edits[:_MOST_EDITS])
+    return kept
 
 
 def merged(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
-    """Return what undoes two changes of one resource. Both come from a host, and may have any shape."""
-    made, rewritten = _map(older, "made") | _map(newer, "made"), _map(older, "rewritten")
-    for path, fingerprint in _map(newer, "rewritten").items():
-        (made if path in made else rewritten)[path] = fingerprint
-    joined = {
-        "made": made,
-        "rewritten": rewritten,
-        "edits": _joined(older, newer, "edits")[:_MOST_EDITS],
-        "packages": list(dict.fromkeys(map(str, _joined(older, newer, "packages")))),
-        "configured": list(dict.fromkeys(map(str, _joined(older, newer, "configured")))),
-    }
-    return {name: value for name, value in {**newer, **older, **joined}.items() if value}
-
-
-def _map(kept: Mapping[str, Any], name: str) -> dict[str, Any]:
-    value = kept.get(name)
-    return dict(value) if is_map(value) else {}
-
-
-def _joined(older: Mapping[str, Any], newer: Mapping[str, Any], name: str) -> list[Any]:
-    return [member for value in (older.get(name), newer.get(name)) if is_list(value) for member in value]
+    """Return what undoes two changes of one resource: it leads back to the state before the older one."""
+    kept = {**newer, **older}
+    if "written" in older and "content" not in older:  # pyplay made the file
+        kept.pop("content", None)
+    if "written" in newer:
+        kept["written"] = newer["written"]
+    if "edits" in older and "edits" in newer:
+        kept |= checked({"edits": list(dict.fromkeys((*older["edits"], *newer["edits"])))})
+    return kept

@@ -14,7 +14,7 @@ from pyplay.remote.module_utils import process
 LISTS = "/var/lib/apt/lists"
 STAMP = "/var/lib/apt/periodic/update-success-stamp"
 NOTHING = re.compile(r"^0 upgraded, 0 newly installed, (?:0 downgraded, )?0 to remove", re.MULTILINE)
-_LOCKED = re.compile(r"Could not get lock|Unable to lock|Unable to acquire the dpkg frontend lock")
+_LOCKED = re.compile(r"Could not get lock|Unable to lock|Unable to acquire the dpkg frontend lock|was locked by")
 ENVIRONMENT = {
     "DEBIAN_FRONTEND": "noninteractive",
     "DEBIAN_PRIORITY": "critical",

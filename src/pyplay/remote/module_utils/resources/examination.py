@@ -5,6 +5,7 @@ from pyplay.remote.module_utils.resources.approval import Approval, contradictio
 from pyplay.remote.module_utils.resources.machine import identify
 from pyplay.remote.module_utils.resources.real_paths import Paths
 from pyplay.remote.module_utils.resources.target import changes, report
+from pyplay.remote.module_utils.undo.keeping import Keeper
 
 
 class Pass:
@@ -33,8 +34,11 @@ class Pass:
         try:
             if pins:
                 self.survey.pin(pins)
+            keeper = self._safely(Keeper, self.survey, self.targets)
             result = dict(attempt(self.run, self.module))
             result[RESOURCES] = [] if self.problem else self._safely(self._entries, result)
+            if keeper:
+                self._safely(keeper.add_to, result[RESOURCES])
         finally:
             self.survey.unpin()
         if self.module.terms.get("identify"):

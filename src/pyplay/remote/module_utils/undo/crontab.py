@@ -1,0 +1,23 @@
+"""A user's table of cron jobs, read and written as a text. Source: crontab(1)."""
+
+import os
+
+from pyplay.remote.module_utils import files
+
+
+def _command(module, user):
+    own = user == files.user_name(os.geteuid())
+    return [module.find_program("crontab", required=True)] + ([] if own else ["-u", user])
+
+
+def read(module, user):
+    """Return the table, None if the user has none."""
+    if module.find_program("crontab") is None:
+        return None
+    rc, out, _ = module.run_command(_command(module, user) + ["-l"], binary=True)
+    return None if rc else out
+
+
+def write(module, user, data):
+    """Replace the table; an empty one is removed. Raises ModuleFailed."""
+    module.run_command(_command(module, user) + ["-" if data else "-r"], stdin=data, check=True)

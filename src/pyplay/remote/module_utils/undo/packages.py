@@ -1,0 +1,155 @@
+"""Removing exactly the packages that pyplay installed.
+
+dpkg and rpm do that or refuse; apt-get and dnf would also remove what depends on them.
+"""
+
+import os
+import re
+
+from pyplay.remote.module_utils import apt, files
+from pyplay.remote.module_utils.resources import deb
+from pyplay.remote.module_utils.undo.world import DONE, GONE, LeftError
+
+_GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
+_NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)-[^-]+-[^-]+\.(\w+)$", re.MULTILINE)
+
+
+def take_back(world, items):
+    """Return DONE, GONE, a remark or a LeftError for each package. They go together: they may need each other."""
+    manager = Dpkg(world) if items[0]["module"] == "apt" else Rpm(world, items)
+    leaving = {item["id"]: item for item in items if manager.has(item["id"])}
+    outcomes = {name: LeftError("somebody has asked for it since") for name in manager.asked_for(leaving)}
+    while True:
+        leaving = {name: item for name, item in leaving.items() if name not in outcomes}
+        needed = manager.needed(set(leaving)) if leaving else {}
+        if not needed:
+            break
+        for name, users in needed.items():
+            outcomes[name] = LeftError("the package %s needs it" % min(users), sorted(users))
+    if leaving:
+        outcomes.update(manager.remove(leaving))
+    world.gone.update(leaving if world.check else ())
+    return [outcomes.get(item["id"], GONE) for item in items]
+
+
+def _names(text, separator):
+    return {re.split(r"[ (:]", each.strip())[0] for each in text.split(separator) if each.strip()}
+
+
+class Dpkg:
+    """The packages of a Debian system."""
+
+    def __init__(self, world):
+        self.world, self.provides, self.depends, self.names = world, {}, {}, {}
+        database = deb.Database()
+        form = "${db:Status-Status}\\t${Package}:${Architecture}\\t${Provides}\\t${Pre-Depends},${Depends}\\n"
+        for line in self._query("-W", "-f", form).splitlines():
+            status, name, provides, depends = line.split("\t")
+            identity = database.identity(name)
+            if status not in ("not-installed", "config-files") and identity not in world.gone:
+                self.names[identity], self.provides[identity] = name, _names(name + "," + provides, ",")
+                self.depends[identity] = [_names(choices, "|") for choices in depends.split(",")]
+
+    def _query(self, *words):
+        return self.world.module.run_command(["dpkg-query", *words], check=True)[1]
+
+    def has(self, identity):
+        """Whether a package is installed."""
+        return identity in self.names
+
+    @staticmethod
+    def asked_for(leaving):
+        """Return the packages that came along, and that APT no longer lists as automatically installed."""
+        automatic = apt.automatic()
+        return [name for name, item in leaving.items() if item["implied"] and name.partition(":")[0] not in automatic]
+
+    def needed(self, leaving):
+        """Return those of `leaving` that other packages need, each with these packages."""
+        staying = set(self.names) - leaving
+        remaining = {name for each in staying for name in self.provides[each]}
+        unmet = [(user, choices) for user in staying for choices in self.depends[user] if not choices & remaining]
+        users = {name: {user for user, choices in unmet if choices & self.provides[name]} for name in leaving}
+        return {name: each for name, each in users.items() if each}
+
+    def remove(self, leaving):
+        """Remove packages, and purge those for which that deletes nothing of others. Return the outcomes."""
+        outcomes = {name: self._against_purge(item) or DONE for name, item in leaving.items()}
+        purged = [name for name in leaving if outcomes[name] == DONE]
+        for option, names in (("--remove", sorted(leaving)), ("--purge", purged)):
+            if names and not self.world.check:
+                argv = ["dpkg", option, "--"] + [self.names[name] for name in names]
+                rc, _, err = apt.patiently(argv, 60)
+                if rc:
+                    self.world.module.fail("dpkg %s failed: %s" % (option, " ".join(err.split())))
+        return outcomes
+
+    def _against_purge(self, item):
+        """Return why the configuration of a package stays, None if it goes."""
+        name = self.names[item["id"]]
+        if item["kept"].get("configured"):
+            return "its configuration stays: it was there before"
+        if item["with_data"]:
+            return None
+        for path, digest in re.findall(
+            r"^ (/.*) ([0-9a-f]{32})", self._query("-W", "-f", "${Conffiles}", name), re.MULTILINE
+        ):
+            data = self.world.texts.get(path)
+            if os.path.isfile(path) and digest != (files.md5_or_none(path) if data is None else files.md5_of(data)):
+                return "its configuration stays: %s was edited (--with-data purges it)" % path
+        script = self.world.module.run_command(["dpkg-query", "--control-show", name, "postrm"])[1]
+        if "purge" in _GENERATED.sub("", script):
+            return "its configuration stays: a purge may delete data (--with-data purges it)"
+        return None
+
+
+class Rpm:
+    """The packages of a system with rpm. All `items` are under one root."""
+
+    def __init__(self, world, items):
+        self.world, self.root = world, items[0]["id"].rpartition("#")[0]
+        versions = {item["id"]: item["applied"].get("version", "").rpartition(":")[2] for item in items}
+        installed = {}
+        for identity, version, name in self._query("-a"):
+            installed.setdefault(identity, {})[version] = name
+        self.names = {
+            identity: name
+            for identity, each in installed.items()
+            for version, name in each.items()
+            if len(each) == 1 or version == versions.get(identity)  # kernels are installed side by side
+        }
+
+    def _run(self, *words, check=False):
+        return self.world.module.run_command(["rpm", "--root", self.root or "/", *words], check=check)
+
+    def _identity(self, name, architecture):
+        own = os.uname().machine if architecture == "noarch" else architecture
+        return "%s%s:%s" % (self.root and self.root + "#", name, own)
+
+    def _query(self, *words):
+        out = self._run("-q", "--qf", "%{NAME}\\t%{VERSION}-%{RELEASE}\\t%{ARCH}\\n", *words)[1]
+        rows = [tuple(line.split("\t")) for line in out.splitlines() if "\t" in line]
+        return [(self._identity(row[0], row[2]), row[1], "%s-%s.%s" % row) for row in rows]
+
+    def has(self, identity):
+        """Whether a package is installed."""
+        return identity in self.names
+
+    @staticmethod
+    def asked_for(_leaving):
+        """Return nothing: rpm does not know why a package was installed."""
+        return []
+
+    def needed(self, leaving):
+        """Return those of `leaving` that other packages need, each with these packages."""
+        names = [self.names[each] for each in leaving | self.world.gone if each in self.names]
+        users = {}
+        for capability, name, architecture in _NEEDED.findall(self._run("-e", "--test", *names)[2]):
+            for identity, _, _ in self._query("--whatprovides", capability):
+                users.setdefault(identity, set()).add(self._identity(name, architecture))
+        return {identity: each for identity, each in users.items() if identity in leaving}
+
+    def remove(self, leaving):
+        """Remove packages, and return the outcomes. rpm saves configuration files that were edited."""
+        if not self.world.check:
+            self._run("-e", *(self.names[name] for name in leaving), check=True)
+        return dict.fromkeys(leaving, DONE)
