@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.resources.kept import checked
+from pyplay.resources.kept import altered, checked
 from pyplay.resources.model import Change, Resource, ResourceId
 from pyplay.source.shapes import is_list, is_map
 
@@ -71,7 +71,7 @@ def _resource(entry: Any) -> Resource:
         after=before if after == before else after,
         opaque=bool(entry.get("opaque")),
         implied=bool(entry.get("implied")),
-        kept=checked(entry.get("kept")),
+        kept=checked(entry.get("kept")) | altered(before, after),
         **lists,
     )
 

@@ -1,5 +1,6 @@
-"""What a host keeps of a change so that it can be undone (`Resource.kept`). Only that host reads the values.
+"""What a host keeps of a change so that it can be undone (`Resource.kept`). Only that host unpacks it.
 
+- `altered`: the attributes that updates have set, as they set them; others may have changed by hand since;
 - `content`: the former content of a file, packed; false if it was too large;
 - `written`: the digest of what pyplay itself last wrote into the file;
 - `edits`: the lines that were replaced, packed, one member for each call;
@@ -37,6 +38,13 @@ def checked(sent: Any) -> dict[str, Any]:
     return kept
 
 
+def altered(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) -> dict[str, Any]:
+    """Return what is kept of the attributes of an update."""
+    if before is None or after is None or before == after:
+        return {}
+    return {"altered": {name: value for name, value in after.items() if before.get(name) != value}}
+
+
 def merged(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]:
     """Return what undoes two changes of one resource: it leads back to the state before the older one."""
     kept = {**newer, **older}
@@ -44,6 +52,8 @@ def merged(older: Mapping[str, Any], newer: Mapping[str, Any]) -> dict[str, Any]
         kept.pop("content", None)
     if "written" in newer:
         kept["written"] = newer["written"]
+    if "altered" in newer:
+        kept["altered"] = {**older.get("altered", {}), **newer["altered"]}
     if "edits" in older and "edits" in newer:
         kept |= checked({"edits": list(dict.fromkeys((*older["edits"], *newer["edits"])))})
     return kept

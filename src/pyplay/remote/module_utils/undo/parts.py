@@ -41,7 +41,7 @@ def take_back(world, item):
             world.texts[name] = new
         elif new != old:
             files.replace_content(name, new, original=original)
-            world.digests[name] = [files.digest_of(old), files.digest_of(new)]
+            world.edited = [name, files.digest_of(old), files.digest_of(new)]
     return DONE if live or new != old else GONE
 
 

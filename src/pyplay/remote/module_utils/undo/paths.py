@@ -45,9 +45,9 @@ def _check_is_ours(place, item):
     if _shape(now) != _shape(applied):
         raise LeftError(CHANGED)
     if now["type"] == "file":
-        written = item["kept"].get("written") or applied.get("content")
+        written = item["kept"].get("written", applied.get("content"))
         if written != place.digest():
-            raise LeftError(CHANGED if written else "pyplay did not write its content")
+            raise LeftError(CHANGED if written else "it is not known that pyplay wrote its content")
     members = place.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""

@@ -34,6 +34,8 @@ def _outcomes(world, batch):
     try:
         if batch[0]["kind"] == "package":
             return packages.take_back(world, batch)
+        if batch[0]["kind"] == "archive":  # each file that it made is a resource of its own
+            return [DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote stay"]
         return [_KINDS[batch[0]["kind"]].take_back(world, batch[0])]
     except (LeftError, ModuleFailed, OSError) as error:
         return [error] * len(batch)
@@ -51,9 +53,9 @@ def run(module):
     """Return an answer for each item that was come to, and the `state` for the next call."""
     world, items, answers = World(module, module.args["state"] or {}), module.args["items"], []
     for batch in _batches(items):
-        world.digests = {}
+        world.edited = None
         outcomes = _outcomes(world, batch)
-        answers += [dict(_answer(outcome), digests=world.digests) for outcome in outcomes]
+        answers += [dict(_answer(outcome), edited=world.edited) for outcome in outcomes]
         if not world.check and any(isinstance(outcome, Exception) for outcome in outcomes):
             break
     done = [item["id"] for item, answer in zip(items, answers) if answer["status"] == DONE]

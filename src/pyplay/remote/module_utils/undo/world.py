@@ -27,7 +27,7 @@ class World:
         self.module, self.check = module, module.check_mode
         self.gone = set(state.get("gone", ()))  # paths and packages
         self.texts = {name: unpack(text) for name, text in state.get("texts", {}).items()}
-        self.digests = {}  # of the files that were edited: before and after
+        self.edited = None  # by the last removal: the file, and its digests before and after
 
     def state(self):
         """Return what the next call must know."""

@@ -1,0 +1,202 @@
+"""What becomes of the resources of one scope when some claims end."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterable, Mapping
+from dataclasses import field
+from typing import TYPE_CHECKING, TypeAlias
+
+from pyplay.ledger.model import Claim, Entry, Ownership
+from pyplay.plan.removals.model import Fate, Removal
+from pyplay.plan.removals.order import in_order, needs_of
+from pyplay.resources.undo import PARTS, UndoRule
+from pyplay.startup.dataclass import dataclass, replace
+
+if TYPE_CHECKING:
+    from pyplay.resources.model import Resource, ResourceId
+
+Rules: TypeAlias = Callable[[Entry, Claim], UndoRule]
+
+_TREES = ("archive", "tree", "checkout")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Wanted:
+    """The `resources` that a plan names in one scope, and the files whose `whole` content it sets."""
+
+    resources: dict[ResourceId, Resource] = field(default_factory=dict["ResourceId", "Resource"])
+    whole: set[str] = field(default_factory=set[str])
+
+
+def decide(
+    entries: Iterable[Entry], ends: Callable[[Entry, Claim], bool], wanted: Wanted, rules: Rules, *, with_data: bool
+) -> list[Removal]:
+    """Return the removals of a scope in order. `ends` says whether no task makes a claim any more."""
+    by_id = {entry.key.id: entry for entry in entries}
+    ending = {name: tuple(each for each in entry.claims if ends(entry, each)) for name, entry in by_id.items()}
+    if not any(ending.values()):
+        return []
+    scope = _Scope(by_id, ending, wanted)
+    own = {
+        name: own_fate(entry, ending[name], rules, with_data=with_data)
+        for name, entry in by_id.items()
+        if ending[name] and name not in scope.holders
+    }
+    releases = scope.releases()
+    kept = scope.hold_needed(own)
+    leaving = _spare_for_forgotten({name: each for name, each in own.items() if name not in scope.holders})
+    return [*releases, *kept, *in_order([scope.among_others(each) for each in leaving])]
+
+
+def own_fate(
+    entry: Entry, claims: Iterable[Claim], rules: Rules, *, with_data: bool, versions: bool = False
+) -> Removal:
+    """Return what becomes of a resource that nothing else holds. With `versions`, a former one is brought back."""
+    ordered = tuple(sorted(claims, key=lambda claim: (not claim.present, claim.order)))
+    rule = rules(entry, ordered[0])
+    rule = rule if versions else replace(rule, roll_back={})
+    removal = Removal(entry=entry, claims=ordered, fate=Fate.FORGET, rule=rule, with_data=with_data)
+    if not entry.is_readable:
+        return replace(removal, fate=Fate.KEEP, reason="it is sealed under another key")
+    if not versions and (not removal.claim.present or entry.attributes is None):
+        return replace(removal, fate=Fate.RELEASE)
+    if reason := _why_forgotten(removal):
+        return replace(removal, reason=reason)
+    removal = replace(removal, kept=(entry.kept,) if entry.kept else ())
+    if entry.ownership is Ownership.OWNED:
+        return replace(removal, fate=Fate.REMOVE)
+    return replace(removal, fate=Fate.RESTORE, former=entry.original)
+
+
+def _why_forgotten(removal: Removal) -> str:
+    entry, rule, claim = removal.entry, removal.rule, removal.claim
+    owned = entry.ownership is Ownership.OWNED
+    restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
+    reasons = {
+        "its task says `destroy: false`": _is_spared(removal),
+        "pyplay never changed it": entry.ownership is Ownership.OBSERVED,
+        "no task named it": all(each.implied and not each.along for each in removal.claims),
+        f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
+        "cannot be undone: it was there before, and stays as it is": not owned
+        and (not restores or entry.original is None),
+        "it holds data (--with-data removes it)": owned and rule.data and not removal.with_data,
+    }
+    return next((reason for reason, holds in reasons.items() if holds), "")
+
+
+def _is_spared(removal: Removal) -> bool:
+    return any(claim.lifecycle.get("destroy") is False for claim in removal.claims)
+
+
+def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal]:
+    """Return `removals` without changes to what came with a forgotten resource, or what a spared one needs."""
+    result = dict(removals)
+    waiting = [each for each in removals.values() if _is_spared(each)]
+    while waiting:
+        user = waiting.pop().entry
+        for name in needs_of(user.key.id, user.needs):
+            if name in result and result[name].fate is Fate.REMOVE:
+                result[name] = replace(result[name], fate=Fate.FORGET, reason=f"{describe(user)} needs it")
+                waiting.append(result[name])
+    for name, removal in result.items():
+        principals = [result.get(each) for claim in removal.claims for each in claim.along]
+        stays = all(each is not None and each.fate is Fate.FORGET for each in principals)
+        if removal.changes and stays and all(claim.along for claim in removal.claims):
+            result[name] = replace(removal, fate=Fate.FORGET, reason="what it came with stays")
+    return list(result.values())
+
+
+def describe(entry: Entry) -> str:
+    """Return how messages name a resource within its scope."""
+    return f"{entry.key.kind} {entry.shown.identity}"
+
+
+def handed_over(removal: Removal, user: ResourceId, stack: str, reason: str) -> Removal:
+    """Return the removal of a resource that stays for as long as `user` does, in the stack of that."""
+    heir = replace(removal.claim, stack=stack or removal.claim.stack, along=(user,))
+    return replace(removal, fate=Fate.KEEP, reason=reason, heir=heir)
+
+
+class _Scope:
+    """`holders` has the resources that stay, each with a stack that holds it; empty for the one that is planned."""
+
+    def __init__(
+        self, entries: Mapping[ResourceId, Entry], ending: Mapping[ResourceId, tuple[Claim, ...]], wanted: Wanted
+    ) -> None:
+        self._entries, self._ending, self._wanted = entries, ending, wanted
+        self.holders = {
+            name: claim.stack
+            for name, entry in entries.items()
+            for claim in entry.claims
+            if claim.present and claim not in ending[name]
+        } | dict.fromkeys(wanted.resources, "")
+        self._parts: defaultdict[str, list[ResourceId]] = defaultdict(list)
+        for name in self.holders:
+            if name.kind in PARTS:
+                self._parts[_file_of(name)].append(name)
+
+    def releases(self) -> list[Removal]:
+        """Return the ends of claims on resources that others ask for."""
+        ended = {
+            name: tuple(claim for claim in claims if not self._lives_along(claim))
+            for name, claims in self._ending.items()
+            if name in self.holders
+        }
+        return [
+            Removal(entry=self._entries[name], claims=each, fate=Fate.RELEASE) for name, each in ended.items() if each
+        ]
+
+    def _lives_along(self, claim: Claim) -> bool:
+        return any(self.holders.get(name) in ("", claim.stack) for name in claim.along)
+
+    def hold_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
+        """Add to the holders what staying resources need or brought along; return how their claims change."""
+        brought: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
+        for name, removal in orphans.items():
+            for principal in (each for claim in removal.claims for each in claim.along):
+                brought[principal].append(name)
+        held: list[tuple[Removal, ResourceId]] = []
+        waiting = list(self.holders) if orphans else []
+        while waiting:
+            user = waiting.pop()
+            for name in (*brought[user], *self._needed_by(user, orphans)):
+                if name not in self.holders:
+                    self.holders[name] = self.holders[user]
+                    held.append((orphans[name], user))
+                    waiting.append(name)
+        return [self._held(each, user) for each, user in held if not any(map(self._lives_along, each.claims))]
+
+    def _held(self, removal: Removal, user: ResourceId) -> Removal:
+        entry = self._entries.get(user)
+        return handed_over(removal, user, self.holders[user], f"{describe(entry) if entry else 'a new task'} needs it")
+
+    def _needed_by(self, user: ResourceId, orphans: Mapping[ResourceId, Removal]) -> list[ResourceId]:
+        planned = self._wanted.resources.get(user)
+        if planned is not None and planned.after is None:
+            return []
+        needs = needs_of(user, (planned or self._entries[user]).needs)
+        if planned is not None and user.kind in _TREES:  # a newer archive does not report the members that it shares
+            trees = tuple(path for path in planned.writes if path.endswith("/"))
+            needs.update(
+                name for name, each in orphans.items() if each.claim.implied and f"{name.identity}/".startswith(trees)
+            )
+        return sorted(
+            name
+            for name in needs & orphans.keys()
+            if orphans[name].fate is Fate.REMOVE
+            or (orphans[name].changes and user in self._parts.get(name.identity, ()))
+        )
+
+    def among_others(self, removal: Removal) -> Removal:
+        """Return the removal of a part so that it alters nothing that other tasks want of the same file."""
+        if removal.key.kind not in PARTS or not removal.changes:
+            return removal
+        file = _file_of(removal.key.id)
+        if file in self._wanted.whole:
+            return replace(removal, fate=Fate.FORGET, reason="another task writes the whole file")
+        return replace(removal, neighbours=tuple(self._parts.get(file, ())))
+
+
+def _file_of(part: ResourceId) -> str:
+    return part.identity.partition("#")[0].replace("//23", "#")

@@ -1,0 +1,119 @@
+"""A removal: what happens to one recorded resource when claims on it end."""
+
+from __future__ import annotations
+
+from dataclasses import field
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any
+
+from pyplay.resources.undo import UndoRule
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.resources.model import ResourceId
+
+
+class Fate(StrEnum):
+    """What becomes of a resource."""
+
+    REMOVE = "remove"
+    RESTORE = "restore"
+    FORGET = "forget"  # it leaves the ledger, and the host stays as it is
+    KEEP = "keep"  # it stays in the ledger and on the host
+    RELEASE = "release"  # only claims end
+    FAIL = "fail"  # the host could not tell, or could not do it
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Removal:
+    """The end of `claims` on the resource of `entry`.
+
+    Attributes:
+        fate: What becomes of the resource; `reason` says why, or what is left of it.
+        rule: How the module of the first claim takes changes back.
+        former: The attributes to put back.
+        kept: The digests of what was kept of the changes, oldest first.
+        heir: The claim that holds the resource from now on, as long as another resource needs it.
+        neighbours: Other parts of its file, which must stay as they are.
+        with_data: Whether data in it goes, too.
+        gone: Whether the host has nothing to take back any more.
+    """
+
+    entry: Entry
+    claims: tuple[Claim, ...]
+    fate: Fate
+    reason: str = ""
+    rule: UndoRule = field(default_factory=UndoRule)
+    former: Mapping[str, Any] | None = None
+    kept: tuple[str, ...] = ()
+    heir: Claim | None = None
+    neighbours: tuple[ResourceId, ...] = ()
+    with_data: bool = False
+    gone: bool = False
+
+    @property
+    def key(self) -> Key:
+        """Which resource it is."""
+        return self.entry.key
+
+    @property
+    def claim(self) -> Claim:
+        """The claim that says with which module, where and as whom the resource is reached."""
+        return self.claims[0]
+
+    @property
+    def machine(self) -> str:
+        """The machine on which its calls run."""
+        return self.claim.machine or self.claim.host
+
+    @property
+    def changes(self) -> bool:
+        """Whether the host is changed."""
+        return self.fate in (Fate.REMOVE, Fate.RESTORE)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Orphans:
+    """The part of a plan that is about claims which ended. `notes` say what could not be judged.
+
+    Unless it `prunes`, an apply carries out only the releases.
+    """
+
+    removals: tuple[Removal, ...] = ()
+    prunes: bool = False
+    notes: tuple[str, ...] = ()
+
+    @property
+    def has_work(self) -> bool:
+        """Whether apply removes, puts back or forgets something."""
+        return self.prunes and any(each.changes or each.fate is Fate.FORGET for each in self.removals)
+
+    @property
+    def has_failures(self) -> bool:
+        """Whether a host could not tell what would become of a resource."""
+        return any(each.fate is Fate.FAIL for each in self.removals)
+
+
+class Status(StrEnum):
+    """What a host did with a removal, or would do."""
+
+    DONE = "done"
+    GONE = "gone"  # there was nothing to take back
+    LEFT = "left"  # it is not pyplay's alone any more
+    FAILED = "failed"
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """A host's answer to a removal. Its texts come from the host.
+
+    `needed_by` are identities of the resource's own kind. `edited` is a path with its digests before and after.
+    """
+
+    status: Status
+    reason: str = ""
+    needed_by: tuple[str, ...] = ()
+    edited: tuple[str, ...] = ()

@@ -1,0 +1,52 @@
+"""The reverse order of need: nothing goes before what needs it."""
+
+from __future__ import annotations
+
+import heapq
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from pyplay.resources.model import ResourceId
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.plan.removals.model import Removal
+
+_RANKS = {"service": -2, "cron": -1, "mount": 1, "package": 2, "user": 3, "group": 4}
+"""Needs that no task states: a service runs from files and packages, and those belong to users."""
+
+
+def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[ResourceId]:
+    """Return the `stated` needs of a resource, with all directories and working copies above it and them."""
+    needs = set(stated)
+    paths = [each.identity for each in (resource, *needs) if each.kind in ("path", "checkout")]
+    if resource.kind == "mount":
+        paths.append(resource.identity.partition("#")[2])
+    elif resource.kind != "path":
+        paths.append(resource.identity.partition("#")[0])
+    for path in paths:
+        above = path
+        while above.startswith("/"):
+            needs.update((ResourceId("path", above), ResourceId("checkout", above)))
+            above = above.rpartition("/")[0]
+    return needs - {resource, ResourceId("checkout", resource.identity)}
+
+
+def in_order(removals: Sequence[Removal]) -> list[Removal]:
+    """Return the removals of one scope in the order in which they are made; the newest first where need is silent."""
+    ranked = sorted(removals, key=lambda each: (_RANKS.get(each.key.kind, 0), -each.claim.order, each.key))
+    numbers = {each.key.id: number for number, each in enumerate(ranked)}
+    needs = [[numbers[need] for need in needs_of(each.key.id, each.entry.needs) if need in numbers] for each in ranked]
+    users = Counter(need for each in needs for need in each)
+    ready = [number for number in range(len(ranked)) if not users[number]]
+    done: dict[int, None] = {}
+    unplaced = (number for number in range(len(ranked)) if number not in done)
+    while len(done) < len(ranked):
+        number = heapq.heappop(ready) if ready else next(unplaced)  # needs come from hosts, and may form a cycle
+        done[number] = None
+        for need in needs[number]:
+            users[need] -= 1
+            if not users[need] and need not in done:
+                heapq.heappush(ready, need)
+    return [ranked[number] for number in done]

@@ -1,0 +1,64 @@
+"""What the answers of hosts mean for a plan, and for the ledger."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.base import Batch
+from pyplay.ledger.model import Entry, Key, Ownership
+from pyplay.plan.removals.fates import handed_over
+from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+
+def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
+    """Return `removal` as its host says that it would go. `entries` are those of its scope that stay."""
+    if outcome.status is Status.DONE:
+        return replace(removal, reason=outcome.reason)
+    if outcome.status is Status.GONE:
+        reason = "it is gone already" if removal.fate is Fate.REMOVE else "there is nothing to put back"
+        return replace(removal, fate=Fate.FORGET, reason=reason, gone=True)
+    for identity in outcome.needed_by:
+        user = entries.get(removal.key._replace(identity=identity))
+        if user is not None and user.claims:
+            return handed_over(removal, user.key.id, user.claims[0].stack, outcome.reason)
+    return replace(removal, fate=Fate.FORGET if outcome.status is Status.LEFT else Fate.FAIL, reason=outcome.reason)
+
+
+def without_claims(entry: Entry, removal: Removal) -> Entry:
+    """Return `entry` once `removal` has been made. An entry without claims leaves the ledger."""
+    if removal.fate is Fate.KEEP and removal.heir is None:
+        return entry
+    claims = tuple(claim for claim in entry.claims if claim not in removal.claims)
+    if removal.heir is not None and all(claim.claimant != removal.heir.claimant for claim in claims):
+        claims += (removal.heir,)
+    if removal.changes:
+        return replace(
+            entry, claims=claims, attributes=removal.former, ownership=Ownership.OBSERVED, original=None, kept=""
+        )
+    if removal.fate is Fate.RELEASE and not claims and removal.claim.present and entry.attributes is not None:
+        return entry  # the task that was to take it over did not run
+    return replace(entry, claims=claims)
+
+
+def batch_of(
+    entries: Mapping[Key, Entry],
+    made: Sequence[tuple[Removal, Outcome]],
+    settle: Callable[[Entry, Removal], Entry] = without_claims,
+) -> Batch:
+    """Return what records the removals that were `made` in the scope that has `entries` now."""
+    after: dict[Key, Entry] = {}
+    for removal, outcome in made:
+        if outcome.edited:
+            path, old, new = outcome.edited
+            key = Key(removal.key.scope, "path", path)
+            file = after.get(key) or entries.get(key)
+            if file is not None and file.attributes is not None and file.attributes.get("content") == old:
+                after[key] = replace(file, attributes={**file.attributes, "content": new})
+        if removal.key in entries:
+            after[removal.key] = settle(after.get(removal.key, entries[removal.key]), removal)
+    altered = [entry for key, entry in after.items() if entry != entries[key]]
+    return Batch(put=[each for each in altered if each.claims], remove=[each for each in altered if not each.claims])

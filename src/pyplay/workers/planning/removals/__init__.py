@@ -1,0 +1,1 @@
+"""Having a host remove recorded resources, or put them back."""

@@ -1,0 +1,154 @@
+"""Making the removals of one machine, in order."""
+
+from __future__ import annotations
+
+import json
+from functools import partial, reduce
+from itertools import groupby
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import pyplay
+from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.plan.removals.fates import own_fate
+from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
+from pyplay.resources.kept import merged
+from pyplay.source.shapes import is_list, is_map
+from pyplay.workers.planning.removals.by_module import LONGEST_REASON, ModuleUndo, failure
+from pyplay.workers.planning.removals.rules import bare_name, rule_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.actions.base import Remote
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.model import Entry
+    from pyplay.resources.declarations import Declarations
+    from pyplay.shipping.build import BuiltModule, ModuleBuilder
+    from pyplay.workers.planning.visits import Connect
+
+_MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
+_MOST_BYTES = 4_000_000  # of items in one call
+_STOPS = (Status.LEFT, Status.FAILED)
+
+
+async def remove_resource(
+    remote: Remote, ledger: Ledger, declarations: Declarations, entry: Entry, *, check: bool
+) -> Outcome:
+    """Remove the resource of `entry` if pyplay made it, or put it back if pyplay changed it.
+
+    `remote` is a task's own, not an examined one. The caller sees to other claims, `prevent_destroy` and the ledger.
+    """
+    removal = own_fate(entry, entry.claims, partial(rule_of, ledger, declarations), with_data=False)
+    if not removal.changes:
+        return Outcome(Status.GONE if removal.fate is Fate.RELEASE else Status.LEFT, removal.reason)
+    return (await TakingBack(ledger, [removal], check=check)(lambda *_, **__: remote))[0]
+
+
+class TakingBack:
+    """The visit that makes `removals`, or with `check` tells what would come of them."""
+
+    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool) -> None:
+        self._ledger, self._removals, self._check = ledger, removals, check
+        self._leaving = {each.key.id for each in removals}
+        self._state: Any = None  # what the host has predicted so far; it goes back to that host alone
+
+    async def __call__(self, connect: Connect) -> list[Outcome]:
+        """Return the outcomes in order. A real run ends where a resource has to be left, or fails."""
+        outcomes: list[Outcome] = []
+        for removals, items in self._calls():
+            remote = connect(removals[0].claim.route, check_mode=self._check)
+            try:
+                answers = await self._directly(remote, items) if items else [await self._by_module(remote, removals[0])]
+            except HostUnreachable as error:
+                return [*outcomes, failure({"msg": error})]
+            except (AuthorError, BecomeError, RunnerError) as error:
+                answers = [failure({"msg": error})] * len(removals)
+            outcomes += answers
+            if len(answers) < len(removals) or (not self._check and any(each.status in _STOPS for each in answers)):
+                break
+        return outcomes
+
+    def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
+        """Return the removals of each call, with their items if pyplay's own module makes them."""
+        for (direct, _), run in groupby(self._removals, lambda each: (_is_direct(each), each.claim.route)):
+            removals: list[Removal] = []
+            items: list[dict[str, Any]] = []
+            size = 0
+            for removal in run:
+                removals.append(removal)
+                if direct:
+                    items.append(_item(removal, self._kept(removal)))
+                    size += len(json.dumps(items[-1]))
+                if not direct or size > _MOST_BYTES:
+                    yield removals, items
+                    removals, items, size = [], [], 0
+            if removals:
+                yield removals, items
+
+    def _kept(self, removal: Removal) -> Mapping[str, Any]:
+        """Return what was kept. If it cannot be read, no content counts as pyplay's, and none as restorable."""
+        contents = [self._ledger.content(digest) for digest in removal.kept]
+        if None in contents:
+            return {"written": False, "content": False, "configured": True, "directory": "used"}
+        return reduce(merged, (json.loads(each) for each in contents if each), dict[str, Any]())
+
+    async def _by_module(self, remote: Remote, removal: Removal) -> Outcome:
+        arguments = self._ledger.arguments(removal.claim.arguments)
+        if arguments is None:
+            return Outcome(Status.FAILED, "its arguments are sealed under another key")
+        altered = self._kept(removal).get("altered", removal.entry.attributes or {})
+        return await ModuleUndo(removal, arguments, altered).run(remote, self._leaving, check=self._check)
+
+    async def _directly(self, remote: Remote, items: Sequence[Mapping[str, Any]]) -> list[Outcome]:
+        how: dict[str, Any] = {"examiner": _own_module, "check_mode": self._check}
+        result = await remote.module("ansible.builtin.ping", {"items": items, "state": self._state}, **how)
+        answers = result.get("answers")
+        if result.get("failed") or not is_list(answers) or not answers:
+            return [failure(result)] * len(items)
+        self._state = result.get("state")
+        return [outcome_of(answer) for answer in answers[: len(items)]]
+
+
+def _own_module(_: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, None]:
+    """Return the module to send in place of the named one; it has no name that a playbook could call."""
+    return builder.build_file(_MODULE), None
+
+
+def _is_direct(removal: Removal) -> bool:
+    return (removal.rule.remove if removal.fate is Fate.REMOVE else removal.rule.restore) is True
+
+
+def _item(removal: Removal, kept: Mapping[str, Any]) -> dict[str, Any]:
+    entry, former, applied = removal.entry, removal.former, removal.entry.attributes
+    if entry.key.kind == "path" and applied is not None and "altered" in kept:
+        applied = {**applied, **kept["altered"]}
+        untouched = {name: applied.get(name) for name in ("owner", "group", "mode") if name not in kept["altered"]}
+        former = former and {**former, **{name: value for name, value in untouched.items() if value}}
+    is_home = removal.rule.data and any(need.kind == "user" for need in entry.needs)
+    return {
+        "kind": entry.key.kind,
+        "id": entry.key.identity,
+        "module": bare_name(removal.claim.module),
+        "implied": all(claim.implied for claim in removal.claims),
+        "with_data": removal.with_data and (is_home or entry.key.kind == "package"),
+        "applied": applied,
+        "former": former,
+        "kept": kept,
+        "neighbours": removal.neighbours,
+    }
+
+
+def outcome_of(answer: Any) -> Outcome:
+    """Return the outcome that a host reported, whatever it sent."""
+    if not is_map(answer) or answer.get("status") not in list(Status):
+        return Outcome(Status.FAILED, "the host's answer is not valid")
+    edited = _texts(answer.get("edited"))
+    reason = str(answer.get("reason") or "")[:LONGEST_REASON]
+    return Outcome(
+        Status(answer["status"]), reason, _texts(answer.get("needed_by")), edited if len(edited) == 3 else ()
+    )
+
+
+def _texts(value: Any) -> tuple[str, ...]:
+    return tuple(each[:8192] for each in value[:100] if isinstance(each, str)) if is_list(value) else ()
