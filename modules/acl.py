@@ -39,7 +39,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "acl", "identity": ["path", "default", "etype", "entity"], "survey": "acl.Entry"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent", "permissions": None}, "restore": ["permissions"]},
     "platforms": "posix",
     "returns": {"acl": "The entries of the list.", "msg": "What was done."},
 }

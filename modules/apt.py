@@ -80,7 +80,11 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "package", "identity": ["name", "deb"], "survey": "deb.Packages"},
-    "absent_undoes": True,
+    "undo": {
+        "remove": True,
+        "roll_back": {"name": "{name}={version}", "allow_downgrade": True},
+        "options": ["dpkg_options", "lock_timeout", "policy_rc_d"],
+    },
     "platforms": "debian",
     "finish": True,
     "returns": {

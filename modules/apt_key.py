@@ -21,7 +21,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "apt_key", "identity": ["id", "keyring"], "survey": "repository.AptKey"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent", "id": "{name}"}, "options": ["keyring"]},
     "platforms": "debian",
     "returns": {
         "before": "Ids of the keys before.",

@@ -33,7 +33,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "apt_repository", "identity": ["repo"], "survey": "repository.AptSource"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent"}},
     "platforms": "debian",
     "returns": {
         "repo": "The source.",

@@ -21,7 +21,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Assemble"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": ["validate"],
     "returns": {"checksum": "SHA-1 of the file.", "backup_file": "The copy of what was there."},

@@ -13,7 +13,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "ansible_job_id": "The job's name.",

@@ -21,7 +21,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "at_job", "identity": ["command", "script_file"], "survey": "schedule.At"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent"}, "options": ["command", "script_file"]},
     "platforms": "posix",
     "returns": {
         "state": "The state.",

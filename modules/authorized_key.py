@@ -22,7 +22,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "authorized_key", "identity": ["user", "path", "key"], "survey": "ssh.AuthorizedKeys"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {"keyfile": "The file.", "key": "The keys.", "exclusive": "As the option."},
 }

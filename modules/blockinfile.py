@@ -33,7 +33,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "part", "identity": ["path", "marker"], "survey": "part.Block"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": ["validate"],
     "returns": {"msg": "What was done.", "backup_file": "The copy of what was there."},

@@ -45,7 +45,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Copy"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": ["validate"],
     "returns": {

@@ -33,7 +33,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "cron", "identity": ["name", "user", "cron_file", "env"], "survey": "schedule.Cron"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {"jobs": "Names of the entries.", "envs": "Names of the variables.", "backup_file": "The copy."},
 }

@@ -46,7 +46,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "path", "identity": ["name"], "survey": "repository.Deb822"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "debian",
     "returns": {"repo": "The source as written.", "dest": "Its file.", "key_filename": "The file of its key."},
 }

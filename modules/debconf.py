@@ -29,7 +29,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "debconf", "identity": ["name", "question"], "survey": "setting.Debconf"},
-    "absent_undoes": False,
+    "undo": {"restore": ["value"], "options": ["name", "pkg", "question", "selection", "setting", "vtype"]},
     "platforms": "debian",
     "returns": {
         "current": "All answers, or after a change the one that was set.",

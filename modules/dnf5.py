@@ -57,7 +57,11 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "package", "identity": ["name"], "survey": "rpm.Packages"},
-    "absent_undoes": True,
+    "undo": {
+        "remove": True,
+        "roll_back": {"name": "{bare_name}-{version}", "state": "present", "allow_downgrade": True},
+        "options": ["installroot", "releasever", "conf_file", "enablerepo", "disablerepo", "disable_gpg_check"],
+    },
     "platforms": "redhat",
     "finish": True,
     "returns": {"results": "What was installed and removed, or what is listed.", "rc": "The exit status of dnf."},

@@ -13,7 +13,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "selection", "identity": ["name"], "survey": "deb.Selection"},
-    "absent_undoes": False,
+    "undo": {"restore": ["selection"]},
     "platforms": "debian",
     "returns": {"before": "The selection before.", "after": "The selection now."},
 }

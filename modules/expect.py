@@ -29,7 +29,6 @@ OPTIONS = {
     },
     "check_mode": "none",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "cmd": "The command line.",

@@ -24,7 +24,6 @@ OPTIONS = {
     },
     "check_mode": "none",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "shared": [],
     "returns": {

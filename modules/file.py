@@ -36,7 +36,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "path", "identity": ["path"], "survey": "path.File"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": [],
     "returns": {"path": "The file (states file, directory, absent).", "dest": "The file (states touch, link, hard)."},

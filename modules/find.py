@@ -78,7 +78,6 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "path", "identity": ["paths"], "survey": "reading.Trees"},
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "files": "What was found, with the facts of stat.",

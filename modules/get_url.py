@@ -49,7 +49,7 @@ OPTIONS = {
     "check_mode": "partial",
     "diff": False,
     "resource": {"kind": "path", "identity": ["dest"], "survey": "content.Download"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {
         "dest": "The file.",

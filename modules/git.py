@@ -51,7 +51,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "checkout", "identity": ["dest"], "survey": "checkout.Git"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "roll_back": {"version": "{commit}", "force": False}},
     "platforms": "posix",
     "returns": {
         "before": "The commit that was there.",

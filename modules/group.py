@@ -18,7 +18,12 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "group", "identity": ["name"], "survey": "account.Group"},
-    "absent_undoes": True,
+    "undo": {
+        "remove": {"state": "absent", "name": "{name}"},
+        "restore": ["gid"],
+        "options": ["name", "local"],
+        "same": ["gid"],
+    },
     "platforms": "posix",
     "returns": {"gid": "The group's number.", "name": "Its name.", "state": "The state.", "system": "As the option."},
 }

@@ -33,7 +33,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "hostname", "identity": [], "survey": "setting.Hostname"},
-    "absent_undoes": False,
+    "undo": {"restore": ["name"]},
     "platforms": "posix",
     "returns": {"name": "The name.", "ansible_facts": "The facts that it changes."},
 }

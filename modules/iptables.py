@@ -110,7 +110,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "iptables", "identity": ["ip_version", "table", "chain"], "survey": "firewall.Rules"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent"}, "restore": ["policy"]},
     "platforms": "linux",
     "returns": {
         "rule": "The rule as words of iptables.",

@@ -25,7 +25,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "known_host", "identity": ["path", "name", "key"], "survey": "ssh.KnownHost"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {"name": "The server.", "key": "The key.", "path": "The file."},
 }

@@ -39,7 +39,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "part", "identity": ["path", "regexp", "search_string", "line"], "survey": "part.Line"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": ["validate"],
     "returns": {

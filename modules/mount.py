@@ -40,7 +40,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "mount", "identity": ["path", "fstab"], "survey": "mount.Mount"},
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {"name": "The mount point.", "backup_file": "The kept file.", "fstab": "The file with the line."},
 }

@@ -35,7 +35,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {"ansible_facts": "mount_points by path, and aggregate_mounts."},
 }

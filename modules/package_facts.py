@@ -36,7 +36,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {"ansible_facts": "packages: {name: [one entry for each version]}."},
 }

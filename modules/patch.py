@@ -23,7 +23,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "patch", "identity": ["dest", "basedir", "src"], "survey": "tree.Patch"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent", "backup": False}},
     "platforms": "posix",
     "returns": {"changed": "Whether files were changed."},
 }

@@ -10,7 +10,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "shared": [],
     "returns": {"ping": "What `data` said."},

@@ -40,7 +40,11 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "python_package", "identity": ["name", "virtualenv"], "survey": "pip.Packages"},
-    "absent_undoes": True,
+    "undo": {
+        "remove": {"state": "absent", "name": "{name}"},
+        "roll_back": {"name": "{name}=={version}"},
+        "options": ["virtualenv", "executable", "break_system_packages"],
+    },
     "platforms": "posix",
     "finish": True,
     "needs_site": True,

@@ -19,7 +19,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "part", "identity": ["path", "regexp"], "survey": "part.Replace"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "shared": ["validate"],
     "returns": {"msg": "What was done.", "backup_file": "The copy of what was there."},

@@ -15,7 +15,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "rpm_key", "identity": ["key"], "survey": "repository.RpmKey"},
-    "absent_undoes": True,
+    "undo": {"remove": {"state": "absent", "key": "{name}"}, "options": []},
     "platforms": "redhat",
     "returns": {"changed": "Whether rpm's keys changed."},
 }

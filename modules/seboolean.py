@@ -14,7 +14,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "seboolean", "identity": ["name"], "survey": "setting.Boolean"},
-    "absent_undoes": False,
+    "undo": {"restore": ["state"]},
     "platforms": "linux",
     "returns": {"name": "The boolean.", "state": "Its value.", "persistent": "As the option."},
 }

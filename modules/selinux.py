@@ -30,7 +30,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "selinux", "identity": ["configfile"], "survey": "setting.Selinux"},
-    "absent_undoes": False,
+    "undo": {"restore": ["state", "policy"]},
     "platforms": "linux",
     "returns": {
         "msg": "What was changed.",

@@ -24,7 +24,11 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "service", "identity": ["name"], "survey": "service.Service"},
-    "absent_undoes": False,
+    "undo": {
+        "remove": {"state": "stopped", "enabled": False},
+        "restore": ["state", "enabled"],
+        "options": ["name", "pattern", "runlevel"],
+    },
     "platforms": "posix",
     "returns": {"name": "The service.", "state": "The state.", "enabled": "Whether it starts at boot."},
 }

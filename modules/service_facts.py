@@ -7,7 +7,6 @@ OPTIONS = {
     "options": {},
     "check_mode": "full",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {"ansible_facts": "services: {name: name, state, status, source}."},
 }

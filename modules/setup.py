@@ -25,7 +25,6 @@ OPTIONS = {
     },
     "check_mode": "full",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {"ansible_facts": "The facts."},
 }

@@ -20,7 +20,6 @@ OPTIONS = {
     "check_mode": "partial",
     "diff": False,
     "resource": {"kind": "path", "identity": ["creates", "removes"], "survey": "reading.Conditions"},
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "cmd": "The command line that was run.",

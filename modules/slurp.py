@@ -10,7 +10,6 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "path", "identity": ["src"], "survey": "reading.File"},
-    "absent_undoes": False,
     "platforms": "posix",
     "shared": [],
     "returns": {

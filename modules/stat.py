@@ -34,7 +34,6 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "path", "identity": ["path"], "survey": "reading.File"},
-    "absent_undoes": False,
     "platforms": "posix",
     "shared": [],
     "returns": {"stat": "The facts; `exists` is false where there is no such file."},

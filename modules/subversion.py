@@ -27,7 +27,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "checkout", "identity": ["dest"], "survey": "checkout.Subversion"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "roll_back": {"revision": "{revision}", "rev": None, "version": None, "force": False}},
     "platforms": "posix",
     "returns": {"before": "Revision and URL before.", "after": "Revision and URL now, or the newest one."},
 }

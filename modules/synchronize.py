@@ -40,7 +40,6 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "tree", "identity": ["dest", "src"], "survey": "tree.Synchronize"},
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "msg": "What rsync listed.",

@@ -24,7 +24,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "sysctl", "identity": ["sysctl_file", "name"], "survey": "sysctl.Parameter"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {"changed": "Whether the file or the kernel was changed."},
 }

@@ -41,7 +41,11 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "service", "identity": ["name", "scope"], "survey": "service.Service"},
-    "absent_undoes": False,
+    "undo": {
+        "remove": {"state": "stopped", "enabled": False, "masked": False},
+        "restore": ["state", "enabled", "masked"],
+        "options": ["name", "service", "unit", "scope"],
+    },
     "platforms": "systemd",
     "returns": {"status": "The unit's properties, as systemctl show prints them."},
 }

@@ -23,7 +23,11 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "service", "identity": ["name"], "survey": "service.Script"},
-    "absent_undoes": False,
+    "undo": {
+        "remove": {"state": "stopped", "enabled": False},
+        "restore": ["state", "enabled"],
+        "options": ["name", "service", "pattern", "runlevels"],
+    },
     "platforms": "posix",
     "returns": {"name": "The service.", "status": "Whether it was enabled and running, and is."},
 }

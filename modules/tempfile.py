@@ -14,7 +14,6 @@ OPTIONS = {
     },
     "check_mode": "none",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {"path": "Where it is."},
 }

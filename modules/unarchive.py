@@ -45,7 +45,7 @@ OPTIONS = {
     "check_mode": "partial",
     "diff": False,
     "resource": {"kind": "archive", "identity": ["dest", "src"], "survey": "tree.Archive"},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {
         "handler": "What kind of archive it is.",

@@ -67,7 +67,6 @@ OPTIONS = {
     "file_options": True,
     "check_mode": "none",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "status": "HTTP's status.",

@@ -37,7 +37,6 @@ OPTIONS = {
     "mutually_exclusive": [["port", "path"]],
     "check_mode": "none",
     "diff": False,
-    "absent_undoes": False,
     "platforms": "posix",
     "returns": {
         "elapsed": "Seconds that were waited.",

@@ -91,7 +91,7 @@ OPTIONS = {
         "identity": ["reposdir", "file", "name"],
         "survey": "repository.YumRepository",
     },
-    "absent_undoes": True,
+    "undo": {"remove": True, "restore": True},
     "platforms": "redhat",
     "returns": {"repo": "The repository's id.", "state": "The state asked for."},
 }

@@ -15,7 +15,8 @@ from pyplay.playbook.statements import STATEMENTS
 ROOT = Path(__file__).parents[1]
 DOCUMENT = ROOT / "docs" / "modules.md"
 MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_modules_document.py -->\n"
-HEAD = "\n| module | what it does | check mode | diff | identity | absent undoes | platforms |\n|---|---|---|---|---|---|---|\n"
+UNDO = {"remove": "removes", "restore": "puts back", "roll_back": "rolls back"}
+HEAD = "\n| module | what it does | check mode | diff | identity | undo | platforms |\n|---|---|---|---|---|---|---|\n"
 
 
 def _file(name: str) -> Path:
@@ -40,7 +41,7 @@ def _line(name: str) -> str:
         table["check_mode"],
         "yes" if table.get("diff") else "-",
         ", ".join(f"`{option}`" for option in identity) or "-",
-        "yes" if table.get("absent_undoes") else "-",
+        ", ".join(word for key, word in UNDO.items() if key in table.get("undo", ())) or "-",
         table["platforms"],
     )
     return f"| {' | '.join(cells)} |\n"

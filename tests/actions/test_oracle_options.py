@@ -20,7 +20,7 @@ TABLES = {name: table for name in (*ACTIONS, *STATEMENTS) if (table := action_ta
 OWN = sorted(name for name, table in TABLES.items() if "extends" not in table)  # the others: tests/modules
 KEYS = {
     "options", "mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by", "file_options",
-    "check_mode", "diff", "resource", "absent_undoes", "platforms", "returns", "extends", "loose", "others", "also",
+    "check_mode", "diff", "resource", "undo", "platforms", "returns", "extends", "loose", "others", "also",
     "doc",
 }  # fmt: skip
 

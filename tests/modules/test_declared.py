@@ -19,7 +19,7 @@ MODULES = sorted(path for path in (ROOT / "modules").glob("*.py"))
 HOST_CODE = [*MODULES, *sorted((ROOT / "src/pyplay/remote").rglob("*.py"))]
 KEYS = {
     "options", "mutually_exclusive", "required_together", "required_one_of", "required_if", "required_by", "file_options",
-    "check_mode", "diff", "resource", "absent_undoes", "platforms", "needs_site", "returns", "free_form", "finish",
+    "check_mode", "diff", "resource", "undo", "platforms", "needs_site", "returns", "free_form", "finish",
     "shared",
 }  # fmt: skip
 STRICT = ("-W", "error", "-I")  # what a Python of tomorrow refuses, its warnings name today

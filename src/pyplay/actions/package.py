@@ -27,7 +27,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "package", "identity": ["name"]},
-    "absent_undoes": True,
+    "undo": {"remove": True},
     "platforms": "posix",
     "returns": {},
 }

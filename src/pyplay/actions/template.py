@@ -48,7 +48,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": True,
     "resource": {"kind": "path", "identity": ["dest"]},
-    "absent_undoes": False,
+    "undo": {"remove": True, "restore": True},
     "platforms": "posix",
     "returns": {"dest": "The file that was written.", "checksum": "SHA-1 of the text.", "src": "The template."},
 }
