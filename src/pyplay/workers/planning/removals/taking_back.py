@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from pyplay.ledger.machines import is_another
+from pyplay.resources.observation import request
+from pyplay.workers.planning.examine import Terms, examine
 import json
 from functools import partial, reduce
 from itertools import groupby
@@ -46,15 +49,20 @@ async def remove_resource(
 
 
 class TakingBack:
-    """The visit that makes `removals`, or with `check` tells what would come of them."""
+    """The visit that makes `removals`, or with `check` tells what would come of them.
 
-    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool) -> None:
-        self._ledger, self._removals, self._check = ledger, removals, check
+    `machine` is what the ledger knows of the machine: another one under its name is not touched.
+    """
+
+    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, machine: Mapping[str, Any] | None = None) -> None:
+        self._ledger, self._removals, self._check, self._machine = ledger, removals, check, machine
         self._leaving = {each.key.id for each in removals}
         self._state: Any = None  # what the host has predicted so far; it goes back to that host alone
 
     async def __call__(self, connect: Connect) -> list[Outcome]:
         """Return the outcomes in order. A real run ends where a resource has to be left, or fails."""
+        if await self._is_another(connect):
+            return [Outcome(Status.FAILED, "another machine has this name now; `pyplay ledger forget` its resources")]
         outcomes: list[Outcome] = []
         for removals, items in self._calls():
             remote = connect(removals[0].claim.route, check_mode=self._check)
@@ -68,6 +76,13 @@ class TakingBack:
             if len(answers) < len(removals) or (not self._check and any(each.status in _STOPS for each in answers)):
                 break
         return outcomes
+
+    async def _is_another(self, connect: Connect) -> bool:
+        own = [each for each in self._removals if each.key.scope == each.machine]
+        if not self._machine or not own:
+            return False
+        finding = await examine(connect(own[-1].claim.route, check_mode=True), *request(()), Terms(), identify=True)
+        return is_another(self._machine, finding.marks)
 
     def _calls(self) -> Iterator[tuple[list[Removal], list[dict[str, Any]]]]:
         """Return the removals of each call, with their items if pyplay's own module makes them."""

@@ -1,0 +1,27 @@
+"""`pyplay destroy`: take back all that a playbook has applied."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.planning.ledger.options import STACK
+from pyplay.cli.planning.removing.options import TAKING_BACK
+from pyplay.diagnostics.errors import OptionsError
+
+
+@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@o.shared(STACK, *TAKING_BACK)
+@click.argument("playbooks", nargs=-1, metavar="[PLAYBOOK...]")
+def command(**params: Any) -> int:
+    """Remove what a playbook has made, and put back what it has changed.
+
+    It works from the ledger: the playbook only names the stack, and need not exist any more.
+    """
+    from pyplay.cli.planning.removing.commands import destroy  # noqa: PLC0415  # --help needs none of it
+
+    if not params["playbooks"] and not params["stack"]:
+        raise OptionsError.of("no-stack", "nothing says what to destroy", help="name a playbook, or give --stack NAME")
+    return destroy(params)

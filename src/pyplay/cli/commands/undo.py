@@ -1,0 +1,23 @@
+"""`pyplay undo`: take back the changes of one run."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.planning.removing.options import TAKING_BACK
+
+
+@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@o.shared(*TAKING_BACK)
+@click.argument("run", metavar="RUN")
+def command(**params: Any) -> int:
+    """Take back the changes of one recorded run.
+
+    RUN is the name that the apply printed, the beginning of it, or `last` for the newest run that changed something.
+    """
+    from pyplay.cli.planning.removing.commands import undo  # noqa: PLC0415  # --help needs none of it
+
+    return undo(params)

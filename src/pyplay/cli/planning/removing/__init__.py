@@ -1,0 +1,1 @@
+"""What `--prune`, `pyplay destroy` and `pyplay undo` are made of."""

@@ -1,0 +1,150 @@
+"""`destroy` and `undo`: decide from the ledger, ask the hosts, show, ask the user, and do it."""
+
+from __future__ import annotations
+
+from contextlib import closing, contextmanager
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.planning import flow
+from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, stack_of
+from pyplay.cli.planning.ledger.recovery import recover
+from pyplay.cli.planning.removing.remover import FAILED, Remover
+from pyplay.cli.running.session import Session
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.engine.planning.owed import read_owed, write_owed
+from pyplay.ledger.documents import RUN
+from pyplay.ledger.locks import scope_lock
+from pyplay.plan.removals.document import orphans_document
+from pyplay.plan.removals.fates import Wanted, decide
+from pyplay.plan.removals.model import Fate, Orphans, Removal
+from pyplay.plan.removals.protection import RULE, against_removals, refuse
+from pyplay.plan.removals.runs import RunUndo
+from pyplay.report.masking import masked
+from pyplay.report.names import Choice
+from pyplay.report.removals_text import totals_text, write_removals
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Generator, Iterable, Mapping, Sequence
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.model import Claim, Document, Entry
+
+_TAKING_BACK = ("prune", "destroy", "undo")
+
+
+def destroy(params: Mapping[str, Any]) -> int:
+    """Take back all that a stack manages, and return the exit code. Raises AuthorError."""
+    with _opened(params) as (session, ledger):
+        stack, remover = stack_of(session), Remover(session, ledger)
+        scopes = ledger.scopes(stack)
+        if not scopes:
+            stacks = sorted({str(each.body.get("stack")) for each in ledger.documents(RUN)} - {stack})
+            hint = did_you_mean(stack, stacks)
+            remover.say(f"Nothing to destroy: the ledger has no resources of the stack {stack}{f'; {hint}' if hint else '.'}")
+            return 0
+
+        def ends(entry: Entry, claim: Claim) -> bool:
+            shared = any(each.stack != stack and each.present for each in entry.claims)
+            protects = claim.unreadable or (shared and claim.lifecycle.get(RULE))
+            return claim.stack == stack and remover.covers(claim) and not protects
+
+        with _locked(remover, scopes, stack, "destroy") as covered:
+            removals, faults = list[Removal](), list["Diagnostic"]()
+            for entries in map(ledger.entries, covered):
+                decided = decide(entries.values(), ends, Wanted(), remover.rule, with_data=params["with_data"])
+                removals += map(_with_absence_shown, decided)
+                faults += against_removals(decided, entries, "destroy")
+            refuse(faults)
+            code = _show_and_do(remover, remover.probe(removals), stack, "destroy")
+            if not code and not params["check"]:
+                hosts = {each.claim.host for each in removals} & read_owed(ledger, stack).keys()
+                write_owed(ledger, stack, {host: {} for host in hosts})
+            return code
+
+
+def _with_absence_shown(removal: Removal) -> Removal:
+    entry = removal.entry
+    if removal.fate is Fate.RELEASE and entry.attributes is None and entry.original is not None:
+        return replace(removal, fate=Fate.FORGET, reason="what a task has removed is not brought back")
+    return removal
+
+
+def undo(params: Mapping[str, Any]) -> int:
+    """Take back the changes of one run, and return the exit code. Raises AuthorError."""
+    with _opened(params) as (session, ledger):
+        run = _find_run(ledger, params["run"])
+        changes, stack = RunUndo(run.name, ledger.changes(run.name)), run.body["stack"]
+        remover = Remover(session, ledger, changes.settled)
+        with _locked(remover, changes.scopes, stack, "undo") as covered:
+            removals, faults = list[Removal](), list["Diagnostic"]()
+            for scope in covered:
+                entries = ledger.entries(scope)
+                decided = changes.decide(scope, entries, remover.rule, with_data=params["with_data"])
+                decided = [each for each in decided if remover.covers(each.claim)]
+                removals += decided
+                faults += against_removals((each for each in decided if each.fate is Fate.REMOVE), entries, "undo")
+            refuse(faults)
+            remover.say(f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone.")
+            probed = [  # the playbook still asks for what stays
+                replace(each, fate=Fate.KEEP) if each.fate is Fate.FORGET else each for each in remover.probe(removals)
+            ]
+            return _show_and_do(remover, probed, stack, "undo")
+
+
+def _find_run(ledger: Ledger, name: str) -> Document:
+    runs = ledger.documents(RUN)
+    applies = [each for each in runs if each.body["operation"] not in _TAKING_BACK and each.body.get("changed", True)]
+    named = applies[-1:] if name == "last" else [each for each in runs if each.name.startswith(name)]
+    if len(named) != 1:
+        newest = ", ".join(each.name for each in reversed((named or applies)[-5:]))
+        mend = f"the newest are {newest}" if newest else "`pyplay apply` records its runs; is this the right --workspace?"
+        raise OptionsError.of("unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=mend)
+    if (operation := named[0].body["operation"]) in _TAKING_BACK:
+        message = f"the {operation} of run {named[0].name} cannot be undone"
+        raise OptionsError.of("unknown-run", message, help="apply a playbook that asks for those resources")
+    return named[0]
+
+
+@contextmanager
+def _opened(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]]:
+    if not params["check"]:
+        flow.check_can_ask(params, "add --auto-approve; --check shows what would be done")
+    session = Session(params, choose_reporters=lambda _: Choice("null"))
+    with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
+        session.check_limit()
+        recover(session, ledger)
+        yield session, ledger
+
+
+@contextmanager
+def _locked(remover: Remover, scopes: Iterable[str], stack: str, operation: str) -> Generator[list[str]]:
+    """Yield those of `scopes` that the command is about, locked unless nothing is to be changed."""
+
+    def is_covered(scope: str) -> bool:
+        claims = (claim for entry in remover.ledger.entries(scope).values() for claim in entry.claims)
+        return any(claim.stack == stack and remover.covers(claim) for claim in claims)
+
+    covered = sorted(filter(is_covered, scopes))
+    with locks_of(remover.session, remover.ledger, f"{operation} {stack}") as locks:
+        if not remover.session.words.check:
+            locks.take([scope_lock(scope) for scope in covered])
+        yield covered
+
+
+def _show_and_do(remover: Remover, removals: Sequence[Removal], stack: str, operation: str) -> int:
+    session = remover.session
+    orphans = Orphans(removals=tuple(removals), prunes=True, notes=remover.notes())
+    document = orphans_document(orphans, partial(masked, mask=session.secrets.mask))
+    write_removals(session.screen.output, document)
+    session.screen.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
+    if session.words.check or not removals:
+        return FAILED if orphans.has_failures or (remover.unknown and not removals) else 0
+    if not flow.is_approved(session):
+        return 1
+    code, counts = remover.carry_out(removals, stack, operation)
+    remover.say(f"Done: {counts}.")
+    return code

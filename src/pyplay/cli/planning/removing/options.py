@@ -1,0 +1,20 @@
+"""The options of commands that remove recorded resources."""
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.planning.ledger.options import LOCK, WORKSPACE
+
+_WITH_DATA = o.option("--with-data", is_flag=True, help="Also remove homes, databases and the data of packages.")
+PRUNE = (
+    o.option("--prune", is_flag=True, help="Remove or put back what no task asks for any more."),
+    o.option("--max-prune", type=click.IntRange(0), metavar="N", help="Prune at most N resources of a host; 0: any."),
+    _WITH_DATA,
+)
+_OWN = (
+    o.option("--auto-approve", is_flag=True, help="Do it without asking."),
+    o.option("-C", "--check", is_flag=True, help="Show what would be done, and change nothing."),
+    _WITH_DATA,
+)
+TAKING_BACK = (_OWN, WORKSPACE, LOCK, o.INVENTORY, o.RUN[2:], o.CONNECTION, o.BECOME[3:], o.VAULT, o.COMMON)
+"""The options of `destroy` and `undo`. As whom a call runs is recorded, so only the passwords of becoming are taken."""

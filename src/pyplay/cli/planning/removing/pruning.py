@@ -1,0 +1,131 @@
+"""The orphans of a plan, and their removal after the tasks of its apply."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.planning.removing.remover import Remover, grouped
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.engine.render import flattened
+from pyplay.ledger.errors import LedgerError
+from pyplay.plan.approvals import lasting
+from pyplay.plan.basis import hosts_by_scope
+from pyplay.plan.removals.fates import decide, describe
+from pyplay.plan.removals.model import Fate, Orphans, Removal
+from pyplay.plan.removals.order import needs_of
+from pyplay.plan.removals.orphans import ScopeView, Sight
+from pyplay.plan.removals.protection import against_removals, refuse
+from pyplay.playbook.model import TaskKind
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.cli.running.session import Session
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.ledger.base import Ledger
+    from pyplay.plan.model import Basis, Plan
+
+
+def partial_because(session: Session) -> str:
+    """Return the option for which a plan sees only a part of its stack; empty if it sees all."""
+    options = session.options
+    given = {
+        "--tags": "all" not in options.tags,
+        "--skip-tags": options.skip_tags,
+        "--start-at-task": options.start_at_task,
+        "--target": session.words.target,
+    }
+    return next((name for name, value in given.items() if value), "")
+
+
+def check_options(session: Session) -> None:
+    """Raise OptionsError for options of pruning that could not be honoured."""
+    words = session.words
+    if words.prune and (option := partial_because(session)):
+        message = f"--prune does not go with {option}: only a plan of the whole playbook knows what has left it"
+        raise OptionsError.of("prune-option", message, help=f"leave out {option}; --limit may choose hosts")
+    if not words.prune and (words.with_data or words.max_prune is not None):
+        raise OptionsError.of("prune-option", "--with-data and --max-prune are options of --prune", help="add --prune")
+
+
+def orphans_of(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Orphans:
+    """Return what has left the playbook. With --prune, hosts are asked about it. Raises AuthorError."""
+    prunes = bool(session.words.prune)
+    if partial_because(session) or plan.undecided_plays or not plan.is_complete:
+        why = "a play is undecided" if plan.is_complete else "a host was not planned; --limit can leave it out"
+        return Orphans(notes=(f"Nothing is pruned: {why}.",) if prunes else ())
+    remover, removals, undecided = Remover(session, ledger), list[Removal](), set[str]()
+    faults: list[Diagnostic] = []
+    sight, users, names = _sight(remover, plan, basis.stack), hosts_by_scope(plan), _names(basis.machines)
+    for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
+        entries, aliases = ledger.entries(scope), names.get(scope, {scope})
+        view = ScopeView(sight, aliases, {host for name in aliases for host in users.get(name, ())}, entries.values())
+        decided = decide(entries.values(), view.ends, view.wanted, remover.rule, with_data=bool(session.words.with_data))
+        removals += decided
+        undecided |= view.undecided
+        faults += against_removals(decided, entries, "--prune") if prunes and decided else ()
+    if not prunes:
+        return Orphans(removals=tuple(removals), notes=remover.notes())
+    refuse(faults)
+    _check_number(session, removals)
+    notes = [f"What the undecided task '{name}' may ask for is not pruned." for name in sorted(undecided)]
+    return Orphans(removals=remover.probe(removals), prunes=True, notes=(*remover.notes(), *notes))
+
+
+def _sight(remover: Remover, plan: Plan, stack: str) -> Sight:
+    tasks = remover.session.loader.tasks.values()
+    handlers = [task for task in tasks if task.kind is TaskKind.HANDLER]
+    dormant = {lasting(task.address) for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))}
+    actions = {task.resolved_action for task in handlers}
+    return Sight(plan=plan, stack=stack, covers=remover.covers, dormant=dormant, handler_actions=actions)
+
+
+def _names(machines: Mapping[str, Mapping[str, Any]]) -> dict[str, set[str]]:
+    """Return all names of each machine. Clones have one id, too, so the address must be the same."""
+    by_marks: defaultdict[object, set[str]] = defaultdict(set)
+    for name, machine in machines.items():
+        words = machine.get("words", {})
+        by_marks[machine.get("id"), words.get("ansible_host", name), words.get("ansible_port")].add(name)
+    return {name: names for names in by_marks.values() for name in names}
+
+
+def _check_number(session: Session, removals: Sequence[Removal]) -> None:
+    most = session.settings.max_prune if session.words.max_prune is None else session.words.max_prune
+    named = Counter(each.key.scope for each in removals if each.changes and not all(one.implied for one in each.claims))
+    for scope, count in named.most_common(1):
+        if 0 < most < count:
+            message = f"--prune would take back {count} resources on {scope}, and max_prune is {most}"
+            mend = f"look at them in a plan without --prune; if they are to go, add --max-prune {count}"
+            raise LedgerError.of("max-prune", message, help=mend)
+
+
+def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: str, code: int) -> int:
+    """Carry out `orphans` after the tasks of `run` have ended with `code`; return the exit code. Raises AuthorError."""
+    remover = Remover(session, ledger)
+    if code:
+        if orphans.has_work:
+            remover.say("Nothing was pruned, because not all tasks were applied.")
+        return code
+    if not orphans.has_work and not orphans.has_failures:
+        remover.record(each for each in orphans.removals if orphans.prunes or each.fate is Fate.RELEASE)
+        return 0
+    code, counts = remover.carry_out(list(_still_orphans(remover, orphans.removals, run)), stack, "prune")
+    remover.say(f"Pruned: {counts}.")
+    return code
+
+
+def _still_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> Iterator[Removal]:
+    """Yield the removals of the scopes in which nobody has come to ask for an orphan since the plan was made."""
+    for scope, planned in grouped(removals, lambda each: each.key.scope).items():
+        entries = remover.ledger.entries(scope)
+        made = (each for each in entries.values() if each.run == run and each.attributes is not None)
+        needed = {need for entry in made for need in needs_of(entry.key.id, ())}
+        for removal in (each for each in planned if each.changes):
+            now, then = entries.get(removal.key), removal.entry
+            moved = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
+            if moved or (removal.fate is Fate.REMOVE and removal.key.id in needed):
+                remover.contradict(f"{scope} is not as planned, and was not pruned: {describe(then)} is no orphan any more")
+                break
+        else:
+            yield from planned

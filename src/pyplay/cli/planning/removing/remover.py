@@ -1,0 +1,164 @@
+"""Asking hosts what would come of removals, having them made, and recording that."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.planning.visits import Missed, visit_hosts
+from pyplay.inventory.patterns import select_names
+from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.documents import MACHINE, new_run, update
+from pyplay.ledger.errors import StaleError
+from pyplay.ledger.locks import now
+from pyplay.plan.model import CONTROLLER
+from pyplay.plan.removals.document import shown_reason
+from pyplay.plan.removals.fates import describe
+from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
+from pyplay.plan.removals.outcomes import batch_of, probed, without_claims
+from pyplay.report.removals_text import one_line
+from pyplay.resources.declarations import Declarations
+from pyplay.startup.dataclass import replace
+from pyplay.workers.planning.removals.rules import rule_of
+from pyplay.workers.planning.removals.taking_back import TakingBack
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from pyplay.cli.running.session import Session
+    from pyplay.ledger.model import Claim, Entry, Key
+    from pyplay.resources.undo import UndoRule
+
+FAILED = 2
+"""The exit code where a removal fails, as where a task does."""
+
+_DONE = {Fate.REMOVE: "removed", Fate.RESTORE: "put back", Fate.FORGET: "forgotten"}
+
+
+def grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
+    """Return `removals` by a name of theirs, in their order."""
+    groups: defaultdict[str, list[Removal]] = defaultdict(list)
+    for removal in removals:
+        groups[name_of(removal)].append(removal)
+    return groups
+
+
+class Remover:
+    """Makes removals for one command. `settle` returns an entry as it is after its removal.
+
+    `unknown` collects the hosts that have claims and are not in the inventory.
+    """
+
+    def __init__(self, session: Session, ledger: Ledger, settle: Callable[[Entry, Removal], Entry] = without_claims) -> None:
+        self.session, self.ledger, self._settle = session, ledger, settle
+        self.unknown: set[str] = set()
+        self._counts: Counter[Fate] = Counter()
+        self._code = 0
+
+    @cached_property
+    def _declarations(self) -> Declarations:
+        return Declarations.load(self.session.all_directories)
+
+    def rule(self, entry: Entry, claim: Claim) -> UndoRule:
+        """Return how the resource of `entry` is taken back."""
+        return rule_of(self.ledger, self._declarations, entry, claim)
+
+    @cached_property
+    def _limited(self) -> set[str]:
+        return set(select_names(self.session.inventory, ["all", CONTROLLER], limit=self.session.options.limit))
+
+    def covers(self, claim: Claim) -> bool:
+        """Whether the command is about the host of `claim`.
+
+        One that the inventory lacks may be of another inventory. Only what it delegated to a host of this one counts.
+        """
+        inventory = self.session.inventory
+        if self.session.options.limit:
+            return claim.host in self._limited
+        if inventory.get_host(claim.host) or (claim.machine != CONTROLLER and claim.machine in inventory.hosts):
+            return True
+        self.unknown.add(claim.host)
+        return False
+
+    def notes(self) -> tuple[str, ...]:
+        """Return what is to be said of the hosts that are left alone."""
+        names = ", ".join(sorted(self.unknown)[:5]) + (" …" if len(self.unknown) > 5 else "")
+        return (f"In the ledger but not in the inventory, and left alone: {names}.",) if names else ()
+
+    def probe(self, removals: Sequence[Removal]) -> tuple[Removal, ...]:
+        """Return `removals` as their hosts say that they would go. Nothing is changed."""
+        outcomes: dict[Key, Outcome] = {}
+
+        def take(asked: Sequence[Removal], answers: Sequence[Outcome]) -> None:
+            missing = answers[-1] if answers[-1].status is Status.FAILED else Outcome(Status.FAILED, "no answer")
+            outcomes.update(dict.fromkeys((each.key for each in asked), missing))
+            outcomes.update(zip((each.key for each in asked), answers, strict=False))
+
+        self._visit(removals, take, check=True)
+        leaving = {each.key for each in removals if each.changes or each.fate is Fate.FORGET}
+        users = {key._replace(identity=name) for key, each in outcomes.items() for name in each.needed_by} - leaving
+        staying = self.ledger.find(list(users)) if users else {}
+        return tuple(probed(each, outcomes[each.key], staying) if each.changes else each for each in removals)
+
+    def _visit(
+        self, removals: Iterable[Removal], take: Callable[[Sequence[Removal], Sequence[Outcome]], None], *, check: bool
+    ) -> None:
+        asked = grouped((each for each in removals if each.changes), lambda each: each.machine)
+        known: dict[str, Mapping[str, Any]] = {name: self.ledger.document(MACHINE, name).body or {} for name in asked}
+
+        def on_answer(machine: str, answer: Missed | Sequence[Outcome]) -> None:
+            take(asked[machine], [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, Missed) else answer)
+
+        visits = {name: TakingBack(self.ledger, each, check=check, machine=known[name]) for name, each in asked.items()}
+        words = {name: body.get("words", {}) for name, body in known.items()}
+        visit_hosts(self.session, visits, words=words, on_answer=on_answer)
+
+    def record(self, removals: Iterable[Removal], outcomes: Mapping[Key, Outcome] | None = None) -> None:
+        """Write into the ledger that `removals` were made. Raises LedgerError."""
+        for scope, each in grouped(removals, lambda each: each.key.scope).items():
+            made = [(removal, (outcomes or {}).get(removal.key, Outcome(Status.DONE))) for removal in each]
+            update(self.ledger, partial(self._batch, scope, made))
+            self._counts.update(removal.fate for removal in each)
+
+    def _batch(self, scope: str, made: Sequence[tuple[Removal, Outcome]]) -> Batch:
+        return batch_of(self.ledger.entries(scope), made, self._settle)
+
+    def carry_out(self, removals: Sequence[Removal], stack: str, operation: str) -> tuple[int, str]:
+        """Make and record `removals`; return the exit code, and how many were made. Raises AuthorError.
+
+        A machine on which one of them cannot even be probed is left alone: the others may be what that one needs.
+        """
+        failing = {each.machine for each in removals if each.fate is Fate.FAIL}
+        by_machine = grouped((each for each in removals if each.machine not in failing), lambda each: each.machine)
+        run, self._code = new_run(stack, operation), max(self._code, FAILED if failing else 0)
+        for each in by_machine.values():
+            if not any(removal.changes for removal in each):
+                self.record(each)
+        self._visit((one for each in by_machine.values() for one in each), partial(self._take, by_machine), check=False)
+        changed = self._counts[Fate.REMOVE] + self._counts[Fate.RESTORE]
+        self.ledger.write(Batch(put=[replace(run, body={**run.body, "ended": now(), "seen": {}, "changed": changed})]))
+        counts = ", ".join(f"{self._counts[fate]} {word}" for fate, word in _DONE.items() if self._counts[fate])
+        return self._code, counts or "nothing"
+
+    def _take(self, by_machine: Mapping[str, Sequence[Removal]], asked: Sequence[Removal], answers: Sequence[Outcome]) -> None:
+        outcomes = dict(zip((each.key for each in asked), answers, strict=False))
+        made = {key for key, each in outcomes.items() if each.status in (Status.DONE, Status.GONE)}
+        stop = next((each for each in asked if each.key not in made), None)
+        self.record(by_machine[asked[0].machine] if stop is None else (each for each in asked if each.key in made), outcomes)
+        if stop is not None:
+            outcome = outcomes.get(stop.key, Outcome(Status.FAILED, "no answer"))
+            left = outcome.status is Status.LEFT
+            self._code = max(self._code, StaleError.exit_code if left else FAILED)
+            how = "is not as planned, and stopped" if left else "failed"
+            reason = shown_reason(stop if left else replace(stop, fate=Fate.FAIL), outcome.reason)
+            self.say(f"{stop.machine} {how} at {describe(stop.entry)}: {reason}")
+
+    def contradict(self, text: str) -> None:
+        """Say that something is not as planned, and have the exit code say so."""
+        self._code = StaleError.exit_code
+        self.say(text)
+
+    def say(self, text: str) -> None:
+        """Write a line that may hold words of a host."""
+        self.session.screen.add(one_line(self.session.secrets.mask(text)) + "\n")

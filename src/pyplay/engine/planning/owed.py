@@ -1,0 +1,124 @@
+"""Handlers that were notified and did not run, because their host stopped. The next apply runs them.
+
+Such a handler runs at the first flush after the task that had notified it, as it would have; if the host does not come
+to that task, at the end of the play.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.documents import update
+from pyplay.plan.approvals import lasting
+from pyplay.playbook.model import Play, Task, TaskKind
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping, Sequence
+
+    from pyplay.engine.context import Observer
+    from pyplay.engine.iterator import PlayIterator
+    from pyplay.workers.contract.messages import Round, TaskResult
+
+OWED = "owed"
+"""The kind of document, by stack and host: for each handler, the task that notified it. Both are digests."""
+
+
+def read_owed(ledger: Ledger, stack: str) -> dict[str, dict[str, str]]:
+    """Return the handlers that the hosts of `stack` owe."""
+    prefix = _digest(stack)
+    return {document.name.removeprefix(prefix): document.body for document in ledger.documents(OWED, prefix)}
+
+
+def write_owed(ledger: Ledger, stack: str, owed: Mapping[str, Mapping[str, str]]) -> None:
+    """Record all that these hosts owe. Raises LedgerError."""
+
+    def batch() -> Batch:
+        documents = [replace(ledger.document(OWED, _digest(stack) + host), body=dict(owed[host])) for host in owed]
+        paid = (each for each in documents if each.version and not each.body)
+        return Batch(put=[each for each in documents if each.body], remove=[*paid])
+
+    if owed:
+        update(ledger, batch)
+
+
+def _digest(text: str) -> str:
+    """Return what stands for a name in a document, which is stored in clear."""
+    return hashlib.sha256(text.encode("utf-8", "surrogatepass")).hexdigest()[:16]
+
+
+def _name_of(handler: Task) -> str:
+    return _digest(f"{handler.role.name if handler.role else ''} : {handler.name or handler.address}")
+
+
+class OwedHandlers:
+    """Stands before `observer`, and notifies what is `owed`. With a `ledger`, it records what is owed from now on.
+
+    `stopped` are the hosts that failed or were lost.
+    """
+
+    def __init__(
+        self, observer: Observer, owed: Mapping[str, Mapping[str, str]], ledger: Ledger | None = None, stack: str = ""
+    ) -> None:
+        self._observer, self._ledger, self._stack = observer, ledger, stack
+        self._earlier = {host: dict(handlers) for host, handlers in owed.items()}  # not yet notified
+        self._owed = defaultdict(dict[str, str], {host: dict(handlers) for host, handlers in owed.items()})
+        self._passed: defaultdict[str, set[str]] = defaultdict(set)
+        self._unwritten: set[str] = set()
+        self._last_flush: Task | None = None
+        self._address = ""  # of the task whose result is being taken
+        self.stopped: set[str] = set()
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._observer, name)
+
+    def play_began(self, play: Play, hosts: Sequence[str]) -> None:
+        """Take note of where the play ends."""
+        self._last_flush = play.flush_points[-1]
+        self._observer.play_began(play, hosts)
+
+    def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
+        """Take note of the hosts that are out."""
+        self.stopped.update(failed, unreachable)
+        self._observer.play_ended(failed, unreachable)
+
+    def meeting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]) -> None:
+        """Notify the owed handlers whose time has come."""
+        for host in filter(self._earlier.get, hosts):
+            named = {_name_of(each): each for each in handlers if isinstance(each, Task)}
+            for name, notifier in list(self._earlier[host].items()):
+                if name in named and (task is self._last_flush or notifier in self._passed[host]):
+                    iterator.notify((host,), (named[name],))
+                    del self._earlier[host][name]
+
+    def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
+        """Take note of a task that had notified, and of a handler that has run."""
+        host, self._address = result.host, task.address
+        if self._earlier.get(host):
+            self._passed[host].add(_digest(lasting(task.address)))
+        if task.kind is TaskKind.HANDLER and (result.ignored or not (result.failed or result.unreachable)):
+            self._earlier.get(host, {}).pop(_name_of(task), None)
+            self._owed[host].pop(_name_of(task), None)
+            self._unwritten.add(host)
+        self._observer.took(iterator, task, result)
+
+    def notified(self, result: TaskResult, handlers: Sequence[Task]) -> None:
+        """Take note of what a host owes."""
+        self._owed[result.host].update(dict.fromkeys(map(_name_of, handlers), _digest(lasting(self._address))))
+        self._unwritten.add(result.host)
+        self._observer.notified(result, handlers)
+
+    def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
+        """Record what is owed before the next task is sent."""
+        self.write()
+        return self._observer.rounds(iterator, task, rounds)
+
+    def write(self, finished: Iterable[str] = ()) -> None:
+        """Record what is owed. Hosts that have `finished` the whole playbook owe nothing."""
+        self._unwritten.update(host for host in finished if self._owed.pop(host, None))
+        if self._ledger is not None:
+            write_owed(self._ledger, self._stack, {str.__str__(host): self._owed[host] for host in self._unwritten})
+        self._unwritten.clear()

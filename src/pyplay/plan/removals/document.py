@@ -1,0 +1,67 @@
+"""Removals as people and programs are shown them: JSON data without secrets. See `docs/plan-format.md`."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.plan.removals.model import Fate, Orphans, Removal
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+_SHOWN = tuple(fate for fate in Fate if fate is not Fate.RELEASE)
+_HIDDEN = "(secret)"
+
+
+def orphans_document(orphans: Orphans, hide: Callable[[Any], Any]) -> dict[str, Any]:
+    """Return the document of `orphans`, with equal scopes in one group. `hide` masks secrets."""
+    shown = [each for each in orphans.removals if _is_shown(each)]
+    by_scope: defaultdict[str, list[dict[str, Any]]] = defaultdict(list)
+    for removal in shown:
+        by_scope[removal.key.scope].append(_entry(removal, hide))
+    groups: dict[str, dict[str, Any]] = {}
+    for scope, entries in by_scope.items():
+        groups.setdefault(json.dumps(entries), {"hosts": [], "removals": entries})["hosts"].append(hide(scope))
+    counts = Counter(each.fate for each in shown)
+    return {
+        "prunes": orphans.prunes,
+        "totals": {fate.value: counts[fate] for fate in _SHOWN},
+        "groups": list(groups.values()),
+        "notes": hide(list(orphans.notes)),
+    }
+
+
+def _is_shown(removal: Removal) -> bool:
+    return removal.fate in _SHOWN and not (removal.heir is not None and removal.claim.along)
+
+
+def shown_reason(removal: Removal, reason: str) -> str:
+    """Return a reason that may come from a host, unless it may repeat the resource's secrets."""
+    quotes = ":" in reason or removal.fate is Fate.FAIL
+    return "(hidden: it may hold a secret)" if quotes and (removal.entry.is_hidden or removal.claim.secret) else reason
+
+
+def _entry(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:
+    entry, claim = removal.entry, removal.claim
+    now, former = entry.attributes or {}, (removal.former or {}) if removal.fate is Fate.RESTORE else {}
+    secret = {"content", "password", *entry.secret}
+    attributes = [
+        {
+            "name": name,
+            "before": None if name in secret else hide(now.get(name)),
+            "after": None if name in secret else hide(value),
+        }
+        for name, value in former.items()
+        if now.get(name) != value
+    ]
+    return {
+        "kind": entry.key.kind,
+        "id": hide(entry.shown.identity),
+        "fate": removal.fate.value,
+        "reason": hide(shown_reason(removal, removal.reason)),
+        "task": _HIDDEN if claim.secret else hide(claim.name),
+        "implied": all(each.implied for each in removal.claims),
+        "attributes": attributes,
+    }

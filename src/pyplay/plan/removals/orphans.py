@@ -1,0 +1,131 @@
+"""Which recorded claims a plan no longer makes. Where the plan cannot know, a claim stands."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import cached_property
+from typing import TYPE_CHECKING
+
+from pyplay.plan.approvals import lasting
+from pyplay.plan.model import HostPlan, Plan, Step, Verdict
+from pyplay.plan.removals.fates import Wanted
+from pyplay.plan.removals.protection import RULE
+from pyplay.plan.reports import key_of
+from pyplay.resources.model import Change, ResourceId
+from pyplay.source.booleans import read_boolean
+from pyplay.source.prefixes import short_name
+from pyplay.startup.dataclass import dataclass
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterable
+
+    from pyplay.ledger.model import Claim, Entry
+
+_WHOLE_FILES = ("copy", "template", "assemble")
+_SEPARATOR = " > "
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Sight:
+    """What a complete `plan` of `stack` has seen.
+
+    Attributes:
+        covers: Whether the host of a claim would be in the plan if any play were for it.
+        dormant: The addresses of tasks that are in the playbook and that a plan passes over: handlers, `never`.
+        handler_actions: The modules of the playbook's handlers.
+    """
+
+    plan: Plan
+    stack: str
+    covers: Callable[[Claim], bool]
+    dormant: Collection[str] = ()
+    handler_actions: Collection[str] = ()
+
+
+class ScopeView:
+    """What the steps of `hosts` want of one machine or endpoint, which goes by the names `scopes`.
+
+    `undecided` collects the tasks because of which claims were not judged.
+    """
+
+    def __init__(self, sight: Sight, scopes: Collection[str], hosts: Iterable[str], entries: Collection[Entry]) -> None:
+        self._sight, self._entries = sight, entries
+        self.wanted = Wanted()
+        self.undecided: set[str] = set()
+        self._made: set[tuple[ResourceId, str, str, str]] = set()
+        self._ruled: set[ResourceId] = set()
+        self._open: dict[str, list[Step]] = {}
+        for host in hosts:
+            for step in sight.plan.hosts[host].steps:
+                self._add(host, step, scopes)
+
+    def _add(self, host: str, step: Step, scopes: Collection[str]) -> None:
+        for resource in step.resources:
+            if resource.change is Change.READ or key_of(host, step, resource).scope not in scopes:
+                continue
+            self.wanted.resources[resource.id] = resource
+            self._made.add((resource.id, host, step.address, step.key))
+            if RULE in step.lifecycle:
+                self._ruled.add(resource.id)
+            if short_name(step.action) in _WHOLE_FILES and read_boolean((step.arguments or {}).get("force")) is not False:
+                self.wanted.whole.add(resource.id.identity)
+
+    def ends(self, entry: Entry, claim: Claim) -> bool:
+        """Whether no task makes `claim` any more. One that came along with others may still live with those."""
+        sight, name = self._sight, entry.key.id
+        if claim.stack != sight.stack or (name, claim.host, claim.address, claim.item) in self._made:
+            return False
+        if claim.unreadable or not entry.is_named or entry.pending or not sight.covers(claim):
+            return False
+        if claim.lifecycle.get(RULE) and name not in self._ruled and self._is_held(entry, claim):
+            return False  # the rule outlives its task
+        if claim.along:
+            return True
+        address = lasting(claim.address)
+        if claim.implied:  # no later run reports it
+            return all(lasting(step.address) != address for step in self._steps(claim.host))
+        if (claim.handler and claim.action in sight.handler_actions) or any(_is_in(address, each) for each in sight.dormant):
+            return False
+        doubts = [step for step in self._open_steps(claim.host) if self._may_make(step, entry, claim)]
+        self.undecided.update(step.name for step in doubts if lasting(step.address) != address)
+        return not doubts
+
+    def _is_held(self, entry: Entry, claim: Claim) -> bool:
+        others = (each for each in entry.claims if (each.stack, each.host) != (claim.stack, claim.host))
+        return entry.key.id in self.wanted.resources or any(each.present and not each.lifecycle.get(RULE) for each in others)
+
+    def _steps(self, host: str) -> tuple[Step, ...]:
+        return self._sight.plan.hosts.get(host, HostPlan()).steps
+
+    def _open_steps(self, host: str) -> list[Step]:
+        if host not in self._open:
+            self._open[host] = list(filter(_is_open, self._steps(host)))
+        return self._open[host]
+
+    @cached_property
+    def _recorded(self) -> defaultdict[str, set[str]]:
+        """By host, the addresses that have claims."""
+        addresses: defaultdict[str, set[str]] = defaultdict(set)
+        for claim in (claim for entry in self._entries for claim in entry.claims):
+            addresses[claim.host].add(lasting(claim.address))
+        return addresses
+
+    def _may_make(self, step: Step, entry: Entry, claim: Claim) -> bool:
+        """Whether a step with unknown resources may be the task of `claim`, also under a new name."""
+        if step.open_ended or _is_in(lasting(claim.address), lasting(step.address)):
+            return True
+        if step.action != claim.action or lasting(step.address) in self._recorded[claim.host]:
+            return False
+        arguments = step.arguments or {}
+        subject = arguments.get("dest") or arguments.get("path") or arguments.get("name")
+        return not isinstance(subject, str) or subject.rpartition("/")[2].partition("=")[0] in entry.key.identity
+
+
+def _is_open(step: Step) -> bool:
+    """Whether the plan may not know all resources of a step."""
+    unknown = step.open_ended or step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT, Verdict.FAILURE)
+    return unknown or not any(step.resources)
+
+
+def _is_in(address: str, outer: str) -> bool:
+    return address == outer or address.startswith(outer + _SEPARATOR)

@@ -1,0 +1,85 @@
+"""The lifecycle rule `prevent_destroy`. It lives in the ledger, so it holds after its task is gone."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.ledger.model import Entry, Key
+from pyplay.plan.basis import planned_hosts
+from pyplay.plan.removals.model import Fate, Removal
+from pyplay.plan.reports import key_of
+from pyplay.resources.model import Change
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+
+    from pyplay.plan.model import Plan
+
+RULE = "prevent_destroy"
+DESTROYING = {Change.REMOVE: "remove", Change.REPLACE: "replace", Change.CREATE_THEN_REMOVE: "replace"}
+_MOST_SHOWN = 10
+
+
+class ProtectedError(AuthorError):
+    """Something would destroy a resource under `prevent_destroy`."""
+
+    exit_code = 1  # as for a plan that fails
+
+
+class Protections:
+    """The protected resources of one scope: by the ledger's `entries`, unless tasks have `written` the rule anew."""
+
+    def __init__(self, entries: Mapping[Key, Entry], written: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str) -> None:
+        self._rules: dict[Key, tuple[Key, str]] = {}
+        for key in (*entries, *written):
+            entry = entries.get(key) or Entry(key=key)
+            standing = [each.lifecycle for each in entry.claims if key not in written or each.stack != stack]
+            rule = next((each for each in (*written.get(key, ()), *standing) if each.get(RULE)), None)
+            if rule is not None:
+                self._rules[key] = entry.shown, str(rule.get("place") or "an unknown place")
+
+    def against(self, key: Key, wish: str, *, whole: bool = True) -> Iterator[Diagnostic]:
+        """Yield the faults of a `wish` to destroy `key`, with all that is in it if it goes as a `whole`."""
+        inside = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
+        for protected, (shown, place) in self._rules.items():
+            if protected == key or f"{protected.identity}/".startswith(inside):
+                message = f"{shown.kind} {shown.identity} on {shown.scope} is under {RULE} (set at {place}), and {wish} it"
+                mend = f"to allow it, apply its task with `lifecycle: {{{RULE}: false}}`; or `pyplay ledger forget` it"
+                yield Diagnostic("prevent-destroy", message, help=mend)
+
+
+def against_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], stack: str) -> Iterator[Diagnostic]:
+    """Yield a fault for each protected resource that a task of `plan` removes or replaces."""
+    wishes: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
+    written: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
+    for host, step in ((name, step) for name, host in planned_hosts(plan) for step in host.steps):
+        for resource in step.resources:
+            if RULE in step.lifecycle and resource.change is not Change.READ:
+                key = key_of(host, step, resource)
+                written[key.scope][key].append(step.lifecycle)
+            if resource.change in DESTROYING:
+                key = key_of(host, step, resource)
+                wishes[key.scope].append((key, f"'{step.name}' at {step.place} would {DESTROYING[resource.change]}"))
+    for scope, destroyed in wishes.items():
+        protections = Protections(entries(scope), written[scope], stack)
+        yield from (fault for key, wish in destroyed for fault in protections.against(key, wish))
+
+
+def against_removals(removals: Iterable[Removal], entries: Mapping[Key, Entry], command: str) -> Iterator[Diagnostic]:
+    """Yield a fault for each protected resource that `command` would take away, or whose rule it would forget."""
+    protections = Protections(entries, {}, "")
+    verbs = {Fate.REMOVE: "remove", Fate.RESTORE: "revert", Fate.FORGET: "forget"}
+    for removal in removals:
+        spared = any(claim.lifecycle.get("destroy") is False for claim in removal.claims)
+        if removal.fate in verbs and not spared:
+            whole = removal.fate is Fate.REMOVE and removal.rule.data
+            yield from protections.against(removal.key, f"{command} would {verbs[removal.fate]}", whole=whole)
+
+
+def refuse(faults: Iterable[Diagnostic]) -> None:
+    """Raise ProtectedError if there are `faults`."""
+    if listed := list(dict.fromkeys(faults)):
+        raise ProtectedError(listed[:_MOST_SHOWN])

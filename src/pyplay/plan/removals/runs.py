@@ -1,0 +1,86 @@
+"""Taking back the changes of one run."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.ledger.model import ChangeRecord, Entry, Key, Ownership
+from pyplay.plan.removals.fates import Rules, describe, own_fate
+from pyplay.plan.removals.model import Fate, Removal
+from pyplay.plan.removals.order import in_order, needs_of
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+
+
+class RunUndo:
+    """The `changes` of `run`, by scope and resource."""
+
+    def __init__(self, run: str, changes: Iterable[ChangeRecord]) -> None:
+        self._run = run
+        self.scopes: defaultdict[str, defaultdict[Key, list[ChangeRecord]]] = defaultdict(lambda: defaultdict(list))
+        for record in changes:
+            self.scopes[record.entry.key.scope][record.entry.key].append(record)
+
+    def decide(self, scope: str, entries: Mapping[Key, Entry], rules: Rules, *, with_data: bool) -> list[Removal]:
+        """Return the removals of a scope in order; none for what was undone already."""
+        removals = {
+            key: self._removal(entries[key], records, rules, with_data=with_data)
+            for key, records in self.scopes[scope].items()
+            if key in entries and entries[key].run >= self._run
+        }
+        _keep_needed(removals, [entry for entry in entries.values() if self._stays(entry, removals.get(entry.key))])
+        return in_order(list(removals.values()))
+
+    def _stays(self, entry: Entry, removal: Removal | None) -> bool:
+        """Whether `entry` exists after the undo, and may need what the run made."""
+        if removal is not None:
+            return removal.fate is Fate.KEEP
+        later = entry.run > self._run or any(claim.run > self._run for claim in entry.claims)
+        return later and entry.attributes is not None and entry.ownership is not Ownership.OBSERVED
+
+    def _removal(self, now: Entry, records: list[ChangeRecord], rules: Rules, *, with_data: bool) -> Removal:
+        first, last = records[0], records[-1]
+        ownership = Ownership.OWNED if first.before is None else Ownership.ADOPTED
+        entry = replace(now, ownership=ownership, original=first.before, attributes=last.entry.attributes)
+        removal = own_fate(entry, (*first.entry.claims, *now.claims), rules, with_data=with_data, versions=True)
+        removal = replace(removal, kept=tuple(each.kept for each in records if each.kept))
+        stacks = {claim.stack for claim in now.claims if claim.present} - {first.entry.claims[0].stack}
+        if now.run != self._run:
+            return replace(removal, fate=Fate.KEEP, reason=f"run {now.run} changed it later; undo that first")
+        if stacks and first.before is None:
+            return replace(removal, fate=Fate.KEEP, reason=f"the stack {min(stacks)} asks for it, too")
+        if first.before is None and entry.attributes is None:
+            return replace(removal, fate=Fate.RELEASE, gone=True)
+        return removal
+
+    def settled(self, entry: Entry, removal: Removal) -> Entry:
+        """Return `entry` as it was before the run, if its change was taken back."""
+        if not removal.changes and not removal.gone:
+            return entry
+        first = self.scopes[entry.key.scope][entry.key][0]
+        claim, previous = first.entry.claims[0], first.previous
+        if previous is None:
+            claims = tuple(each for each in entry.claims if each.stack != claim.stack)
+            previous = Entry(key=entry.key, attributes=first.before)
+        else:
+            others = tuple(each for each in entry.claims if each.claimant != claim.claimant)
+            claims = (*others, *previous.claims) or entry.claims  # the task may have been renamed in that run
+        return replace(previous, claims=claims, version=entry.version, alias=entry.alias, secret=entry.secret)
+
+
+def _keep_needed(removals: dict[Key, Removal], staying: list[Entry]) -> None:
+    """Turn the removals of what the `staying` resources need, or brought along, into none."""
+    brought: defaultdict[object, list[Key]] = defaultdict(list)
+    for key, removal in removals.items():
+        for principal in removal.claim.along:
+            brought[principal].append(key)
+    while staying:
+        user = staying.pop()
+        needs = [Key(user.key.scope, *need) for need in needs_of(user.key.id, user.needs)]
+        for key in (*needs, *brought[user.key.id]):
+            if key in removals and removals[key].fate is Fate.REMOVE:
+                removals[key] = replace(removals[key], fate=Fate.KEEP, reason=f"{describe(user)} needs it")
+                staying.append(removals[key].entry)
