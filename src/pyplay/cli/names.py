@@ -23,6 +23,7 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
     ("apply", None, True),
     ("completion", None, False),
     ("config", "ansible-config", False),
+    ("destroy", None, False),
     ("doc", "ansible-doc", False),
     ("galaxy", "ansible-galaxy", False),
     ("help", None, False),
@@ -34,6 +35,7 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
     ("plan", None, True),
     ("playbook", "ansible-playbook", True),
     ("show", None, False),
+    ("undo", None, False),
     ("vault", "ansible-vault", False),
 )
 

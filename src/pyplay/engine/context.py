@@ -106,6 +106,9 @@ class Observer:
         del iterator, task
         return hosts
 
+    def meeting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]) -> None:
+        """Take note that `hosts` come to a meta task or a flush point of a play with these `handlers`."""
+
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return what workers are sent in place of `rounds`."""
         del iterator, task

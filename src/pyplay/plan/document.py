@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict
+from pyplay.plan.removals.document import orphans_document
 from pyplay.plan.values import Pending
 from pyplay.resources.model import DIGESTS, FILE_CONTENT, Change, Resource
 
@@ -42,6 +43,7 @@ def document_of(plan: Plan, hide: Callable[[Any], Any], diff_text: Callable[[Any
         "has_work": plan.has_work,
         "totals": {name: sum(each["totals"][name] * len(each["hosts"]) for each in groups.values()) for name in TOTALS},
         "undecided_plays": [{"address": hide(play), "reason": hide(why)} for play, why in plan.undecided_plays.items()],
+        "orphans": orphans_document(plan.orphans, hide),
         "groups": list(groups.values()),
     }
 

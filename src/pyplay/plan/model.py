@@ -6,6 +6,7 @@ from dataclasses import field
 from enum import StrEnum
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plan.removals.model import Orphans
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -160,15 +161,21 @@ class Plan:
 
     hosts: Mapping[str, HostPlan]
     ledger: Basis | None = None
+    orphans: Orphans = field(default_factory=Orphans)
+    owed: Mapping[str, Mapping[str, str]] = field(default_factory=dict[str, Any])  # handlers, by host
     undecided_plays: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @property
     def is_complete(self) -> bool:
         """Whether every host was planned to its end."""
-        return all(host.status is HostStatus.PLANNED for host in self.hosts.values())
+        return not self.orphans.has_failures and all(host.status is HostStatus.PLANNED for host in self.hosts.values())
 
     @property
     def has_work(self) -> bool:
         """Whether apply would change something, or may."""
         planned = (host for host in self.hosts.values() if host.status is HostStatus.PLANNED)
-        return bool(self.undecided_plays) or any(step.is_work for host in planned for step in host.steps)
+        return (
+            bool(self.undecided_plays)
+            or self.orphans.has_work
+            or any(step.is_work for host in planned for step in host.steps)
+        )

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import groupby
 from typing import TYPE_CHECKING, Any
 
+from pyplay.report.removals_text import totals_text, write_removals
 from pyplay.report.shown import printable
 from pyplay.source.prefixes import short_name
 
@@ -47,6 +48,7 @@ class PlanText:
 
     def write(self, document: Entry) -> None:
         """Write the plan: a block for each set of equal hosts, then the totals."""
+        write_removals(self._output, document["orphans"], "Orphans on ")
         blocks: dict[tuple[str, ...], list[str]] = {}
         for group in document["groups"]:
             blocks.setdefault(tuple(self._group(group)), []).extend(group["hosts"])
@@ -151,6 +153,8 @@ def summary(document: Entry) -> str:
     planned = counted(hosts.pop("planned"), "host")
     left_out = ", ".join(f"{counted(count, 'host')} {status}" for status, count in hosts.items() if count)
     end = f" Not planned: {left_out}." if left_out else ""
+    if orphans := totals_text(document["orphans"]):
+        end += f" Orphans: {orphans}" + ("." if document["orphans"]["prunes"] else ", but only with --prune.")
     if not document["has_work"]:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{end}"
     changes = ", ".join(f"{totals[name]} {words}" for name, words in _TOTALS.items() if totals[name]) or "no changes"

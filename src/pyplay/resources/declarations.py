@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.resources.entries import is_name
+from pyplay.resources.undo import SHAPE, is_undo_table
 from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
@@ -186,5 +187,5 @@ _SHAPES: dict[str, tuple[Callable[[Any], bool], str]] = {
     **dict.fromkeys(("each", "file"), (_is_option, "the name of one option")),
     **dict.fromkeys(("absent", "actions"), (_are_values, "options with lists of values, such as {state: [absent]}")),
     "created": (_are_patterns, "keys of the result with regular expressions, such as {msg: added}"),
-    "undo": (is_map, "a mapping"),
+    "undo": (is_undo_table, SHAPE),
 }

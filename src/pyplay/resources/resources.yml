@@ -2,7 +2,11 @@
 # Options that may hold a secret are never listed as attributes.
 pyplay_resources:
   community.general.alternatives: {kind: alternative, identity: [name, path], attributes: [priority, state=selected]}
-  community.general.apache2_module: {kind: apache2_module, identity: [name], created: {changed: "true"}}
+  community.general.apache2_module:
+    kind: apache2_module
+    identity: [name]
+    created: {changed: "true"}
+    undo: {remove: {state: absent}}
   community.general.apk: {kind: apk_package, each: name, absent: {state: [absent, removed]}}
   community.general.filesystem: {kind: filesystem, identity: [dev|device], attributes: [fstype|type, label]}
   community.general.gem: {kind: gem, identity: [install_dir, name], attributes: [version]}
@@ -20,7 +24,7 @@ pyplay_resources:
     file: path|dest
     identity: [section, option]
     created: {msg: section and option added}
-  community.general.locale_gen: {kind: locale, each: name, created: {changed: "true"}}
+  community.general.locale_gen: {kind: locale, each: name, created: {changed: "true"}, undo: {remove: {state: absent}}}
   community.general.lvg: {kind: volume_group, identity: [vg], attributes: [pvs]}
   community.general.lvol: {kind: logical_volume, identity: [vg, lv|thinpool, snapshot], attributes: [size]}
   community.general.modprobe: {kind: kernel_module, identity: [name], attributes: [params, persistent]}
@@ -70,7 +74,7 @@ pyplay_resources:
   community.crypto.openssh_keypair: {kind: ssh_key_pair, identity: [path], attributes: [type, size]}
   community.crypto.openssl_csr: {kind: path, file: path}
   community.crypto.openssl_dhparam: {kind: path, file: path}
-  community.crypto.openssl_privatekey: {kind: path, file: path}
+  community.crypto.openssl_privatekey: {kind: path, file: path, undo: {data: true}}
   community.crypto.x509_certificate: {kind: path, file: path}
 
   community.docker.docker_compose_v2:
@@ -102,12 +106,14 @@ pyplay_resources:
     attributes: [owner, encoding]
     actions: {state: [dump, rename, restore]}
     created: {executed_commands: '^\["CREATE DATABASE'}
+    undo: {remove: {state: absent}, data: true}
   community.postgresql.postgresql_ext:
     kind: postgresql_extension
     identity: [login_db|db, name|ext]
     endpoint: *postgresql
     attributes: [version]
     created: {queries: '^\["CREATE EXTENSION'}
+    undo: {remove: {state: absent, cascade: false}, data: true}
   community.postgresql.postgresql_pg_hba:
     kind: postgresql_access_rule
     file: dest
@@ -125,12 +131,14 @@ pyplay_resources:
     endpoint: *postgresql
     attributes: [owner]
     created: {queries: '^\["CREATE SCHEMA'}
+    undo: {remove: {state: absent, cascade_drop: false}, data: true}
   community.postgresql.postgresql_user:
     kind: postgresql_role
     identity: [name|user]
     endpoint: *postgresql
     attributes: [role_attr_flags]
     created: {queries: '^\["CREATE USER'}
+    undo: {remove: {state: absent}}
 
   community.mysql.mysql_db: &mysql_db
     kind: mysql_database
@@ -139,11 +147,13 @@ pyplay_resources:
     attributes: [encoding, collation]
     actions: {state: [dump, import]}
     created: {changed: "true"}
+    undo: {remove: {state: absent}, data: true}
   community.mysql.mysql_user: &mysql_user
     kind: mysql_user
     identity: [name|user, host=localhost]
     endpoint: *mysql
     created: {msg: User added}
+    undo: {remove: {state: absent}}
   community.mysql.mysql_variables: &mysql_variables
     kind: mysql_variable
     identity: [variable]

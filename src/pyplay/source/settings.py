@@ -242,6 +242,7 @@ class Settings:
         None, "The vault identity whose password seals the ledger's secrets; the user's key if not set."
     )
     stack: str | None = setting(None, "The stack in the ledger; the path of the playbook if not set.")
+    max_prune: int = setting(20, "How many resources of one host --prune may remove or put back; 0: any number.")
     workspace: str = setting("default", "The workspace of the ledger.")
     # how a playbook runs
     forks: int = setting(

@@ -10,6 +10,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import PLAYBOOK, TAGS
 from pyplay.cli.planning.ledger.options import STACK, WORKSPACE
+from pyplay.cli.planning.removing.options import PRUNE
 from pyplay.diagnostics.errors import OptionsError
 
 if TYPE_CHECKING:
@@ -21,7 +22,7 @@ LEDGER = (
     *WORKSPACE,
     o.option("--no-refresh", is_flag=True, help="Do not probe what the ledger, or the plan, has as unchanged."),
 )
-OF_A_RUN = (LEDGER, o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
+OF_A_RUN = (LEDGER, PRUNE, o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 OWN = (
     o.option("-o", "--out", metavar="FILE", help="Save the plan, for `pyplay show` and `pyplay apply`."),
     o.option("--json", "as_json", is_flag=True, help="Show the plan as JSON."),

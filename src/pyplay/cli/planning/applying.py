@@ -6,8 +6,10 @@ from typing import TYPE_CHECKING
 
 from pyplay.cli.names import INTERRUPTED
 from pyplay.cli.planning.ledger.applying import applying
+from pyplay.cli.planning.removing.pruning import partial_because, prune
 from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.applier import Applier
+from pyplay.engine.planning.owed import OwedHandlers
 from pyplay.plan.model import HostStatus, Plan
 from pyplay.report.plan_text import counted
 from pyplay.report.shown import printable
@@ -46,12 +48,19 @@ def apply_plan(
     applier = Applier(plan)
     with applying(session, plan, locks) as recording:
         mode, follower = ApplyMode(plan, options), recording and recording.bookkeeper
-        code = run_playbooks(session, playbooks, early, mode=mode, observer=applier, follower=follower)
+        owed = OwedHandlers(applier, plan.owed, recording and recording.ledger, recording.stack if recording else "")
+        try:
+            code = run_playbooks(session, playbooks, early, mode=mode, observer=owed.as_observer(), follower=follower)
+        finally:
+            owed.write()
         if recording is not None and code != INTERRUPTED:
             recording.conclude()
-    if recording is not None and recording.bookkeeper.changed:
-        session.screen.add(f"Recorded as run {recording.run}.\n")
-    session.screen.add(printable(session.secrets.mask("\n".join(_summary(applier)))) + "\n")
+        if recording is not None and recording.bookkeeper.changed:
+            session.screen.add(f"Recorded as run {recording.run}.\n")
+        session.screen.add(printable(session.secrets.mask("\n".join(_summary(applier)))) + "\n")
+        if recording is not None:
+            owed.write(finished=() if code or partial_because(session) else plan.hosts)
+            code = prune(session, recording.ledger, plan.orphans, recording.stack, recording.run, code=code)
     return CONTRADICTED if applier.contradicted and code != INTERRUPTED else code
 
 

@@ -69,10 +69,10 @@ def restore(path: str) -> Proposal:
     return read_proposal(path, find_key(os.environ), own_version())
 
 
-def check_can_ask(params: Mapping[str, Any]) -> None:
+def check_can_ask(params: Mapping[str, Any], mend: str = "") -> None:
     """Raise AuthorError if approval is needed and nobody can give it."""
     if not params.get("auto_approve") and not sys.stdin.isatty():
-        mend = "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
+        mend = mend or "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
         missing = next((path for path in params.get("playbooks") or () if not exists(path)), None)
         if missing and split_name(missing) is None:
             raise AuthorError.of("missing-playbook", f"there is no plan or playbook {missing}")

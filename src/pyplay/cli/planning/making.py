@@ -11,6 +11,7 @@ from pyplay.cli.names import INTERRUPTED
 from pyplay.cli.planning.ledger.planning import plan_with_ledger
 from pyplay.cli.running.run import run_playbooks
 from pyplay.cli.running.session import Session
+from pyplay.engine.planning.owed import OwedHandlers
 from pyplay.engine.planning.planner import Planner
 from pyplay.plan.builder import PlanBuilder
 from pyplay.plan.document import document_of
@@ -42,11 +43,22 @@ def make_plan(session: Session, playbooks: Sequence[Loaded], early: Zygote | Non
     return plan_with_ledger(session, partial(_walked, session, playbooks, early))
 
 
-def _walked(session: Session, playbooks: Sequence[Loaded], early: Zygote | None, follower: Follower | None) -> Plan:
+def _walked(
+    session: Session,
+    playbooks: Sequence[Loaded],
+    early: Zygote | None,
+    follower: Follower | None,
+    owed: Mapping[str, Any],
+) -> Plan:
     builder = PlanBuilder()
     with tempfile.NamedTemporaryFile(prefix="pyplay-plan-") as journal:
         code = run_playbooks(
-            session, playbooks, early, mode=PlanMode(journal.name), observer=Planner(builder), follower=follower
+            session,
+            playbooks,
+            early,
+            mode=PlanMode(journal.name),
+            observer=OwedHandlers(Planner(builder), owed).as_observer(),
+            follower=follower,
         )
     if code == INTERRUPTED:
         raise KeyboardInterrupt

@@ -8,16 +8,17 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.engine.state import Phase
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import update
 from pyplay.plan.approvals import lasting
-from pyplay.playbook.model import Play, Task, TaskKind
+from pyplay.playbook.model import Play, Task
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.engine.context import Observer
     from pyplay.engine.iterator import PlayIterator
@@ -55,10 +56,7 @@ def _name_of(handler: Task) -> str:
 
 
 class OwedHandlers:
-    """Stands before `observer`, and notifies what is `owed`. With a `ledger`, it records what is owed from now on.
-
-    `stopped` are the hosts that failed or were lost.
-    """
+    """Stands before `observer`, and notifies what is `owed`. With a `ledger`, it records what is owed later."""
 
     def __init__(
         self, observer: Observer, owed: Mapping[str, Mapping[str, str]], ledger: Ledger | None = None, stack: str = ""
@@ -70,20 +68,18 @@ class OwedHandlers:
         self._unwritten: set[str] = set()
         self._last_flush: Task | None = None
         self._address = ""  # of the task whose result is being taken
-        self.stopped: set[str] = set()
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._observer, name)
+
+    def as_observer(self) -> Observer:
+        """Return itself as what the engine takes."""
+        return cast("Observer", self)
 
     def play_began(self, play: Play, hosts: Sequence[str]) -> None:
         """Take note of where the play ends."""
         self._last_flush = play.flush_points[-1]
         self._observer.play_began(play, hosts)
-
-    def play_ended(self, failed: Collection[str], unreachable: Collection[str]) -> None:
-        """Take note of the hosts that are out."""
-        self.stopped.update(failed, unreachable)
-        self._observer.play_ended(failed, unreachable)
 
     def meeting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Iterable[object]) -> None:
         """Notify the owed handlers whose time has come."""
@@ -99,7 +95,8 @@ class OwedHandlers:
         host, self._address = result.host, task.address
         if self._earlier.get(host):
             self._passed[host].add(_digest(lasting(task.address)))
-        if task.kind is TaskKind.HANDLER and (result.ignored or not (result.failed or result.unreachable)):
+        is_handler = self._owed.get(host) and iterator.state(host).phase is Phase.HANDLERS
+        if is_handler and (result.ignored or not (result.failed or result.unreachable)):
             self._earlier.get(host, {}).pop(_name_of(task), None)
             self._owed[host].pop(_name_of(task), None)
             self._unwritten.add(host)

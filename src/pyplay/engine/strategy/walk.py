@@ -109,6 +109,7 @@ class Walk:
 
     def act_unseen(self, task: Task, hosts: Sequence[str], announce: Callable[[Task, str], None]) -> None:
         """Do what a meta task says; `announce` is called before hosts are shown to be skipped, or to fail."""
+        self.context.observer.meeting(self.batch.iterator, task, hosts, self.batch.handlers.block.tasks)
         if task.implicit:  # a flush point: the compiler's other marks are not walked
             self.batch.iterator.flush(hosts)
             return

@@ -67,7 +67,10 @@ class ScopeView:
             self._made.add((resource.id, host, step.address, step.key))
             if RULE in step.lifecycle:
                 self._ruled.add(resource.id)
-            if short_name(step.action) in _WHOLE_FILES and read_boolean((step.arguments or {}).get("force")) is not False:
+            if (
+                short_name(step.action) in _WHOLE_FILES
+                and read_boolean((step.arguments or {}).get("force")) is not False
+            ):
                 self.wanted.whole.add(resource.id.identity)
 
     def ends(self, entry: Entry, claim: Claim) -> bool:
@@ -84,7 +87,9 @@ class ScopeView:
         address = lasting(claim.address)
         if claim.implied:  # no later run reports it
             return all(lasting(step.address) != address for step in self._steps(claim.host))
-        if (claim.handler and claim.action in sight.handler_actions) or any(_is_in(address, each) for each in sight.dormant):
+        if (claim.handler and claim.action in sight.handler_actions) or any(
+            _is_in(address, each) for each in sight.dormant
+        ):
             return False
         doubts = [step for step in self._open_steps(claim.host) if self._may_make(step, entry, claim)]
         self.undecided.update(step.name for step in doubts if lasting(step.address) != address)
@@ -92,7 +97,9 @@ class ScopeView:
 
     def _is_held(self, entry: Entry, claim: Claim) -> bool:
         others = (each for each in entry.claims if (each.stack, each.host) != (claim.stack, claim.host))
-        return entry.key.id in self.wanted.resources or any(each.present and not each.lifecycle.get(RULE) for each in others)
+        return entry.key.id in self.wanted.resources or any(
+            each.present and not each.lifecycle.get(RULE) for each in others
+        )
 
     def _steps(self, host: str) -> tuple[Step, ...]:
         return self._sight.plan.hosts.get(host, HostPlan()).steps

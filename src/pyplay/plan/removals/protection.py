@@ -32,7 +32,9 @@ class ProtectedError(AuthorError):
 class Protections:
     """The protected resources of one scope: by the ledger's `entries`, unless tasks have `written` the rule anew."""
 
-    def __init__(self, entries: Mapping[Key, Entry], written: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str) -> None:
+    def __init__(
+        self, entries: Mapping[Key, Entry], written: Mapping[Key, Sequence[Mapping[str, Any]]], stack: str
+    ) -> None:
         self._rules: dict[Key, tuple[Key, str]] = {}
         for key in (*entries, *written):
             entry = entries.get(key) or Entry(key=key)
@@ -46,7 +48,9 @@ class Protections:
         inside = (key.identity + "/", key.identity + "#") if whole and key.kind in ("path", "checkout") else ()
         for protected, (shown, place) in self._rules.items():
             if protected == key or f"{protected.identity}/".startswith(inside):
-                message = f"{shown.kind} {shown.identity} on {shown.scope} is under {RULE} (set at {place}), and {wish} it"
+                message = (
+                    f"{shown.kind} {shown.identity} on {shown.scope} is under {RULE} (set at {place}), and {wish} it"
+                )
                 mend = f"to allow it, apply its task with `lifecycle: {{{RULE}: false}}`; or `pyplay ledger forget` it"
                 yield Diagnostic("prevent-destroy", message, help=mend)
 
@@ -55,7 +59,7 @@ def against_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], sta
     """Yield a fault for each protected resource that a task of `plan` removes or replaces."""
     wishes: defaultdict[str, list[tuple[Key, str]]] = defaultdict(list)
     written: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
-    for host, step in ((name, step) for name, host in planned_hosts(plan) for step in host.steps):
+    for host, step in ((name, step) for name, planned in planned_hosts(plan) for step in planned.steps):
         for resource in step.resources:
             if RULE in step.lifecycle and resource.change is not Change.READ:
                 key = key_of(host, step, resource)

@@ -107,7 +107,8 @@ def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Genera
     stack = plan.ledger.stack if plan.ledger else stack_of(session)
     with closing(open_ledger(session)) as ledger, ExitStack() as held:
         own = locks or held.enter_context(locks_of(session, ledger, f"apply {stack}"))
-        own.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan))])
+        pruned = {each.key.scope for each in plan.orphans.removals if plan.orphans.prunes}
+        own.take([scope_lock(scope) for scope in (*dict(planned_hosts(plan)), *hosts_by_scope(plan), *pruned)])
         if locks is None:
             settle_intents(session, ledger)
         if reasons := list(staleness(plan, ledger, trusts_unchanged=bool(session.words.no_refresh))):

@@ -6,13 +6,16 @@ from contextlib import closing, suppress
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.cli.planning.ledger.opening import open_ledger, stack_of, uses_ledger
+from pyplay.cli.planning.removing.pruning import check_options, orphans_of
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.planning.bookkeeper import Follower
+from pyplay.engine.planning.owed import read_owed
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.machines import is_another, review
 from pyplay.plan.basis import compared
 from pyplay.plan.model import CONTROLLER, Basis, Plan
+from pyplay.plan.removals.protection import against_tasks, refuse
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.witness import Witness
 
@@ -23,20 +26,26 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
 
 
-def plan_with_ledger(session: Session, walk: Callable[[Follower | None], Plan]) -> Plan:
+def plan_with_ledger(session: Session, walk: Callable[[Follower | None, Mapping[str, Any]], Plan]) -> Plan:
     """Return the plan that `walk` makes, held against the ledger if there is one. It takes no lock."""
-    if not uses_ledger(session) and not (session.words.no_refresh or session.words.stack or session.words.workspace):
-        return walk(None)
+    check_options(session)
+    if not uses_ledger(session) and not (
+        session.words.prune or session.words.no_refresh or session.words.stack or session.words.workspace
+    ):
+        return walk(None, {})
     with closing(open_ledger(session)) as ledger:
         settle_intents(session, ledger)
         stack = stack_of(session)
         follower = Follower(Witness(ledger, stack, records=False, trusts=bool(session.words.no_refresh)))
-        plan, met, known = walk(follower), follower.machines, known_machines(ledger)
+        owed = read_owed(ledger, stack)
+        plan, met, known = walk(follower, owed), follower.machines, known_machines(ledger)
         replaced = {name for name in met if is_another(known.get(name), met[name])}
         void = tuple(sorted(replaced | review_machines(session, known, met)))
         plan, versions = compared(plan, ledger, replaced)
         where = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack}
-        return replace(plan, ledger=Basis(versions=versions, machines=met, void=void, **where))
+        basis = Basis(versions=versions, machines=met, void=void, **where)
+        refuse(against_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
+        return replace(plan, ledger=basis, owed=owed, orphans=orphans_of(session, ledger, plan, basis))
 
 
 def settle_intents(session: Session, ledger: Ledger) -> None:

@@ -44,7 +44,9 @@ def destroy(params: Mapping[str, Any]) -> int:
         if not scopes:
             stacks = sorted({str(each.body.get("stack")) for each in ledger.documents(RUN)} - {stack})
             hint = did_you_mean(stack, stacks)
-            remover.say(f"Nothing to destroy: the ledger has no resources of the stack {stack}{f'; {hint}' if hint else '.'}")
+            remover.say(
+                f"Nothing to destroy: the ledger has no resources of the stack {stack}{f'; {hint}' if hint else '.'}"
+            )
             return 0
 
         def ends(entry: Entry, claim: Claim) -> bool:
@@ -101,8 +103,12 @@ def _find_run(ledger: Ledger, name: str) -> Document:
     named = applies[-1:] if name == "last" else [each for each in runs if each.name.startswith(name)]
     if len(named) != 1:
         newest = ", ".join(each.name for each in reversed((named or applies)[-5:]))
-        mend = f"the newest are {newest}" if newest else "`pyplay apply` records its runs; is this the right --workspace?"
-        raise OptionsError.of("unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=mend)
+        mend = (
+            f"the newest are {newest}" if newest else "`pyplay apply` records its runs; is this the right --workspace?"
+        )
+        raise OptionsError.of(
+            "unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=mend
+        )
     if (operation := named[0].body["operation"]) in _TAKING_BACK:
         message = f"the {operation} of run {named[0].name} cannot be undone"
         raise OptionsError.of("unknown-run", message, help="apply a playbook that asks for those resources")

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.planning.removing.remover import Remover, grouped
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.engine.render import flattened
+from pyplay.engine.selection import walk
 from pyplay.ledger.errors import LedgerError
 from pyplay.plan.approvals import lasting
 from pyplay.plan.basis import hosts_by_scope
@@ -16,7 +17,7 @@ from pyplay.plan.removals.model import Fate, Orphans, Removal
 from pyplay.plan.removals.order import needs_of
 from pyplay.plan.removals.orphans import ScopeView, Sight
 from pyplay.plan.removals.protection import against_removals, refuse
-from pyplay.playbook.model import TaskKind
+from pyplay.playbook.compile import compile_handlers, role_handlers
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -61,7 +62,9 @@ def orphans_of(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Or
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries, aliases = ledger.entries(scope), names.get(scope, {scope})
         view = ScopeView(sight, aliases, {host for name in aliases for host in users.get(name, ())}, entries.values())
-        decided = decide(entries.values(), view.ends, view.wanted, remover.rule, with_data=bool(session.words.with_data))
+        decided = decide(
+            entries.values(), view.ends, view.wanted, remover.rule, with_data=bool(session.words.with_data)
+        )
         removals += decided
         undecided |= view.undecided
         faults += against_removals(decided, entries, "--prune") if prunes and decided else ()
@@ -74,9 +77,12 @@ def orphans_of(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Or
 
 
 def _sight(remover: Remover, plan: Plan, stack: str) -> Sight:
-    tasks = remover.session.loader.tasks.values()
-    handlers = [task for task in tasks if task.kind is TaskKind.HANDLER]
-    dormant = {lasting(task.address) for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))}
+    loader = remover.session.loader
+    sections = (*map(compile_handlers, loader.plays.values()), *map(role_handlers, loader.roles.values()))
+    tasks, handlers = loader.tasks.values(), [task for blocks in sections for task in walk(blocks)]
+    dormant = {
+        lasting(task.address) for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))
+    }
     actions = {task.resolved_action for task in handlers}
     return Sight(plan=plan, stack=stack, covers=remover.covers, dormant=dormant, handler_actions=actions)
 
@@ -100,7 +106,7 @@ def _check_number(session: Session, removals: Sequence[Removal]) -> None:
             raise LedgerError.of("max-prune", message, help=mend)
 
 
-def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: str, code: int) -> int:
+def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: str, *, code: int) -> int:
     """Carry out `orphans` after the tasks of `run` have ended with `code`; return the exit code. Raises AuthorError."""
     remover = Remover(session, ledger)
     if code:
@@ -125,7 +131,9 @@ def _still_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> I
             now, then = entries.get(removal.key), removal.entry
             moved = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
             if moved or (removal.fate is Fate.REMOVE and removal.key.id in needed):
-                remover.contradict(f"{scope} is not as planned, and was not pruned: {describe(then)} is no orphan any more")
+                remover.contradict(
+                    f"{scope} is not as planned, and was not pruned: {describe(then)} is no orphan any more"
+                )
                 break
         else:
             yield from planned

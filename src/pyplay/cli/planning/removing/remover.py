@@ -50,7 +50,9 @@ class Remover:
     `unknown` collects the hosts that have claims and are not in the inventory.
     """
 
-    def __init__(self, session: Session, ledger: Ledger, settle: Callable[[Entry, Removal], Entry] = without_claims) -> None:
+    def __init__(
+        self, session: Session, ledger: Ledger, settle: Callable[[Entry, Removal], Entry] = without_claims
+    ) -> None:
         self.session, self.ledger, self._settle = session, ledger, settle
         self.unknown: set[str] = set()
         self._counts: Counter[Fate] = Counter()
@@ -141,11 +143,15 @@ class Remover:
         counts = ", ".join(f"{self._counts[fate]} {word}" for fate, word in _DONE.items() if self._counts[fate])
         return self._code, counts or "nothing"
 
-    def _take(self, by_machine: Mapping[str, Sequence[Removal]], asked: Sequence[Removal], answers: Sequence[Outcome]) -> None:
+    def _take(
+        self, by_machine: Mapping[str, Sequence[Removal]], asked: Sequence[Removal], answers: Sequence[Outcome]
+    ) -> None:
         outcomes = dict(zip((each.key for each in asked), answers, strict=False))
         made = {key for key, each in outcomes.items() if each.status in (Status.DONE, Status.GONE)}
         stop = next((each for each in asked if each.key not in made), None)
-        self.record(by_machine[asked[0].machine] if stop is None else (each for each in asked if each.key in made), outcomes)
+        self.record(
+            by_machine[asked[0].machine] if stop is None else (each for each in asked if each.key in made), outcomes
+        )
         if stop is not None:
             outcome = outcomes.get(stop.key, Outcome(Status.FAILED, "no answer"))
             left = outcome.status is Status.LEFT

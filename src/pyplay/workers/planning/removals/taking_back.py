@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from pyplay.ledger.machines import is_another
-from pyplay.resources.observation import request
-from pyplay.workers.planning.examine import Terms, examine
 import json
 from functools import partial, reduce
 from itertools import groupby
@@ -13,10 +10,13 @@ from typing import TYPE_CHECKING, Any
 
 import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
+from pyplay.ledger.machines import is_another
 from pyplay.plan.removals.fates import own_fate
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.resources.kept import merged
+from pyplay.resources.observation import request
 from pyplay.source.shapes import is_list, is_map
+from pyplay.workers.planning.examine import Terms, examine
 from pyplay.workers.planning.removals.by_module import LONGEST_REASON, ModuleUndo, failure
 from pyplay.workers.planning.removals.rules import bare_name, rule_of
 
@@ -54,7 +54,9 @@ class TakingBack:
     `machine` is what the ledger knows of the machine: another one under its name is not touched.
     """
 
-    def __init__(self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, machine: Mapping[str, Any] | None = None) -> None:
+    def __init__(
+        self, ledger: Ledger, removals: Sequence[Removal], *, check: bool, machine: Mapping[str, Any] | None = None
+    ) -> None:
         self._ledger, self._removals, self._check, self._machine = ledger, removals, check, machine
         self._leaving = {each.key.id for each in removals}
         self._state: Any = None  # what the host has predicted so far; it goes back to that host alone

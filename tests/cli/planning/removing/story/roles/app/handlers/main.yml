@@ -1,0 +1,2 @@
+- name: Restart demo
+  service: {name: demo, state: restarted}
