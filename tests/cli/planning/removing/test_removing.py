@@ -1,0 +1,56 @@
+"""Orphans, undo, destroy and owed handlers, through the command line."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from tests.cli.conftest import CommandLine, Done
+
+
+def apply(pyplay: CommandLine, tasks: list[Any], *words: str, **play: Any) -> Done:
+    pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks, **play}])})
+    return pyplay("apply", "site.yml", "--auto-approve", *words)
+
+
+def copy(name: str, content: str = "ours", **keywords: Any) -> dict[str, Any]:
+    return {"name": name, "copy": {"dest": f"t/{name}", "content": content}, **keywords}
+
+
+def tree(pyplay: CommandLine) -> dict[str, str]:
+    return {path.name: path.read_text() for path in (pyplay.root / "t").iterdir()}
+
+
+def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
+    pyplay.write({"t/adopted": "theirs", "t/lines": "a\n"})
+    line = {"lineinfile": {"path": "t/lines", "line": "{{ item }}"}}
+    apply(pyplay, [*map(copy, ("adopted", "renamed", "when", "edited", "shared")), line | {"loop": ["b", "c"]}])
+    apply(pyplay, [copy("shared")], "--stack=other")
+    pyplay.write({"t/edited": "by hand"})
+    tasks = [copy("renamed") | {"name": "new"}, copy("when", when=False), line | {"loop": ["c"]}]
+    assert "does not go with --tags" in apply(pyplay, tasks, "--prune", "--tags=a").err
+    assert "max_prune is 1" in apply(pyplay, tasks, "--prune", "--max-prune=1").err
+    assert "Pruned: 2 removed, 1 put back, 1 forgotten." in apply(pyplay, tasks, "--prune").out
+    others = {"adopted": "theirs", "edited": "by hand", "shared": "ours"}
+    pruned = others | {"renamed": "ours", "lines": "a\nc\n"}
+    assert tree(pyplay) == pruned
+
+    apply(pyplay, [copy("renamed", "newer"), copy("added"), {"file": {"path": "t/edited", "state": "absent"}}])
+    assert "Done: 1 removed, 2 put back." in pyplay("undo", "last", "--auto-approve").out
+    assert tree(pyplay) == pruned
+
+    (pyplay.root / "site.yml").unlink()
+    assert pyplay("destroy", "--stack=site.yml", "--auto-approve").code == 0
+    assert tree(pyplay) == others | {"lines": "a\n"}
+
+
+def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> None:
+    pyplay.write({"t/log": ""})
+    tasks = [copy("config", notify="restart"), {"command": "test -e mended"}]
+    handlers = [{"name": "restart", "shell": "echo ran >>t/log"}]
+    assert apply(pyplay, tasks, handlers=handlers).code == 2
+    pyplay.write({"mended": ""})
+    assert "! shell echo ran >>t/log  [handler: restart]" in apply(pyplay, tasks, handlers=handlers).out
+    apply(pyplay, tasks, handlers=handlers)
+    assert tree(pyplay)["log"] == "ran\n"
