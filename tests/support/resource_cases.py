@@ -7,13 +7,14 @@ import json
 import os
 import shutil
 import subprocess
+import sys
 from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
 import yaml
-from hosts import LAB, OLDEST_AND_NEWEST, lab_options, local_options
+from hosts import LAB, LAB_DIR, OLDEST_AND_NEWEST, lab_options, local_options
 
 from pyplay.connection.open import Connector
 from pyplay.plan.model import Call
@@ -117,3 +118,50 @@ class Caller:
             module=name, args=args, changed=planned.result["changed"], resources=planned.resources
         )
         return await examine(self, name, args, Terms(approved=approved, **terms))
+
+
+class Project:
+    """The playbook of a case, for the command line."""
+
+    def __init__(self, machine: Machine, scratch: Path) -> None:
+        self.directory = scratch / "project"
+        shutil.copytree(FOLDER / "library", self.directory / "library")
+        shutil.copy(FOLDER / "resources.yml", self.directory)
+        login = {
+            "ansible_host": ADDRESS,
+            "ansible_user": "root",
+            "ansible_ssh_private_key_file": f"{LAB_DIR}/id_ed25519",
+            "ansible_ssh_common_args": f"-o UserKnownHostsFile={LAB_DIR}/known_hosts",
+        }
+        local = {"ansible_connection": "local", "ansible_python_interpreter": sys.executable}
+        play = {
+            "hosts": "one",
+            "gather_facts": False,
+            "environment": machine.environment,
+            "tasks": machine.case["tasks"],
+        }
+        files = {
+            "hosts.yml": json.dumps({"all": {"hosts": {"one": login if machine.lab else local}}}),
+            "site.yml": "- import_playbook: play.yml",
+            "play.yml": yaml.safe_dump([play]),
+        }
+        for name, text in (files | machine.case.get("files", {})).items():
+            (self.directory / name).parent.mkdir(parents=True, exist_ok=True)
+            (self.directory / name).write_text(text)
+
+    def pyplay(self, *words: str) -> subprocess.CompletedProcess[str]:
+        environment = {"PATH": os.environ["PATH"], "HOME": str(self.directory), "LC_ALL": "C.UTF-8"}
+        command = [sys.executable, "-m", "pyplay", *words]
+        return subprocess.run(command, cwd=self.directory, env=environment, capture_output=True, text=True, check=False)
+
+    def plan(self) -> dict[str, Any]:
+        """Save a plan as x.plan, and return its steps by the names of their tasks."""
+        done = self.pyplay("plan", "-i", "hosts.yml", "site.yml", "--json", "-o", "x.plan")
+        assert done.returncode == 0, done.stdout + done.stderr
+        return {step["task"]: step for step in json.loads(done.stdout)["groups"][0]["steps"]}
+
+    def changed(self, *words: str) -> dict[str, bool]:
+        """Run a command, and return for each task whether it changed something."""
+        done = self.pyplay(*words)
+        assert done.returncode == 0, done.stdout + done.stderr
+        return {task.partition("]")[0]: "\nchanged: " in task for task in done.stdout.split("TASK [")[1:]}

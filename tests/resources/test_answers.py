@@ -1,0 +1,110 @@
+"""What a host says of resources is checked, and so is what a user declares."""
+
+from __future__ import annotations
+
+import contextlib
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from hosts import drive
+from hypothesis import given
+from hypothesis import strategies as st
+from resource_cases import BUILDER, Machine
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.resources import answers
+from pyplay.resources.declarations import Declaration, Declarations
+from pyplay.resources.entries import BadEntryError, resources_of
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+ENTRY = {"kind": "note", "id": "a", "change": "update", "before": {}, "after": {}}
+LIES = [
+    ({"change": "explode"}, "'change' must be"),
+    ({"change": "create"}, "do not fit"),
+    ({"kind": "\x1b[2J"}, "names of kinds"),
+    ({"id": "x" * 10_000}, "an identity"),
+    ({"writes": ["relative"]}, "absolute"),
+    ({"after": {"a": {"b": 1}}}, "an attribute must be"),
+    ({"after": {"text": "other"}}, "value of that option"),
+    ({"endpoint": "production"}, "endpoint"),
+]
+VALUES = st.recursive(
+    st.sampled_from([None, True, 1, float("nan"), "", "/a", "path"]),
+    lambda inner: st.lists(inner, max_size=2) | st.dictionaries(st.sampled_from(["a", ""]), inner),
+    max_leaves=4,
+)
+
+
+@pytest.mark.parametrize("case", [{}])
+def test_a_report_that_cannot_be_true_fails_the_call(machine: Machine) -> None:
+    async def go() -> None:
+        async with machine.connect() as caller:
+            for lie, message in [*LIES, ({}, "changed: false")]:
+                answer = {"changed": bool(lie), "resources": [ENTRY | lie]}
+                finding = await caller.run("note", {"text": "new", "answer": answer})
+                assert (finding.result["failed"], finding.resources) == (True, ())
+                assert message in finding.result["msg"]
+            pods = [{"kind": "Pod", "metadata": {}}]
+            finding = await caller.run("note", {"answer": {"resources": pods}})
+            assert (finding.result["resources"], finding.resources) == (pods, ())
+
+    drive(go())
+
+
+@given(st.sampled_from([*ENTRY, "needs", "reads", "moving", "endpoint"]), VALUES)
+def test_any_field_is_read_or_refused(key: str, value: Any) -> None:
+    with contextlib.suppress(BadEntryError):
+        resources_of([ENTRY | {key: value}])
+
+
+@pytest.mark.parametrize("lie", [{"id": "b"}, {"kind": "user"}])
+def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
+    wish = Declaration(kind="note", identity=["name"]).wish({"name": "a"})
+    answers.check_declared(resources_of([ENTRY]), wish)
+    with pytest.raises(BadEntryError):
+        answers.check_declared(resources_of([ENTRY | lie]), wish)
+
+
+@pytest.mark.parametrize(
+    ("module", "args", "expected"),
+    [
+        ("general.pacman", {"pkg": "a, b", "state": "removed"}, (["a", "b"], "", False)),
+        ("general.pacman", {"update_cache": True}, None),
+        ("general.timezone", {"name": "UTC"}, (["system"], "", True)),
+        ("general.ufw", {"rule": "allow", "port": 22, "delete": "yes"}, (["allow:22"], "", False)),
+        ("general.ufw", {"policy": "deny", "direction": "incoming"}, None),
+        ("postgresql.postgresql_db", {"db": "a", "login_host": "127.0.0.1"}, (["a"], "", True)),
+        ("postgresql.postgresql_db", {"name": "a", "port": 5433}, (["a@5433"], "", True)),
+        ("postgresql.postgresql_db", {"name": "a", "login_host": "db"}, (["a"], "db:5432", True)),
+        ("postgresql.postgresql_db", {"name": "a", "state": "dump"}, None),
+        ("mysql.mysql_user", {"name": "a"}, (["a:localhost"], "", True)),
+    ],
+)
+def test_shipped_declarations(module: str, args: dict[str, Any], expected: Any) -> None:
+    wish = BUILDER.declarations.get(f"community.{module}").wish(args)
+    assert (wish and (wish.names, wish.endpoint, wish.present)) == expected
+
+
+@pytest.mark.parametrize(
+    ("table", "message"),
+    [
+        ("[]", "has no kind"),
+        ("{kind: a, identiy: [b]}", "unknown key"),
+        ("{kind: a, identity: b}", "'identity'"),
+        ("{kind: a, created: {msg: '('}}", "'created'"),
+        ("{kind: path}", "not named"),
+    ],
+)
+def test_a_mistake_has_its_place_and_its_mend(table: str, message: str, tmp_path: Path) -> None:
+    (tmp_path / "resources.yml").write_text(f"pyplay_resources:\n  mine: {table}\n")
+    with pytest.raises(PlaybookError, match=message) as raised:
+        Declarations.load([str(tmp_path)])
+    assert raised.value.diagnostics[0].origin.line == 2
+    assert raised.value.diagnostics[0].help
+
+
+def test_a_manifest_of_the_same_name_is_left_alone(tmp_path: Path) -> None:
+    (tmp_path / "resources.yml").write_text("kind: Pod\n---\nkind: {{ other }}\n")
+    assert len(Declarations.load([str(tmp_path)]).by_module) >= 40
