@@ -224,14 +224,15 @@ package:
 latest package:
   lab: true
   slow: true
-  setup: 'dpkg -P demo; printf "Package: demo\nPin: version 2.0\nPin-Priority: -1\n" >/etc/apt/preferences.d/demo'
+  setup: dpkg -P demo; publish 1.0
   apt: {name: demo, state: latest}
   expect: ["create package demo:*"]
-  moves: rm /etc/apt/preferences.d/demo
+  moves: publish
+  withdraws: publish 2.0
 upgrade:
   lab: true
   slow: true
-  setup: rm -f /etc/apt/preferences.d/demo; demo 1.0
+  setup: publish; demo 1.0
   apt: {upgrade: safe}
   expect: ["update package demo:*"]
 package file:

@@ -92,7 +92,7 @@ a user's home:
     - {name: job change, cron: {user: app, name: a, job: "true"}}
 package, configuration, service:
   lab: true
-  setup: rm -f /etc/apt/preferences.d/demo; dpkg -P demo
+  setup: dpkg -P demo
   tasks:
     - {name: package change, package: {name: demo=1.0}}
     - {name: line ~change, lineinfile: {path: /etc/demo.conf, line: a}}

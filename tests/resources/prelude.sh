@@ -10,6 +10,13 @@ demo() { dpkg -i /opt/repo/demo_"$1"_*.deb; }
 no_user() { userdel -r "$1" || true; groupdel "$1" || true; }
 public_key() { gpg --homedir "$D" --enarmor </usr/share/keyrings/debian-archive-bookworm-automatic.gpg | sed 's/ARMORED FILE/PUBLIC KEY BLOCK/' >key.asc; }
 
+# Have the package lists offer one version of demo, or all of them.
+publish() {
+    list=$(ls /var/lib/apt/lists/*Packages*)
+    rm -f $list /var/cache/apt/*.bin
+    awk -v RS= -v ORS='\n\n' "!/^Package: demo/ || /Version: $1/" /opt/repo/Packages >"${list%%Packages*}Packages"
+}
+
 wheel() {
     info=$1-$2.dist-info
     mkdir -p "$info" wheels

@@ -112,6 +112,12 @@ class Forecast:
             return False
         return self._written_below.get(needed.identity + "/", earlier[0]) == earlier[0]
 
+    def homes(self, values: Iterable[Any]) -> dict[str, Mapping[str, Any] | None]:
+        """Return the predicted attributes of the users with whose `~NAME` one of `values` begins, by that word."""
+        words = (value.partition("/")[0] for value in values if isinstance(value, str) and value.startswith("~"))
+        users = {word: self._changed.get(("", ResourceId("user", word[1:]))) for word in words}
+        return {word: earlier[1].after for word, earlier in users.items() if earlier}
+
     def along(self, paths: Iterable[str]) -> dict[str, Mapping[str, Any] | None]:
         """Return the predicted attributes of `paths` and of what leads to them, the targets of links included."""
         predicted: dict[str, Mapping[str, Any] | None] = {}

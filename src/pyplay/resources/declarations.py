@@ -13,12 +13,14 @@ from pyplay.resources.entries import is_name
 from pyplay.resources.undo import SHAPE, is_undo_table
 from pyplay.source import outside
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import origin_of
+from pyplay.source.text import SourceMap
 from pyplay.source.yaml import load_file, load_text
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
+
+    from pyplay.diagnostics.model import Origin
 
 FILE = "resources.yml"
 TOP_KEY = "pyplay_resources"
@@ -115,29 +117,34 @@ def own_declarations(directories: Iterable[str]) -> dict[str, Declaration]:
 def _declarations(document: Mapping[str, Any]) -> dict[str, Declaration]:
     tables: Any = document[TOP_KEY] or {}
     if not is_map(tables):
-        key = next(key for key in document if key == TOP_KEY)
-        raise _fault(f"'{TOP_KEY}' must be a mapping", key, "write each module's name as a key below it")
-    return {str(module): declaration_of(module, table) for module, table in tables.items()}
+        raise _fault(
+            f"'{TOP_KEY}' must be a mapping", _place(document, TOP_KEY), "write each module's name as a key below it"
+        )
+    return {str(module): declaration_of(module, table, _place(tables, module)) for module, table in tables.items()}
 
 
-def declaration_of(module: str, table: Any) -> Declaration:
+def declaration_of(module: str, table: Any, origin: Origin | None = None) -> Declaration:
     """Return the declaration that `table` makes for `module`. Raises PlaybookError."""
     if not is_map(table) or "kind" not in table:
-        raise _fault(f"the resource of {module} has no kind", module, "write {kind: NAME, identity: [OPTION]}")
+        raise _fault(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")
     for key, value in table.items():
         if key not in _SHAPES:
             mend = did_you_mean(str(key), _SHAPES) or f"the keys are {', '.join(_SHAPES)}"
-            raise _fault(f"the resource of {module} has the unknown key '{key}'", key, mend)
+            raise _fault(f"the resource of {module} has the unknown key '{key}'", _place(table, key), mend)
         fits, shape = _SHAPES[key]
         if not fits(value):
-            raise _fault(f"'{key}' of the resource of {module} is not valid", key, f"write {shape}")
+            raise _fault(f"'{key}' of the resource of {module} is not valid", _place(table, key), f"write {shape}")
     if table["kind"] == "path" and "file" not in table:
-        raise _fault(f"the path that {module} manages is not named", module, "add 'file: OPTION'")
+        raise _fault(f"the path that {module} manages is not named", origin, "add 'file: OPTION'")
     return Declaration(**table)
 
 
-def _fault(message: str, where: Any, mend: str) -> PlaybookError:
-    return PlaybookError.of("bad-resource", message, origin_of(where), help=mend)
+def _place(mapping: Any, key: str) -> Origin | None:
+    return mapping.key_origins.get(key) if isinstance(mapping, SourceMap) else None
+
+
+def _fault(message: str, origin: Origin | None, mend: str) -> PlaybookError:
+    return PlaybookError.of("bad-resource", message, origin, help=mend)
 
 
 def _spellings(option: str) -> list[str]:

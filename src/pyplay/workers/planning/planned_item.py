@@ -226,9 +226,10 @@ class PlannedItem(RecordedItem):
             return Finding({"changed": False}, resources)
         """Probe with the predicted paths; again if the host led `~` or a link to other predicted ones."""
         forecast = self._forecast
-        predicted = forecast.along(traits.paths_in(args))
+        predicted = forecast.along(traits.paths_in(args)) | forecast.homes(args.values())
         finding = await examine(remote, name, args, Terms(predicted=predicted), **how)
-        reached = forecast.along(each.id.identity for each in finding.resources if each.id.kind == "path")
+        named = (key for each in finding.resources for key in (each.id, *each.missing))
+        reached = forecast.along(key.identity for key in named if key.kind == "path")
         if reached.keys() - predicted.keys():
             finding = await examine(remote, name, args, Terms(predicted=predicted | reached), **how)
         self._unsure |= finding.unsure
@@ -342,8 +343,6 @@ class PlannedItem(RecordedItem):
         if verdict is Verdict.NONE and step.settled and not self._detached:
             if uses_result(self._task) or any(not name.startswith("discovered_") for name in _fact_names(answer)):
                 self._planned = replace(step, result=stored(answer))
-            if answer.get("skipped") and not step.calls:  # no guard could keep it from running
-                self._planned = replace(step, answer=stored(answer))
             return answer
         return self._foreseen_answer(step, args, answer)
 

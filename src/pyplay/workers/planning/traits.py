@@ -97,6 +97,8 @@ def disturbance(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
     if not name:  # nobody knows what it looks at
         return forecast.first
     kinds, trees = _READ_BY.get(name, ((), ()))
+    if any(isinstance(value, str) and value.startswith("~") for value in args.values()):
+        kinds = (*kinds, "user")
     paths = (*trees, *map(_tree_of, paths_in(args)))
     return forecast.changes_kind(*kinds) or first_cause(map(forecast.writes, paths))
 

@@ -63,7 +63,9 @@ class Group(Survey):
 
     def targets(self):
         """Return the group."""
-        return [_group(self.args["name"], self.args["local"], given(self.args, "gid") if self.present else None)]
+        group = _group(self.args["name"], self.args["local"], given(self.args, "gid") if self.present else None)
+        group.opaque = group.before is not None and group.wanted not in ({}, group.before)  # its files lose their group
+        return [group]
 
 
 class User(Survey):
@@ -75,12 +77,15 @@ class User(Survey):
         self.exact = not given(args, "seuser", "login_class")
         user = Target("user", name, lambda: observe_user(name, args["local"]), None, writes=_USER_FILES)
         if not self.present:
+            user.opaque = user.before is not None  # any of its files has a number as its owner then
             return [user] + (self._leaving(user.before) if user.before else [])
         user.wanted = self._wanted(user.before is None)
         self._want_groups(user)
         along = []
         if user.before is None:
             user.unknown = ["uid"]
+            if args["home"] is None:
+                user.foreseen["home"] = _default_home(name)
             if args["group"] is None and observe_group(name, args["local"]) is None:
                 along.append(_group(name, args["local"], {}, implied=True))
                 user.need("group", name, exists=False)

@@ -34,13 +34,13 @@ class Approval:
         return True
 
     def is_proven_by(self, targets):
-        """Whether `targets` are the planned resources, and show every planned value that is not moving."""
-        predicted = {(target.kind, target.identity): target.predicted() for target in targets}
-        if set(predicted) != set(self.entries):
+        """Whether `targets` are the planned resources, and show each planned value that nothing else ensures."""
+        by_id = {(target.kind, target.identity): target for target in targets}
+        if set(by_id) != set(self.entries):
             return False
         for key, planned in self.entries.items():
-            after = predicted[key] or {}
-            promised = set(planned["after"] or ()).difference(planned.get("moving", ()))
+            after = by_id[key].predicted() or {}
+            promised = set(planned["after"] or ()).difference(planned.get("moving", ()), by_id[key].unknown)
             if not _consistent(planned["after"], after) or (changes(planned) and not promised.issubset(after)):
                 return False
         return True

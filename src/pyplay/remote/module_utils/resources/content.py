@@ -14,6 +14,8 @@ from pyplay.remote.module_utils.resources.path import (
 from pyplay.remote.module_utils.resources.real_paths import tree
 from pyplay.remote.module_utils.resources.survey import digest, local_paths
 
+_NOT_MODIFIED = 304
+
 
 def file_target(survey, real):
     """Return a regular file with the attributes that the arguments ask for, in a directory that must be there."""
@@ -97,6 +99,8 @@ class Assemble(PathSurvey):
 class Download(PathSurvey):
     """The module get_url. Without a checksum, the content is moving."""
 
+    pinned = False
+
     def targets(self):
         """Return the file. In a directory the server names it; until it has answered, the URL does."""
         dest = self.args["dest"]
@@ -123,6 +127,8 @@ class Download(PathSurvey):
             targets[0] = self._file(dest)
             if os.path.basename(dest) not in self.known:
                 targets[0].before = None
+        if self.pinned:  # the server is not asked if the approved content is there
+            result.setdefault("status_code", _NOT_MODIFIED)
         target = targets[0]
         content = result["checksum_src"] or (target.before or {}).get("content")
         if content and self.fixed:
@@ -137,5 +143,6 @@ class Download(PathSurvey):
 
     def pin(self, values):
         """Accept only the approved content."""
+        self.pinned = not self.args["checksum"]
         for attributes in values.values():
             self.args["checksum"] = self.args["checksum"] or "sha1:" + attributes["content"]

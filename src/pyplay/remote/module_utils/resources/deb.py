@@ -13,6 +13,8 @@ from pyplay.remote.module_utils.resources.target import Target
 STATUS = "/var/lib/dpkg/status"
 SOURCES = ["/etc/apt/", apt.LISTS + "/", STATUS]
 _PREFERENCES = "/etc/apt/preferences"
+# apt_preferences(5): the first match counts, and 1000 would downgrade
+_PIN = "Package: {0}\nPin: version {1}\nPin-Priority: 999\n\nPackage: {0}\nPin: version *\nPin-Priority: -1\n\n"
 _STEP = re.compile(r"^(?:Inst (\S+) (?:\[\S+\] )?\((\S+)|(?:Remv|Purg) (\S+))", re.MULTILINE)
 _FIELD = re.compile(r"^(Package|Status|Architecture|Version|Provides): (.*)", re.MULTILINE)
 
@@ -162,11 +164,10 @@ class Packages(Survey):
             self._note_refresh(targets, result)
 
     def pin(self, values):
-        """Prefer the approved versions. Unlike `NAME=VERSION`, this keeps dependencies marked as automatic."""
+        """Allow only the approved versions. Unlike `NAME=VERSION`, this keeps dependencies marked as automatic."""
         versions = dict(self.database.installed() if self.upgrades else {}, **values)
-        stanza = "Package: %s\nPin: version %s\nPin-Priority: 999\n\n"  # apt_preferences(5): 1000 would downgrade
         own = ":" + self.database.native
-        text = "".join(stanza % (name.replace(own, ""), each["version"]) for name, each in versions.items())
+        text = "".join(_PIN.format(name.replace(own, ""), each["version"]) for name, each in versions.items())
         preferences = self.settings.write(text, _PREFERENCES)
         config = self.settings.write('Dir::Etc::Preferences "%s";\n' % preferences, os.environ.get("APT_CONFIG"))
         self.settings.export("APT_CONFIG", config)

@@ -6,7 +6,7 @@ import re
 
 from pyplay.remote.module_utils.resources import path
 from pyplay.remote.module_utils.resources.part import identity_of
-from pyplay.remote.module_utils.resources.real_paths import Paths
+from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
 from pyplay.remote.module_utils.resources.target import Target, report
 
 _ANYTHING = ["/"]
@@ -19,10 +19,10 @@ class Declared:
         self.wish, self.paths = terms["wish"], Paths(terms["predicted"])
         self.file = None
         if self.wish and self.wish["file"]:
-            real = self.paths.real(os.path.expanduser(os.path.expandvars(self.wish["file"])))
             try:
+                real = self.paths.real(os.path.expandvars(self.wish["file"]))
                 self.file = path.path_target(self.paths, real, {} if self.wish["present"] else None)
-            except OSError:  # the module will say why
+            except (OSError, UnknownHomeError):  # the module will say why
                 self.wish = None
             else:
                 self.file.reads += map(self.paths.real, self.wish["paths"])

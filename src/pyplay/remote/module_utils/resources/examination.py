@@ -3,7 +3,7 @@
 from pyplay.remote.module_utils.module import CONTRADICTED, LACKS, MACHINE, RESOURCES, attempt
 from pyplay.remote.module_utils.resources.approval import Approval, contradiction
 from pyplay.remote.module_utils.resources.machine import identify
-from pyplay.remote.module_utils.resources.real_paths import Paths
+from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
 from pyplay.remote.module_utils.resources.target import changes, report
 from pyplay.remote.module_utils.undo.keeping import Keeper
 
@@ -14,7 +14,7 @@ class Pass:
     def __init__(self, run, module, rehearsal=False):
         self.run, self.module = run, module.but()
         if rehearsal:
-            self.module.check_mode, self.module.warnings, self.module.deprecations = True, [], []
+            self.module.check_mode, self.module.deprecations = True, []
         file, _, name = module.terms["survey"].rpartition(".")
         survey = getattr(__import__(file, None, None, [name]), name)
         self.survey = survey(self.module, run.__globals__, Paths(module.terms.get("predicted") or {}))
@@ -31,6 +31,8 @@ class Pass:
 
     def result(self, pins=None):
         """Run the module, and return its result with the resources."""
+        if isinstance(self.problem, UnknownHomeError) and self.module.check_mode and self.survey.present:
+            return dict(self.problem.result, **{RESOURCES: []})
         try:
             if pins:
                 self.survey.pin(pins)
@@ -43,7 +45,7 @@ class Pass:
             self.survey.unpin()
         if self.module.terms.get("identify"):
             result[MACHINE] = identify()
-        if self.problem and not result.get("failed"):
+        if self.problem and not isinstance(self.problem, UnknownHomeError) and not result.get("failed"):
             self.module.warn("cannot tell which resources %s manages: %s" % (self.module.name, self.problem))
         return result
 

@@ -27,7 +27,12 @@ def observe(real, content=True):
 
 def path_target(paths, real, wanted, content=True, **how):
     """Return the resource of a real path. Its `content` is left out where the module does not manage it."""
-    return Target("path", real, lambda: observe(real, content), wanted, [real] + paths.links, [real], **how)
+    target = Target("path", real, lambda: observe(real, content), wanted, [real] + paths.links, [real], **how)
+    if target.before is None:  # whoever makes something below it makes it, too
+        target.reads[0] = tree(real)
+    elif target.before["owner"].isdigit() or target.before["group"].isdigit():  # a new account may get the number
+        target.reads.append("/etc/group")
+    return target
 
 
 def need_path(target, real):

@@ -7,7 +7,15 @@ from pyplay.remote.module_utils.resources.survey import Survey, given
 from pyplay.remote.module_utils.resources.target import Target
 
 
-class File(Survey):
+class Reading(Survey):
+    """The base for modules that do not need their paths to exist."""
+
+    def __init__(self, module, code, paths):
+        super().__init__(module, code, paths)
+        self.present = False
+
+
+class File(Reading):
     """The modules stat and slurp."""
 
     def targets(self):
@@ -16,7 +24,7 @@ class File(Survey):
         return [Target.read("path", real, reads=[real] + self.paths.links)]
 
 
-class Trees(Survey):
+class Trees(Reading):
     """The module find."""
 
     def targets(self):
@@ -25,7 +33,7 @@ class Trees(Survey):
         return [Target.read("path", top, reads=[tree(top)] + self.paths.links) for top in tops]
 
 
-class Conditions(Survey):
+class Conditions(Reading):
     """The options `creates` and `removes` of commands."""
 
     def targets(self):

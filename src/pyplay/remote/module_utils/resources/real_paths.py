@@ -3,8 +3,14 @@
 import os
 import stat
 
+from pyplay.remote.module_utils.module import ModuleFailed, lacking
+
 _TYPES = {stat.S_IFREG: "file", stat.S_IFDIR: "directory", stat.S_IFLNK: "link"}
 _MOST_LINKS = 40  # as Linux: path_resolution(7)
+
+
+class UnknownHomeError(ModuleFailed):
+    """A path begins with `~NAME`, and there is no such user."""
 
 
 def type_of(status):
@@ -39,6 +45,7 @@ class Paths:
 
     def real(self, path, follow=True):
         """Return the real path of the parent plus the name; with `follow`, what a link of that name leads to."""
+        path = self._from_home(path) if path.startswith("~") else path
         waiting = (path if path.startswith("/") else os.getcwd() + "/" + path).split("/")[::-1]
         real, left = "", _MOST_LINKS
         while waiting:
@@ -54,6 +61,14 @@ class Paths:
             else:
                 real = inner
         return real or "/"
+
+    def _from_home(self, path):
+        """Return a path that begins with the home of a user who is still to come. Raises UnknownHomeError."""
+        word, slash, rest = path.partition("/")
+        home = (self.predicted.get(word) or {}).get("home") or os.path.expanduser(word)
+        if home == word and not os.path.lexists(word):
+            raise UnknownHomeError("there is no user %s" % word[1:], lacking(("user", word[1:]), {}))
+        return home + slash + rest
 
     def _follow(self, link):
         if link not in self.links:

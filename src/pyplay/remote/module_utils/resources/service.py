@@ -73,9 +73,9 @@ class Service(Survey):
         folder = "system" if scope == "system" else "user"
         tops = ["/etc", "/run", "/lib", "/usr/lib"] + ([] if scope == "system" else [os.path.expanduser("~/.config")])
         target.reads = ["%s/systemd/%s/%s" % (top, folder, unit) for top in tops]
-        link = "/etc/systemd/%s/multi-user.target.wants/%s" % (folder, unit)
-        target.writes = [link] + (target.reads[:1] if "masked" in wanted else [])
-        target.reads.append(link)
+        links = "/etc/systemd/%s/multi-user.target.wants/" % folder  # as a whole: one unit may enable another
+        target.writes = [links] + (target.reads[:1] if "masked" in wanted else [])
+        target.reads.append(links)
         return target
 
     def script(self, choose, wanted):
