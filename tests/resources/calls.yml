@@ -130,6 +130,7 @@ pull:
   moves: commit 3
   withdraws: rm -rf repo; commit 4
 subversion:
+  slow: true
   programs: [svn, svnadmin]
   setup: revision a
   subversion: {repo: "file://$D/repo", dest: $D/w}
@@ -172,6 +173,7 @@ boolean:
   expect: [update seboolean a]
   synonyms: [{state: false}]
 rpm key:
+  slow: true
   programs: [rpm, gpg, apt-get]
   setup: public_key; program rpm 'exec /usr/bin/rpm --dbpath $D/../rpmdb "$@"'; rm -rf ../rpmdb
   rpm_key: {key: $D/key.asc}
@@ -211,6 +213,7 @@ declared for a program:
 
 selinux:
   lab: true
+  slow: true
   setup: echo SELINUX=permissive >config
   selinux: {state: disabled, configfile: $D/config}
   expect: [update selinux $D/config]
@@ -250,6 +253,7 @@ package removed:
   expect: ["remove package tree:*"]
 selection:
   lab: true
+  slow: true
   setup: echo zip install | dpkg --set-selections
   dpkg_selections: {name: zip, selection: hold}
   expect: ["update selection zip:*"]
@@ -263,12 +267,14 @@ debconf:
   synonyms: [{value: other}]
 apt source:
   lab: true
+  slow: true
   setup: rm -f /etc/apt/sources.list.d/a.list
   apt_repository: {repo: "deb [b=1 a=1] http://me:secret@a.example x y", filename: a, update_cache: false}
   expect: ["create apt_repository deb ?a=1 b=1? http://a.example x y"]
   synonyms: [{repo: "deb  [a=1 b=1]  http://me:secret@a.example x y", filename: b}]
 deb822:
   lab: true
+  slow: true
   setup: public_key; rm -f /etc/apt/sources.list.d/b.sources /etc/apt/keyrings/b.*
   deb822_repository: {name: b, uris: "http://b.example", suites: x, components: z, enabled: false, signed_by: "file://$D/key.asc"}
   expect: [create path /etc/apt/keyrings/b.asc, create path /etc/apt/sources.list.d/b.sources]
@@ -301,11 +307,13 @@ masked unit:
   expect: [update service rsync.service]
 init script:
   lab: true
+  slow: true
   setup: systemctl reset-failed; systemctl stop cron
   sysvinit: {name: cron, state: started}
   expect: [update service cron.service]
 group:
   lab: true
+  slow: true
   setup: no_user team
   group: {name: team, gid: 3000}
   expect: [create group team]
@@ -313,6 +321,7 @@ group:
   synonyms: [{local: true, gid: null}]
 new user:
   lab: true
+  slow: true
   setup: no_user ann
   user: {name: ann, groups: "4,mail", password: $6$a$b, expires: 2000000000, generate_ssh_key: true, ssh_key_type: ed25519}
   expect: [create group ann, create user ann, create path /home/ann, create path */.ssh, create path */id_ed25519, create path *.pub]
@@ -325,29 +334,34 @@ changed user:
   synonyms: [{name: null, user: bob}]
 removed user:
   lab: true
+  slow: true
   setup: id eve || useradd -m -u 3100 eve
   user: {name: eve, state: absent, remove: true}
   expect: [remove user eve, remove group eve, remove path /home/eve]
 authorized key:
   lab: true
+  slow: true
   setup: no_user kim; useradd -m kim
   authorized_key: {user: kim, key: ssh-ed25519 AAAA one}
   expect: [create path /home/kim/.ssh, create path */authorized_keys, "create authorized_key ~kim/.ssh/authorized_keys#SHA256:*"]
   synonyms: [{key: no-pty ssh-ed25519 AAAA two}, {path: /home/kim/.ssh/authorized_keys}]
 exclusive key:
   lab: true
+  slow: true
   setup: echo ssh-ed25519 BBBB >keys
   authorized_key: {user: root, key: ssh-ed25519 AAAA, path: $D/keys, manage_dir: false, exclusive: true}
   expect: ["create authorized_key $D/keys#*", "remove authorized_key $D/keys#*"]
   race: echo ssh-ed25519 CCCC >>keys
 crontab:
   lab: true
+  slow: true
   setup: crontab -r || true
   cron: {name: a, job: "true", hour: "3"}
   expect: ["create cron root#job:a"]
   synonyms: [{user: root, job: "false"}]
 sysctl:
   lab: true
+  slow: true
   setup: echo net.ipv4.ip_default_ttl = 64 >s; sysctl -p s
   sysctl: {name: net.ipv4.ip_default_ttl, value: "65", sysctl_file: $D/s, sysctl_set: true}
   expect: ["update sysctl $D/s#net.ipv4.ip_default_ttl"]
@@ -355,11 +369,13 @@ sysctl:
   synonyms: [{name: net/ipv4/ip_default_ttl}]
 mount:
   lab: true
+  slow: true
   setup: umount /mnt/m || true; rm -rf /mnt/m; echo >/etc/fstab
   mount: {path: /mnt/m, src: tmpfs, fstype: tmpfs, state: mounted}
   expect: [create path /mnt/m, "create mount /etc/fstab#/mnt/m"]
 acl:
   lab: true
+  slow: true
   setup: touch f; setfacl -m u:daemon:r f
   acl: {path: $D/f, etype: user, entity: daemon, permissions: wr, state: present}
   expect: ["update acl $D/f#user:daemon"]
@@ -367,6 +383,7 @@ acl:
   synonyms: [{etype: null, entity: null, permissions: null, entry: "u:1:r"}]
 hostname:
   lab: true
+  slow: true
   setup: echo 127.0.0.1 old new >>/etc/hosts; hostname old; echo old >/etc/hostname
   hostname: {name: new, use: debian}
   expect: [update hostname system]

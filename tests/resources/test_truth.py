@@ -14,7 +14,7 @@ from pyplay.playbook.builtin import BUILTIN
 if TYPE_CHECKING:
     from pathlib import Path
 
-QUICK = {"a directory still to come", "two tasks on one path", "reads", "package, configuration, service"}
+QUICK = {"a directory still to come", "two tasks on one path", "reads"}
 QUESTIONS = {
     ("path", "type"): "stat -c %F {} | sed 's/.* //'",
     ("path", "mode"): "stat -c %04a {}",
@@ -71,3 +71,9 @@ def test_what_is_planned_happens(machine: Machine, tmp_path: Path) -> None:
 def test_every_built_in_is_in_a_playbook() -> None:
     used = {key for case in playbooks().values() for task in case["tasks"] for key in task}
     assert BUILTIN - used == {"import_playbook"}  # every project begins with one
+
+
+def test_the_page_says_what_a_plan_knows_of_each_module() -> None:
+    root = FOLDER.parents[1]
+    table = (root / "docs/resources.md").read_text().partition("| modules |")[2].partition("\n\n")[0]
+    assert not [path.stem for path in (root / "modules").glob("[a-z]*.py") if f"`{path.stem}`" not in table]

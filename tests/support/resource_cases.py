@@ -77,10 +77,8 @@ class Machine:
     def files(self) -> str:
         """Return what changes when any file of the case, or any setting of a lab host, is touched."""
         more = "/etc /home /var/lib/dpkg/status /var/spool" if self.lab else ""
-        return self.shell(
-            f"find . {more} -path ./root -prune -o ! -type d -printf '%p %C@\\n' | grep -v "
-            f"-e /.svn/ -e /.subversion/ || true"
-        )
+        caches = r"\( -path ./root -o -path './.*' -o -name .svn \)"  # those of dnf, pip and svn
+        return self.shell(f"find . {more} {caches} -prune -o ! -type d -printf '%p %i %m %U %T@\\n'")
 
     @contextlib.asynccontextmanager
     async def connect(self) -> AsyncIterator[Caller]:

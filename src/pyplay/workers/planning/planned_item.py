@@ -71,6 +71,7 @@ class PlannedItem(RecordedItem):
         self._journal, self._doubt, self._guarded = journal, doubt, guarded
         self._planned: Step | None = None
         self._only_looks = False  # a run would do no more than the probe does
+        self._own = Forecast()  # what its earlier calls will do: a tree is copied by one call for each path
         self._unsure = False  # as in Finding
         self._content: Unknown | None = None  # what a file will hold, if that is not known
 
@@ -226,10 +227,10 @@ class PlannedItem(RecordedItem):
             return Finding({"changed": False}, resources)
         """Probe with the predicted paths; again if the host led `~` or a link to other predicted ones."""
         forecast = self._forecast
-        predicted = forecast.along(traits.paths_in(args)) | forecast.homes(args.values())
+        predicted = self._along(traits.paths_in(args)) | forecast.homes(args.values())
         finding = await examine(remote, name, args, Terms(predicted=predicted), **how)
         named = (key for each in finding.resources for key in (each.id, *each.missing))
-        reached = forecast.along(key.identity for key in named if key.kind == "path")
+        reached = self._along([key.identity for key in named if key.kind == "path"])
         if reached.keys() - predicted.keys():
             finding = await examine(remote, name, args, Terms(predicted=predicted | reached), **how)
         self._unsure |= finding.unsure

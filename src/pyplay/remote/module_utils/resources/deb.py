@@ -75,7 +75,7 @@ class Packages(Survey):
         self.latest = self.upgrades or args["state"] == "latest"
         self.open_ended = self.upgrades or args["state"] in ("build-dep", "fixed")
         self.specs = [] if self.open_ended else [apt.Spec(text) for text in args["name"] or ()]
-        self.settings = SettingsFiles()
+        self.settings, self.pinned = SettingsFiles(), {}
 
     def targets(self):
         """Return the packages that are named, and the package lists if they matter by themselves."""
@@ -115,6 +115,9 @@ class Packages(Survey):
         now = Database() if result["changed"] and not check else self.database
         altered = self._simulated(result.get("stdout", "")) if check else self._altered(now)
         named = {target.identity: target for target in targets if not target.read_only}
+        gone = [name for name in named if name in self.pinned and not altered.get(name, now.package(name))]
+        if gone:  # the module passes over a package without a candidate
+            result.update(failed=True, msg="the approved version of %s is not available" % ", ".join(gone))
         asked = self._asked(named, altered, now)
         packages = []
         for identity in asked + sorted(set(altered).difference(asked)):
@@ -165,6 +168,7 @@ class Packages(Survey):
 
     def pin(self, values):
         """Allow only the approved versions. Unlike `NAME=VERSION`, this keeps dependencies marked as automatic."""
+        self.pinned = values
         versions = dict(self.database.installed() if self.upgrades else {}, **values)
         own = ":" + self.database.native
         text = "".join(_PIN.format(name.replace(own, ""), each["version"]) for name, each in versions.items())
