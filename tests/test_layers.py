@@ -13,6 +13,7 @@ import pytest
 SOURCE = Path(__file__).parents[1] / "src" / "pyplay"
 ORDER = (
     "cli",
+    "playset",
     "report",
     "engine",
     "workers",
@@ -101,7 +102,8 @@ def test_every_package_has_its_place() -> None:
 ROOMS = {
     "workers": ("processes", "plugins", "planning", "lookahead", "task", "hosts", "contract"),
     "connection": ("ssh", "openssh", "login", "engines", "become"),
-    "cli": ("commands", "planning", "running", "tools"),
+    "playset": ("argo", "sync", "rollout", "generators", "definition"),
+    "cli": ("commands", "playsets", "planning", "running", "tools"),
 }
 
 

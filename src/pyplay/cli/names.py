@@ -34,6 +34,8 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
     ("module", None, False),
     ("plan", None, True),
     ("playbook", "ansible-playbook", True),
+    ("playset", None, False),
+    ("rollout", None, False),
     ("show", None, False),
     ("undo", None, False),
     ("vault", "ansible-vault", False),

@@ -68,6 +68,12 @@ class PlaybookLoader:
             return self._plays.parse_plays(raw, name, basedir=basedir or outside.getcwd())
         return []
 
+    def load_plays(self, raw: Any, path: str) -> list[Play]:
+        """Return the plays of a value that was read from the file at `path`. Raises PlaybookError."""
+        with self._space.collecting():
+            return self._plays.parse_plays(raw, path)
+        return []
+
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
         """Return a task of `play` that no user wrote (gathering facts, ad-hoc commands), numbered like others.
 

@@ -52,6 +52,11 @@ class Transport:
             help="tell who keeps the server",
         )
 
+    def post(self, url: str, headers: Mapping[str, str], body: bytes) -> Any:
+        """Return the answer of the server to a POST. Raises as `open`; a redirect is an error."""
+        url = checked_url(url, https_only=self._https_only)
+        return self._one(url, self._headers(url, headers, own=True, ask=lambda _: ""), body)
+
     def _headers(self, url: str, headers: Mapping[str, str], *, own: bool, ask: Callable[[str], str]) -> dict[str, str]:
         words = {name: value for name, value in headers.items() if own or name.lower() not in _SECRETS}
         if not any(name.lower() == "authorization" for name in words) and (value := ask(url)):
@@ -74,8 +79,8 @@ class Transport:
             )  # fmt: skip
         return checked_url(following, https_only=self._https_only)
 
-    def _one(self, url: str, headers: Mapping[str, str]) -> Any:
-        request = urllib.request.Request(url, headers=dict(headers))  # noqa: S310  # as checked
+    def _one(self, url: str, headers: Mapping[str, str], body: bytes | None = None) -> Any:
+        request = urllib.request.Request(url, body, headers=dict(headers))  # noqa: S310  # as checked
         return self._opener.open(request, timeout=self._timeout)
 
     @cached_property

@@ -1,0 +1,119 @@
+"""`pyplay playset`: one template, many applications, rolled out in steps."""
+
+from __future__ import annotations
+
+# ruff: noqa: PLC0415  # help and completion import this module, and need nothing of playsets
+import gc
+import json
+from typing import Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.playsets.options import APP, DRY_RUN, FILE, HELP, HOSTS, JSON, SOURCES, WINDOWS
+
+
+@click.group(context_settings=HELP)
+def command() -> None:
+    """Generate applications from one template, and sync them in steps. FILE is playset.yml by default."""
+
+
+@command.command(cls=o.Command)
+@o.shared(FILE, APP, JSON, SOURCES)
+def render(**params: Any) -> int:
+    """Show the applications that the generators and the template make."""
+    from pyplay.cli.playsets import project, showing
+
+    with project.Project(params) as opened:
+        return showing.render(opened)
+
+
+@command.command(cls=o.Command)
+@o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do.")
+@o.shared(FILE, APP, JSON, SOURCES, HOSTS)
+def plan(**params: Any) -> int:
+    """Show what a sync would do to applications and hosts."""
+    from pyplay.cli.playsets import project, showing
+
+    with project.Project(params) as opened:
+        return showing.plan(opened, probe=True)
+
+
+@command.command(cls=o.Command)
+@o.option("--watch", is_flag=True, help="Keep running as the controller.")
+@o.option("--interval", metavar="DURATION", help="With --watch: the time between reconciles (default: 3m).")
+@o.option(
+    "--refresh", is_flag=True, help="Also check the health of synced applications, and with self_heal their drift."
+)
+@o.shared(FILE, APP, JSON, DRY_RUN, WINDOWS, SOURCES, HOSTS)
+def sync(**params: Any) -> int:
+    """Create, update and remove applications, and plan and apply them."""
+    from pyplay.cli.playsets import project, showing, syncing
+    from pyplay.playset.definition import parse, schema
+
+    interval = params["interval"] or "3m"
+    if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
+        raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.wanted}")
+    if params["dry_run"] and (params["watch"] or params["refresh"]):
+        raise click.UsageError("--dry-run does not go with --watch or --refresh")
+    with project.Project(params) as opened:
+        if params["dry_run"]:
+            return showing.plan(opened, probe=False)
+        return syncing.Syncer(
+            opened, params["app"] or None, parse.seconds(interval) if params["watch"] else None
+        ).sync()
+
+
+@command.command(cls=o.Command)
+@o.option("--watch", is_flag=True, help="Show it again whenever it changes.")
+@o.shared(FILE, JSON)
+def status(**params: Any) -> int:
+    """Show steps, applications and hosts, and why an application is not synced."""
+    from pyplay.cli.playsets import project, showing
+
+    gc.enable()  # start-up switches it off
+    with project.Project(params) as opened:
+        return showing.status(opened)
+
+
+@command.command(cls=o.Command)
+@o.shared(FILE, APP, DRY_RUN, SOURCES)
+def adopt(**params: Any) -> int:
+    """Take over generated applications from another playset or a plain stack."""
+    from pyplay.cli.playsets import project, steering
+
+    with project.Project(params) as opened:
+        return steering.adopt(opened)
+
+
+@command.command(cls=o.Command)
+@o.option("--cascade", is_flag=True, help="Also run on_delete and destroy the applications' resources.")
+@o.option("--auto-approve", is_flag=True, help="Destroy resources without asking.")
+@o.shared(FILE, APP, DRY_RUN, WINDOWS, SOURCES, HOSTS)
+def delete(**params: Any) -> int:
+    """Remove applications from the ledger. By default their hosts are left alone."""
+    from pyplay.cli.playsets import project, steering
+
+    with project.Project(params) as opened:
+        return steering.delete(opened)
+
+
+@command.command(cls=o.Command)
+def schema() -> int:
+    """Print the JSON Schema of playset files, for editors."""
+    from pyplay.playset.definition.schema import json_schema
+
+    click.echo(json.dumps(json_schema(), indent=2))
+    return 0
+
+
+@command.command("from-argo", cls=o.Command)
+@click.argument("file")
+def from_argo(file: str) -> int:
+    """Print the playsets for Argo CD ApplicationSets, and list what does not carry over."""
+    from pyplay.diagnostics.render import escape
+    from pyplay.playset.argo.convert import convert
+    from pyplay.source.yaml import read_text
+
+    click.echo(escape(convert(read_text(file)[0], file)), nl=False)
+    return 0

@@ -1,0 +1,38 @@
+"""`pyplay rollout`: watch and steer the rollout of a playset."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.commands.playset import status
+from pyplay.cli.playsets.options import APP, DRY_RUN, FILE, HELP
+
+_ORDERS = (  # the method of `Order`, its own options, its help
+    ("pause", (), "Start no more syncs; those that run are let end."),
+    ("resume", (), "Go on after a pause."),
+    ("promote", (), "Start the step that waits for approval, or end the current soak."),
+    ("abort", (), "Give up the current revisions, and leave the hosts as they are."),
+    ("retry", APP, "Sync failed applications again, and lift abort, rollback and skip."),
+    ("rollback", APP, "Return applications to their last healthy revisions."),
+    ("skip", APP, "Go on without the applications that --app names."),
+)
+
+
+def _order(verb: str, options: Any, text: str) -> click.Command:
+    @click.command(verb, cls=o.Command, help=text)
+    @o.shared(FILE, options, DRY_RUN)
+    def order(**params: Any) -> int:
+        from pyplay.cli.playsets import project, steering  # noqa: PLC0415  # --help needs none of it
+
+        with project.Project(params) as opened:
+            return steering.give_order(opened, verb)
+
+    return order
+
+
+@click.group(context_settings=HELP, commands=[status, *(_order(*row) for row in _ORDERS)])
+def command() -> None:
+    """Watch and steer the rollout of a playset. FILE is playset.yml by default."""

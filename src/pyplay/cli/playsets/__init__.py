@@ -1,0 +1,1 @@
+"""What the commands `playset` and `rollout` are made of."""

@@ -1,0 +1,147 @@
+"""`playset render`, `plan` and `status`: they change neither hosts nor the ledger."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import sys
+import time
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import click
+import yaml
+
+from pyplay.cli.playsets.project import Project, check_names
+from pyplay.playset.documents import application_document, reconcile_document, status_document
+from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.orders import Order
+from pyplay.playset.rollout.state import Phase
+from pyplay.playset.sync.jobs import application_directory
+from pyplay.playset.text import Line, reconcile_lines, status_lines
+from pyplay.report.plan_text import PlanText, counted
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.playset.application import Application
+    from pyplay.playset.definition.model import Playset
+    from pyplay.playset.reconcile import Reconciled
+
+
+def reconciled_playsets(project: Project, *, alone: bool = False) -> list[Reconciled]:
+    """Reconcile all playsets without storing anything, and check the names of `--app`. Raises AuthorError."""
+    results = [project.reconcile(playset, alone=alone) for playset in project.playsets]
+    check_names("application", project.params["app"], {each.name for result in results for each in result.differences})
+    return results
+
+
+def render(project: Project) -> int:
+    """Print the applications that the file makes."""
+    names = project.params["app"]
+    document = {
+        result.playset.name: [
+            application_document(each, result.playset)
+            for each in result.applications.values()
+            if not names or each.name in names
+        ]
+        for result in reconciled_playsets(project, alone=True)
+    }
+    if project.params["as_json"]:
+        project.say_json(document)
+    else:
+        text = yaml.dump(
+            document,
+            Dumper=getattr(yaml, "CSafeDumper", yaml.SafeDumper),
+            sort_keys=False,
+            default_flow_style=None,
+            width=116,
+        )
+        project.say(map(Line, text.splitlines()))
+    return 0
+
+
+def plan(project: Project, *, probe: bool) -> int:
+    """Print what a sync would do; with `probe`, also the plan of each application that it would sync."""
+    failed = has_work = False
+    for result in reconciled_playsets(project):
+        syncs = _syncs(project, result, probe=probe)
+        failed |= any(each.alarming for each in result.differences) or any("error" in each for each in syncs)
+        has_work |= bool(syncs) or any(each.spec is None and not each.held for each in result.differences)
+        if project.params["as_json"]:
+            project.say_json(reconcile_document(result) | {"apply": syncs})
+            continue
+        project.say(reconcile_lines(reconcile_document(result)))
+        project.say([Line(f"  apply     {counted(len(syncs), 'application')} to sync")])
+        project.say(Line(f"    {each['name']}: {each['waits'] or 'would start'}") for each in syncs)
+        for each in syncs if probe else ():
+            project.say([Line(""), Line(f"Application {each['name']}", "highlight")])
+            if "plan" in each:
+                PlanText(project.session.screen.output).write(each["plan"])
+            else:
+                project.say([Line(f"error: {each['error']}", "error")])
+    return 1 if failed else 2 if has_work and project.params.get("detailed_exitcode") else 0
+
+
+def _syncs(project: Project, result: Reconciled, *, probe: bool) -> list[dict[str, Any]]:
+    playset, names, now = result.playset, project.params["app"], time.time()
+    rollout = Order(playset, now, names).sync(result.enter(project.stores[playset.name].read(), now))
+    gates = survey(rollout, playset, now, names or None)
+    members = [
+        member
+        for index, step in gates.steps.items()
+        for member in step
+        if not member.removal
+        and (member.name in names if names else index is not None and member.phase is not Phase.HEALTHY)
+    ]
+    waits = {
+        each.name: f"{each.health}: {each.reason}" for each in members if each.phase is Phase.PROGRESSING
+    } | gates.waits
+    syncs: list[dict[str, Any]] = [{"name": member.name, "waits": waits.get(member.name)} for member in members]
+    if not probe:
+        return syncs
+    previews = _previews(project, playset, [member.target for member in members])
+    return [sync | preview for sync, preview in zip(syncs, previews, strict=True)]
+
+
+def _previews(project: Project, playset: Playset, applications: Sequence[Application]) -> list[dict[str, Any]]:
+    with ThreadPoolExecutor(playset.max_parallel) as threads:
+        try:
+            return list(threads.map(partial(project.jobs.preview, playset), applications))
+        except KeyboardInterrupt:
+            project.jobs.cancel()
+            raise
+
+
+def status(project: Project) -> int:
+    """Print where the rollouts stand; with `--watch` again after each change, on a terminal in place."""
+    shown = None
+    while True:
+        documents = [_status(project, playset) for playset in project.playsets]
+        if documents != shown:
+            _show_status(project, shown := documents)
+        if not project.params["watch"]:
+            return 0
+        time.sleep(1)
+
+
+def _status(project: Project, playset: Playset) -> dict[str, Any]:
+    logs = os.path.relpath(application_directory(project.directory, playset.name, ""))
+    document = status_document(project.stores[playset.name].read(), playset, time.time())
+    return document | {"controller": project.controller_of(playset), "logs": logs}
+
+
+def _show_status(project: Project, documents: Sequence[dict[str, Any]]) -> None:
+    if project.params["as_json"]:
+        for document in documents:
+            project.say_json(document)
+        return
+    lines = [line for document in documents for line in status_lines(document)]
+    if project.params["watch"] and sys.stdout.isatty():
+        width, height = shutil.get_terminal_size()
+        if len(lines) >= height:
+            lines = [line for document in documents for line in status_lines(document, brief=True)]
+        lines = [Line(text[:width], colour) for text, colour in lines[: height - 1]]
+        click.clear()
+    project.say(lines)

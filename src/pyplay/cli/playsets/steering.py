@@ -1,0 +1,103 @@
+"""What an operator does by hand: adopting and deleting applications, and giving orders to a rollout."""
+
+from __future__ import annotations
+
+import sys
+import time
+from functools import partial
+from typing import TYPE_CHECKING
+
+from pyplay.cli.playsets.project import Project, check_names
+from pyplay.cli.playsets.showing import reconciled_playsets
+from pyplay.cli.playsets.syncing import Syncer
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.playset.compare import Action
+from pyplay.playset.rollout.orders import Order
+from pyplay.playset.rollout.transitions import desire
+from pyplay.playset.text import Line, difference_line
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from pyplay.playset.rollout.state import Rollout
+
+_DRY_RUN = Line("Dry run: nothing was changed.")
+
+
+def adopt(project: Project) -> int:
+    """Take over the generated applications that belong to somebody else."""
+    chosen, dry_run = project.params["app"], project.params["dry_run"]
+    for result in reconciled_playsets(project):
+        playset, store = result.playset, project.stores[result.playset.name]
+        conflicts = [each.name for each in result.differences if each.action is Action.CONFLICT]
+        owners = store.foreign([name for name in conflicts if not chosen or name in chosen])
+        if owners and not dry_run:
+            applications = project.reconcile(playset, alone=True).applications
+            for name in owners.keys() & applications.keys():
+                store.adopt(name)
+                store.change(partial(desire, playset=playset, applications=[applications[name]], now=time.time()))
+        lines = [Line(f"{playset.name} adopts {name} from {owner}") for name, owner in owners.items()]
+        project.say(lines or [Line(f"{playset.name} has nothing to adopt")])
+    project.say([_DRY_RUN] * dry_run)
+    return 0
+
+
+def delete(project: Project) -> int:
+    """Remove all applications of the playsets, or those of `--app`. Asks before it destroys resources."""
+    params = project.params
+    actions = {
+        name: Action.DESTROY if params["cascade"] or not playset.preserve_on_deletion else Action.FORGET
+        for playset in project.playsets
+        for name in project.stores[playset.name].read().members
+    }
+    check_names("application", params["app"], actions)
+    actions = {name: action for name, action in actions.items() if not params["app"] or name in params["app"]}
+    project.say(difference_line(name, action) for name, action in actions.items())
+    if params["dry_run"]:
+        project.say([_DRY_RUN])
+        return 0
+    if Action.DESTROY in actions.values() and not params["auto_approve"]:
+        if not sys.stdin.isatty():
+            raise OptionsError.of("no-approval", "there is no terminal to ask for approval", help="add --auto-approve")
+        answer = project.session.screen.terminal.ask("Destroy these? Only 'yes' does: ", echo=True)
+        if (answer or "").strip() != "yes":
+            project.say([Line("Nothing was deleted.")])
+            return 1
+    return Syncer(project, actions).delete(cascade=params["cascade"])
+
+
+def give_order(project: Project, verb: str) -> int:
+    """Record the order `verb`, a method of `Order`. A running controller takes it up within a second."""
+    names: tuple[str, ...] = project.params.get("app", ())
+    before = {name: store.read() for name, store in project.stores.items()}
+    check_names("application", names, {name for rollout in before.values() for name in rollout.members})
+    playsets = [each for each in project.playsets if not names or before[each.name].members.keys() & set(names)]
+    if len(playsets) > 1 and not names and not project.params["playset"]:
+        raise OptionsError.of(
+            "playset-option", "the file has several playsets", help=f"name one: --playset {playsets[0].name}"
+        )
+    for playset in playsets:
+        order, old = getattr(Order(playset, time.time(), names), verb), before[playset.name]
+        new = order(old) if project.params["dry_run"] else project.stores[playset.name].change(order)
+        project.say(Line(f"{playset.name}: {effect}") for effect in _effects(old, new))
+        if project.params["dry_run"]:
+            project.say([_DRY_RUN])
+        elif verb not in ("pause", "abort") and not project.controller_of(playset):
+            project.say([Line("No controller is running: `pyplay playset sync` carries this out.")])
+    return 0
+
+
+def _effects(old: Rollout, new: Rollout) -> Iterator[str]:
+    if new.paused or old.paused:
+        yield "paused" if new.paused else "resumed"
+    yield from (f"step {index + 1} may start" for index in new.promoted if index not in old.promoted)
+    yield from (f"the soak of step {index + 1} is over" for index in new.soaked if index not in old.soaked)
+    for name, member in new.members.items():
+        before = old.members.get(name, member)
+        if (before.override, before.stalled) == (member.override, member.stalled):
+            continue
+        if member.is_rolled_back:
+            commit = f" (commit {member.target.commit[:8]})" * bool(member.target.commit)
+            yield f"{name} {'stays at' if member.is_current else 'goes back to'} {member.target.revision[:8]}{commit}"
+        else:
+            yield f"{name} is {member.override or 'tried again'}"

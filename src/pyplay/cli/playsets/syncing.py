@@ -1,0 +1,190 @@
+"""`playset sync` and `playset delete`: the controller with its lock, signals, output and notifications."""
+
+from __future__ import annotations
+
+import gc
+import signal
+import time
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from dataclasses import replace
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from pyplay.cli.names import INTERRUPTED
+from pyplay.cli.playsets.project import Project, check_names
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.render import escape, render_text
+from pyplay.ledger.errors import LockedError
+from pyplay.ledger.locks import Locks
+from pyplay.playset.compare import Action
+from pyplay.playset.definition.model import EventKind, Playset
+from pyplay.playset.documents import reconcile_document
+from pyplay.playset.errors import PlaysetError, summary
+from pyplay.playset.rollout.orders import Order
+from pyplay.playset.rollout.transitions import recover, refresh, remove
+from pyplay.playset.rollout.verdict import Standing
+from pyplay.playset.snapshots import remove_unused
+from pyplay.playset.sync.controller import Controller, Managed
+from pyplay.playset.sync.store import lock_name
+from pyplay.playset.text import Line, event_line, reconcile_lines
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Generator, Mapping
+
+    from pyplay.playset.sync.events import Event
+
+WAITING = 3
+"""The exit code of a sync that ends because a person or a window is waited for."""
+
+_NOTIFIED = (EventKind.DEGRADED, EventKind.UNKNOWN, EventKind.HELD, EventKind.COMPLETED, EventKind.ERROR)
+
+
+class Syncer:
+    """Controls the playsets of a project; with an `interval`, until it is stopped. Methods raise AuthorError."""
+
+    def __init__(self, project: Project, only: Collection[str] | None, interval: float | None = None) -> None:
+        self._project, self._only, self._interval = project, only, interval
+        managed = [
+            Managed(each, project.stores[each.name], project.stores[each.name].read()) for each in project.playsets
+        ]
+        self._controller = Controller(managed, project.jobs, self._emit, only)
+        self._locks = Locks(project.ledger, "playset sync")
+        self._notifier = ThreadPoolExecutor(1)
+        self._next_reconcile: float | None = None
+
+    def sync(self) -> int:
+        """Reconcile and sync; return the exit code."""
+        with self._in_control():
+            self._reconcile_all(first=True)
+            if self._only and not any(each.seen.error for each in self._controller.managed):
+                known = {name for each in self._controller.managed for name in (*each.seen.members, *each.seen.alarms)}
+                check_names("application", self._only, known)
+                for managed in self._controller.managed:
+                    self._controller.change(managed, Order(managed.playset, time.time(), self._only).sync)
+            return self._run()
+
+    def delete(self, *, cascade: bool) -> int:
+        """Remove the applications that were given as `only`; return the exit code."""
+        with self._in_control():
+            for managed in self._controller.managed:
+                names = managed.seen.members.keys() & set(self._only or ())
+                destroy = cascade or not managed.playset.preserve_on_deletion
+                self._controller.change(
+                    managed, partial(remove, names=names, now=time.time(), destroy=destroy, again=True)
+                )
+                self._controller.change(managed, lambda rollout: replace(rollout, error="", alarms={}))
+            return self._run()
+
+    @contextmanager
+    def _in_control(self) -> Generator[None]:
+        with self._locks, self._notifier:
+            try:
+                self._locks.take([lock_name(playset.name) for playset in self._project.playsets])
+            except LockedError as error:
+                mend = "a playset has one controller: stop that one, or steer it with `pyplay rollout` and SIGHUP"
+                raise PlaysetError.of("playset-locked", summary(error), help=mend) from error
+            if self._interval:
+                signal.signal(signal.SIGHUP, lambda *_: self._controller.call_soon(self._reread))
+            for managed in self._controller.managed:
+                self._controller.change(managed, partial(recover, now=time.time()))
+            yield
+
+    def _run(self) -> int:
+        gc.enable()  # start-up switches it off, and a controller runs for months
+        for number in (signal.SIGINT, signal.SIGTERM):
+            signal.signal(number, self._stop)
+        if not self._project.params.get("as_json"):
+            self._project.say([Line("  apply")])
+        self._controller.run(self._poll, forever=self._interval is not None)
+        if self._controller.stopping:
+            return 0 if self._interval else INTERRUPTED
+        standings = {each.announced.standing for each in self._controller.managed if each.announced}
+        if any(member.stalled for each in self._controller.managed for member in each.seen.members.values()):
+            _warn(
+                "Go on with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`."
+            )
+        return 1 if Standing.FAILED in standings else 0 if standings == {Standing.COMPLETE} else WAITING
+
+    def _stop(self, *_: object) -> None:
+        if self._controller.stopping:
+            raise KeyboardInterrupt
+        self._controller.stopping = True
+        self._controller.call_soon(
+            partial(_warn, "Stopping when the running jobs have ended; a second signal ends them.")
+        )
+
+    def _poll(self) -> None:
+        if self._locks.lost:
+            raise PlaysetError.of("playset-locked", "the controller has lost its lock", help="start it again")
+        if self._next_reconcile and time.monotonic() >= self._next_reconcile and not self._controller.stopping:
+            self._next_reconcile = None
+            self._controller.call_soon(self._reconcile_all)
+
+    def _reread(self) -> None:
+        try:
+            playsets = {playset.name: playset for playset in self._project.read()}
+        except AuthorError as error:
+            _show(error)
+            _warn("The playsets stay as they were read before.")
+            return
+        if playsets.keys() != self._project.stores.keys():
+            _warn("The file was not read again: to add or remove a playset, restart the controller.")
+            return
+        self._project.playsets = list(playsets.values())
+        for managed in self._controller.managed:
+            managed.playset = playsets[managed.playset.name]
+        self._reconcile_all()
+
+    def _reconcile_all(self, *, first: bool = False) -> None:
+        for managed in self._controller.managed:
+            try:
+                self._reconcile(managed, first=first)
+            except PlaysetError as error:
+                message = self._project.session.secrets.mask(summary(error))
+                if first or message != managed.seen.error:
+                    _show(error)
+                self._controller.change(managed, partial(replace, error=message))
+        self._next_reconcile = time.monotonic() + self._interval if self._interval else None
+
+    def _reconcile(self, managed: Managed, *, first: bool) -> None:
+        project, playset = self._project, managed.playset
+        reconciled = project.reconcile(playset)
+        is_news = any(
+            each.action in (Action.CREATE, Action.UPDATE) and not each.held for each in reconciled.differences
+        )
+        if (first or is_news) and not project.params.get("as_json"):
+            project.say(reconcile_lines(reconcile_document(reconciled)))
+        self._controller.change(managed, partial(reconciled.enter, now=time.time()))
+        if self._interval or project.params.get("refresh"):
+            self._controller.change(managed, partial(refresh, playset=playset))
+        used = {
+            each.snapshot for m in managed.seen.members.values() for each in (m.desired, m.live, m.fallback) if each
+        }
+        remove_unused(project.directory / playset.name / "snapshots", used, time.time())
+
+    def _emit(self, playset: Playset, event: Event) -> None:
+        if self._project.params.get("as_json"):
+            self._project.say_json(event.document())
+        elif not event.is_routine:
+            self._project.say([event_line(event)])
+        for receiver in playset.notify:
+            if event.event in receiver.get("events", _NOTIFIED):
+                self._notifier.submit(self._notify, receiver, event)
+
+    def _notify(self, receiver: Mapping[str, Any], event: Event) -> None:
+        try:
+            self._project.endpoint(receiver).send(event.document())
+        except (AuthorError, OSError) as error:
+            _warn(f"warning[playset-notify]: {summary(error)}")
+
+
+def _warn(text: str) -> None:
+    click.echo(escape(text), err=True)
+
+
+def _show(error: AuthorError) -> None:
+    for diagnostic in error.diagnostics:
+        _warn(render_text(diagnostic))

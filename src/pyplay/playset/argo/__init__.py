@@ -1,0 +1,1 @@
+"""Converting Argo CD's ApplicationSet manifests into playsets."""

@@ -1,0 +1,110 @@
+"""Converting whole manifests."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import yaml
+
+from pyplay.playset.argo.generators import generator, selector
+from pyplay.playset.argo.node import Node, compact
+from pyplay.playset.definition.schema import FILE
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.base import checked_sets
+from pyplay.source.yaml_faults import explain
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+_POINTERS = {
+    "/spec/source/targetRevision": "playbook.revision",
+    "/spec/source/repoURL": "playbook.repo",
+    "/metadata/labels": "labels",
+}
+
+
+def convert(text: str, name: str) -> str:
+    """Return a playset file for the ApplicationSets in `text`; comments list what needs work. Raises PlaysetError."""
+    try:
+        documents = [Node(document) for document in yaml.safe_load_all(text)]
+    except yaml.YAMLError as error:
+        raise PlaysetError([explain(error, text, name, 1)]) from error
+    found = [
+        each.raw
+        for document in documents
+        for each in (document, *document["items"])
+        if each["kind"].raw == "ApplicationSet"
+    ]
+    if not found:
+        raise PlaysetError.of(
+            "playset-argo", f"{name} holds no ApplicationSet", help="export one with `kubectl get appset -o yaml`"
+        )
+    playsets: list[Any] = []
+    notes: list[str] = []
+    for manifest in map(Node, checked_sets(found, name)):
+        manifest.used.update((".apiVersion", ".kind", ".status", ".spec.goTemplate", ".spec.goTemplateOptions"))
+        playsets.append(_playset(manifest))
+        manifest.note_unused()
+        notes += [f"{playsets[-1].get('name')}: {note}" for note in dict.fromkeys(manifest.notes)]
+    notes += [f"{fault.message}: {fault.help}" for fault in FILE.faults({"playsets": playsets}, name, None)]
+    comments = "".join(f"#   {' '.join(note.split())}\n" for note in notes)
+    return f"# Check these by hand:\n{comments}" + yaml.safe_dump({"playsets": playsets}, sort_keys=False, width=116)
+
+
+def _playset(manifest: Node) -> dict[str, Any]:
+    spec = manifest["spec"]
+    policy, sync = spec["syncPolicy"], spec["template"]["spec"]["syncPolicy"]
+    if not policy["preserveResourcesOnDeletion"]:
+        policy.note("removed applications keep their resources; for Argo CD's default, set preserve_on_deletion: false")
+    template = _template(spec["template"])
+    template.setdefault("playbook", {}).setdefault("path", "site.yml")
+    spec["template"].note("`playbook.path` must name a playbook, and `hosts` a pattern of the inventory")
+    retry = sync["retry"].renamed(limit="limit") | sync["retry"]["backoff"].renamed(
+        delay="duration", factor="factor", max_delay="maxDuration"
+    )
+    return compact(
+        name=manifest["metadata"]["name"].take(),
+        generators=[generator(each) | compact(template=_own_template(each)) for each in spec["generators"]],
+        template=template | {"hosts": template.get("hosts", "CHANGE_ME")},
+        strategy=_strategy(spec["strategy"]),
+        **policy.renamed(policy="applicationsSync", preserve_on_deletion="preserveResourcesOnDeletion"),
+        **sync["automated"].renamed(self_heal="selfHeal", prune_resources="prune"),
+        retry=retry,
+        preserved_fields=[f"labels.{each.take()}" for each in spec["preservedFields"]["labels"]],
+        ignore_differences=list(_ignored(spec["ignoreApplicationDifferences"])),
+    )
+
+
+def _own_template(node: Node) -> dict[str, Any] | None:
+    return next((_template(each["template"]) for each in node.members().values() if each["template"]), None)
+
+
+def _template(node: Node) -> dict[str, Any]:
+    source, destination = next(iter(node["spec"]["sources"]), node["spec"]["source"]), node["spec"]["destination"]
+    playbook = {key: value for key, value in source.renamed(repo="repoURL", revision="targetRevision").items() if value}
+    if source["path"].raw:
+        playbook["path"] = f"{str(source['path'].take()).rstrip('/')}/site.yml"
+    hosts = destination["name"].take() if destination["name"] else None
+    if str(destination["server"].raw).strip("{}. ") == "server" and destination["server"].take():
+        hosts = "{{ name }}"
+    variables = {
+        str(each["name"].take()).replace(".", "_").replace("-", "_"): each["value"].take()
+        for each in source["helm"]["parameters"]
+    }
+    return compact(
+        **node["metadata"].renamed(name="name", labels="labels"), playbook=playbook, hosts=hosts, vars=variables
+    )
+
+
+def _strategy(node: Node) -> dict[str, Any] | None:
+    if not node or node["type"].take() != "RollingSync":
+        return None
+    node.note("add `health.tasks`: without them, an application is healthy as soon as its sync has succeeded")
+    steps = [{"match": selector(step), **step.renamed(max_update="maxUpdate")} for step in node["rollingSync"]["steps"]]
+    return {"rolling": steps, **({"deletion_order": "reverse"} if node["deletionOrder"].take() == "Reverse" else {})}
+
+
+def _ignored(rules: Node) -> Iterator[str]:
+    for rule in rules:
+        if not rule["name"]:
+            yield from (_POINTERS[each.take()] for each in rule["jsonPointers"] if str(each.raw) in _POINTERS)

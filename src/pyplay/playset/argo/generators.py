@@ -1,0 +1,136 @@
+"""Converting generators and selectors."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.argo.node import Node, compact
+from pyplay.playset.argo.templates import parameter_name
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+_API_PATHS = {"github": "/api/v3", "gitlab": "/api/v4", "gitea": "/api/v1"}
+
+
+def selector(node: Node) -> Any:
+    """Return a label selector, in the short form where that can say it."""
+    labels = {parameter_name(str(key)): value.take() for key, value in node["matchLabels"].members().items()}
+    labels.pop("argocd.argoproj.io/secret-type", None)
+    conditions = [
+        {"key": parameter_name(str(each["key"].take())), **each.renamed(operator="operator", values="values")}
+        for each in node["matchExpressions"]
+    ]
+    if not conditions:
+        return labels
+    return [{"key": key, "operator": "In", "values": [value]} for key, value in labels.items()] + conditions
+
+
+def generator(node: Node) -> dict[str, Any]:
+    """Return a generator without its template. One that has no counterpart becomes an empty list."""
+    for theirs, (ours, convert) in _KINDS.items():
+        if node[theirs] and (options := convert(node[theirs])) is not None:
+            return {
+                ours: options,
+                **node[theirs].renamed(values="values"),
+                **compact(selector=selector(node["selector"])),
+            }
+    node.used.add(node.path)
+    node.note(f"this {'/'.join(map(str, node.members()))} has no counterpart, and became an empty list; use `plugin`")
+    return {"list": []}
+
+
+def _list(node: Node) -> Any:
+    if not node["elementsYaml"]:
+        return node["elements"].take()
+    return re.sub(r" \| to_(json|yaml) \}\}$", " }}", str(node["elementsYaml"].take()))  # here a list stays a list
+
+
+def _git(node: Node) -> dict[str, Any]:
+    return node.renamed(
+        repo="repoURL",
+        revision="revision",
+        directories="directories",
+        files="files",
+        path_param_prefix="pathParamPrefix",
+    )
+
+
+def _clusters(node: Node) -> dict[str, Any]:
+    node.note(
+        "each cluster must be a group of the inventory, with a variable `labels`; there is no `server` or `project`"
+    )
+    return {"groups": "*", **compact(labels=selector(node["selector"])), **node.renamed(flat_list="flatList")}
+
+
+def _matrix(node: Node) -> list[Any]:
+    return [generator(each) for each in node["generators"]]
+
+
+def _merge(node: Node) -> dict[str, Any]:
+    keys = [parameter_name(str(key.take())) for key in node["mergeKeys"]]
+    if any(each["clusters"] for each in node["generators"]):
+        keys = ["name" if key == "server" else key for key in keys]
+    return {"merge_keys": keys, "generators": _matrix(node)}
+
+
+def _forge(node: Node, provider: str) -> dict[str, Any]:
+    options: dict[str, Any] = {"provider": provider}
+    if api := str(node["api"].take() or "").rstrip("/"):
+        options["api"] = api if "/api/v" in api or "//api." in api else api + _API_PATHS[provider]
+    if node["tokenRef"].take():
+        options["token_file"] = f"{provider}.token"
+        node["tokenRef"].note(f"put the token into the file {provider}.token")
+    return options
+
+
+def _scm(node: Node) -> dict[str, Any] | None:
+    for provider, owner in (("github", "organization"), ("gitlab", "group"), ("gitea", "owner")):
+        if forge := node[provider]:
+            filters = [
+                each.renamed(repository_match="repositoryMatch", label_match="labelMatch", branch_match="branchMatch")
+                | each.renamed(paths_exist="pathsExist", paths_do_not_exist="pathsDoNotExist")
+                for each in node["filters"]
+            ]
+            options = _forge(forge, provider) | forge.renamed(organization=owner, all_branches="allBranches")
+            return options | node.renamed(clone_protocol="cloneProtocol") | compact(filters=filters)
+    return None
+
+
+def _pull_request(node: Node) -> dict[str, Any] | None:
+    for provider in _API_PATHS:
+        if forge := node[provider]:
+            repository = "/".join(str(forge[key].take()) for key in ("project", "owner", "repo") if forge[key])
+            filters = [
+                each.renamed(
+                    branch_match="branchMatch", target_branch_match="targetBranchMatch", title_match="titleMatch"
+                )
+                for each in node["filters"]
+            ]
+            return _forge(forge, provider) | compact(
+                repository=repository, labels=forge["labels"].take(), filters=filters
+            )
+    return None
+
+
+def _plugin(node: Node) -> dict[str, Any]:
+    name = node["configMapRef"]["name"].take()
+    node["configMapRef"].note(f"set `url` to the baseUrl of this ConfigMap, and put its token into {name}.token")
+    return {
+        "url": f"https://{name}.invalid",
+        "token_file": f"{name}.token",
+        **node["input"].renamed(parameters="parameters"),
+    }
+
+
+_KINDS: dict[str, tuple[str, Callable[[Node], Any]]] = {
+    "list": ("list", _list),
+    "git": ("git", _git),
+    "clusters": ("inventory", _clusters),
+    "matrix": ("matrix", _matrix),
+    "merge": ("merge", _merge),
+    "scmProvider": ("scm", _scm),
+    "pullRequest": ("pull_request", _pull_request),
+    "plugin": ("plugin", _plugin),
+}

@@ -1,0 +1,68 @@
+"""Reading a manifest so that whatever was not read can be listed."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.argo.templates import translated
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+
+@dataclass(frozen=True)
+class Node:
+    """A place in a manifest. A missing place has the `raw` value None. `used` and `notes` are shared by all nodes."""
+
+    raw: Any
+    path: str = ""
+    used: set[str] = field(default_factory=set[str])
+    notes: list[str] = field(default_factory=list[str])
+
+    def __getitem__(self, key: str) -> Node:
+        return Node(self.raw.get(key) if is_map(self.raw) else None, f"{self.path}.{key}", self.used, self.notes)
+
+    def __iter__(self) -> Iterator[Node]:
+        items = enumerate(self.raw if is_list(self.raw) else ())
+        return (Node(item, f"{self.path}[{index}]", self.used, self.notes) for index, item in items)
+
+    def __bool__(self) -> bool:
+        return self.raw is not None
+
+    def members(self) -> dict[str, Node]:
+        """Return the members of a mapping."""
+        return {key: self[key] for key in self.raw} if is_map(self.raw) else {}
+
+    def take(self) -> Any:
+        """Return the value with its templates translated, and mark it as used."""
+        self.used.add(self.path)
+        if is_map(self.raw):
+            return {key: member.take() for key, member in self.members().items()}
+        if is_list(self.raw):
+            return [item.take() for item in self]
+        return translated(self.raw, self.note) if isinstance(self.raw, str) else self.raw
+
+    def renamed(self, **names: str) -> dict[str, Any]:
+        """Take the members that exist, under new names: `ours="theirs"`."""
+        return {ours: self[theirs].take() for ours, theirs in names.items() if self[theirs]}
+
+    def note(self, text: str) -> None:
+        """Add something about this place to the list for the user."""
+        self.notes.append(f"{self.path[1:]}: {text}")
+
+    def note_unused(self) -> None:
+        """Note the largest parts of which nothing was taken."""
+        if self.path in self.used or self.raw in (None, {}, []):
+            return
+        if not any(path.startswith((f"{self.path}.", f"{self.path}[")) for path in self.used):
+            self.note("not carried over")
+            return
+        for child in (*self, *self.members().values()):
+            child.note_unused()
+
+
+def compact(**values: Any) -> dict[str, Any]:
+    """Return the values that are not empty."""
+    return {key: value for key, value in values.items() if value not in (None, {}, [])}

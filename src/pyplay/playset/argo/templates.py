@@ -1,0 +1,69 @@
+"""Translating Argo CD's two template syntaxes into Jinja: parameters, `index`, and a few functions in pipes."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+_RENAMED = (
+    (r"^nameNormalized$", "name_normalized"),
+    (r"^branchNormalized$", "branch_normalized"),
+    (r"\b(path\.(?:base|file)name)Normalized$", r"\1_normalized"),
+    (r"^metadata\.labels\b", "labels"),
+    (r"^metadata\.annotations\b", "vars"),
+    (r"\bpath\[(\d+)\]$", r"path.segments.\1"),
+)
+_PARAMETER = re.compile(r'(?:index +)?(\.?)([A-Za-z_][\w./\[\]-]*)((?: +(?:\d+|"[\w./-]*"))*)')
+_FUNCTIONS = {
+    r"lower|upper|trim|title": r"\g<0>",
+    r"toJson": "to_json",
+    r"toYaml": "to_yaml",
+    r'default +("[^"\\]*"|\d+)': r"default(\1, true)",
+    r'replace +("[^"\\]*") +("[^"\\]*")': r"replace(\1, \2)",
+    r"trunc +(\d+)": r'truncate(\1, true, "", 0)',
+}
+
+
+def parameter_name(name: str) -> str:
+    """Return our dotted name for a parameter of Argo CD's generators."""
+    for pattern, replacement in _RENAMED:
+        name = re.sub(pattern, replacement, name)
+    return name
+
+
+def translated(text: str, note: Callable[[str], None]) -> str:
+    """Return `text` with its templates in Jinja. Those that cannot be translated stay, and are noted."""
+
+    def one(match: re.Match[str]) -> str:
+        first, *functions = (part.strip() for part in match[1].split("|"))
+        parts = [_parameter(first), *map(_function, functions)]
+        if None in parts:
+            note(f"rewrite {match[0]} in Jinja")
+            return match[0]
+        return "{{ " + " | ".join(filter(None, parts)) + " }}"
+
+    return re.sub(r"\{\{(.*?)\}\}", one, text, flags=re.DOTALL)
+
+
+def _parameter(text: str) -> str | None:
+    match = _PARAMETER.fullmatch(text)
+    if not match or text in ("end", "else") or bool(match[3]) != text.startswith("index "):
+        return None
+    name = "path.path" if text == "path" else parameter_name(match[2])
+    is_flat_label = not match[1] and match[2].startswith("metadata.")
+    first, *keys = (*name.split(".", 1 if is_flat_label else -1), *match[3].replace('"', "").split())
+    if not first.isidentifier():
+        return None
+    return first + "".join(
+        f"[{key}]" if key.isdecimal() else f".{key}" if key.isidentifier() and not hasattr(dict, key) else f'["{key}"]'
+        for key in keys
+    )
+
+
+def _function(text: str) -> str | None:
+    return next(
+        (match.expand(ours) for theirs, ours in _FUNCTIONS.items() if (match := re.fullmatch(theirs, text))), None
+    )

@@ -1,0 +1,118 @@
+"""The stage `compare`: what must be created, updated and removed, and what of it is held back."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.values import digest, is_tagged
+from pyplay.source.shapes import is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.playset.application import Spec
+    from pyplay.playset.definition.model import Playset
+
+
+class Action(StrEnum):
+    """What a reconcile wants to do with an application."""
+
+    NONE = "none"
+    CREATE = "create"
+    UPDATE = "update"
+    FORGET = "forget"
+    DESTROY = "destroy"
+    CONFLICT = "conflict"
+
+
+@dataclass(frozen=True, slots=True)
+class Difference:
+    """The result for one application.
+
+    `spec` is the one that counts from now on, None if the application is not generated or not ours. `fields` differ.
+    `held` says why the action is not taken, and `alarming` whether somebody must look at that.
+    """
+
+    name: str
+    action: Action
+    spec: Spec | None = None
+    fields: tuple[str, ...] = ()
+    held: str = ""
+    alarming: bool = False
+
+
+def compare(
+    playset: Playset,
+    rendered: Mapping[str, Spec],
+    owned: Mapping[str, Spec],
+    foreign: Mapping[str, str],
+    empty: Sequence[int] = (),
+) -> list[Difference]:
+    """Return a difference for each rendered or owned application.
+
+    `foreign` says who has each name that is taken. `empty` are the numbers of the generators that gave nothing.
+    """
+    differences: list[Difference] = []
+    for name, spec in rendered.items():
+        if name in owned:
+            differences.append(_update(playset, name, owned[name], spec))
+        elif name in foreign:
+            held = f"it belongs to {foreign[name]}; `pyplay playset adopt` takes it over"
+            differences.append(Difference(name, Action.CONFLICT, held=held, alarming=True))
+        else:
+            differences.append(Difference(name, Action.CREATE, spec))
+    gone = [name for name in owned if name not in rendered]
+    action = Action.FORGET if playset.preserve_on_deletion else Action.DESTROY
+    held, alarming = _removal_guard(playset, len(gone), len(owned), empty)
+    return differences + [Difference(name, action, held=held, alarming=alarming) for name in gone]
+
+
+def _removal_guard(playset: Playset, gone: int, total: int, empty: Sequence[int]) -> tuple[str, bool]:
+    if not playset.policy.deletes:
+        return f"the policy is {playset.policy}", False
+    if not playset.prune:
+        return "`prune` is false", False
+    if empty and not playset.allow_empty:
+        return f"generator {empty[0]} gave nothing; set `allow_empty: true` if that is right", True
+    if gone > (limit := playset.max_delete.of(total)):
+        return f"{gone} would be removed, and `max_delete` allows {limit}; use `pyplay playset delete --app`", True
+    return "", False
+
+
+def _update(playset: Playset, name: str, old: Spec, new: Spec) -> Difference:
+    for path in playset.preserved_fields:
+        new = _preserving(old, new, path)
+    if digest(old) == digest(new):  # not ==, for which 1, 1.0 and true are the same
+        return Difference(name, Action.NONE, old)
+    ignored = tuple(f"{path}." for path in playset.ignore_differences)
+    fields = tuple(path for path in _differing(old, new) if not f"{path}.".startswith(ignored))
+    if not fields:
+        return Difference(name, Action.NONE, old)
+    if not playset.policy.updates:
+        return Difference(name, Action.UPDATE, old, fields, f"the policy is {playset.policy}")
+    return Difference(name, Action.UPDATE, new, fields)
+
+
+def _are_mappings(*values: Any) -> bool:
+    return all(is_map(value) and not is_tagged(value) for value in values)
+
+
+def _differing(old: Spec, new: Spec) -> Iterator[str]:
+    """Yield the dotted paths at which two specs differ."""
+    for key in {**old, **new}:
+        if _are_mappings(old.get(key), new.get(key)):
+            yield from (f"{key}.{path}" for path in _differing(old[key], new[key]))
+        elif key not in old or key not in new or digest(old[key]) != digest(new[key]):
+            yield key
+
+
+def _preserving(old: Spec, new: Spec, path: str) -> Spec:
+    """Return `new` with the value that `old` has at a dotted path, if it has one."""
+    if path in old:
+        return {**new, path: old[path]}
+    key, _, rest = path.partition(".")
+    if _are_mappings(old.get(key), new.get(key, {})):
+        return {**new, key: _preserving(old[key], new.get(key, {}), rest)}
+    return new

@@ -1,0 +1,153 @@
+"""A playset as a value. Durations are seconds, and moments are seconds since the epoch."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from datetime import UTC, datetime, time, timedelta, tzinfo
+from enum import StrEnum
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.definition.selector import Selector
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.diagnostics.model import Origin
+
+NAME_PATTERN = r"[A-Za-z0-9][A-Za-z0-9._-]{0,199}"
+DAYS = ("mon", "tue", "wed", "thu", "fri", "sat", "sun")
+DAY = 86400
+
+
+class Policy(StrEnum):
+    """What a playset may do to its applications, besides creating them."""
+
+    SYNC = "sync"
+    CREATE_ONLY = "create-only"
+    CREATE_UPDATE = "create-update"
+    CREATE_DELETE = "create-delete"
+
+    @property
+    def updates(self) -> bool:
+        """Whether applications may be updated."""
+        return self in (Policy.SYNC, Policy.CREATE_UPDATE)
+
+    @property
+    def deletes(self) -> bool:
+        """Whether applications may be removed."""
+        return self in (Policy.SYNC, Policy.CREATE_DELETE)
+
+
+class EventKind(StrEnum):
+    """The transitions that are reported."""
+
+    WAITING = "waiting"
+    PENDING = "pending"
+    PROGRESSING = "progressing"
+    HEALTHY = "healthy"
+    DEGRADED = "degraded"
+    UNKNOWN = "unknown"
+    REMOVED = "removed"
+    HELD = "held"
+    COMPLETED = "completed"
+    ERROR = "error"
+
+
+@dataclass(frozen=True, slots=True)
+class Amount:
+    """A number of applications, or a percentage of them."""
+
+    number: int = 100
+    percent: bool = True
+
+    def of(self, total: int) -> int:
+        """Return how many of `total` that is. A percentage rounds down, but is at least 1 above 0%."""
+        return max(1, total * self.number // 100) if self.percent and self.number else self.number
+
+
+@dataclass(frozen=True, slots=True)
+class Step:
+    """One step of a rollout."""
+
+    match: Selector = field(default_factory=Selector)
+    max_update: Amount = field(default_factory=Amount)
+    soak: float = 0
+    pause: bool = False
+    origin: Origin | None = None
+
+    @property
+    def needs_promotion(self) -> bool:
+        """Whether it waits for `rollout promote` before it starts."""
+        return self.pause or not self.max_update.number
+
+
+@dataclass(frozen=True, slots=True)
+class Retry:
+    """How often a failed sync is tried again, and when."""
+
+    limit: int = 0
+    delay: float = 5
+    factor: int = 2
+    max_delay: float = 180
+
+    def delay_after(self, failures: int) -> float:
+        """Return how long to wait after so many failures."""
+        return min(self.max_delay, self.delay * self.factor ** min(failures - 1, 32))
+
+
+@dataclass(frozen=True, slots=True)
+class Window:
+    """A time of the week in which syncs of the matching applications may start, or may not."""
+
+    allows: bool
+    days: Sequence[str] = DAYS
+    start: time = time.min
+    duration: float = DAY
+    time_zone: tzinfo = UTC
+    match: Selector = field(default_factory=Selector)
+
+    def covers(self, now: float) -> bool:
+        """Whether `now` lies in the window, by the wall clock of its time zone."""
+        local = datetime.fromtimestamp(now, self.time_zone)
+        days = (local.date() - timedelta(back) for back in range(len(DAYS) + 1))
+        starts = (datetime.combine(day, self.start, self.time_zone) for day in days if DAYS[day.weekday()] in self.days)
+        return any(0 <= (local - start).total_seconds() < self.duration for start in starts)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Playset:
+    """One playset; `docs/playsets.md` explains the keys.
+
+    `generators`, `template` and `notify` are as written. `health` and `on_delete` are plays without hosts, in the
+    stored form of `values`. A playset that syncs all at once is not `rolling`, and has one step that matches all.
+    """
+
+    name: str
+    generators: Sequence[Mapping[str, Any]] = ()
+    template: Mapping[str, Any] = field(default_factory=dict[str, Any])
+    rolling: bool = False
+    steps: tuple[Step, ...] = (Step(),)
+    reverse_deletion: bool = False
+    health: Mapping[str, Any] | None = None
+    interval: float = 10
+    progress_deadline: float = 600
+    policy: Policy = Policy.SYNC
+    prune: bool = True
+    prune_resources: bool = False
+    self_heal: bool = False
+    allow_empty: bool = False
+    max_delete: Amount = field(default_factory=Amount)
+    preserve_on_deletion: bool = True
+    on_delete: Mapping[str, Any] | None = None
+    ignore_differences: tuple[str, ...] = ()
+    preserved_fields: tuple[str, ...] = ()
+    shared_resources: tuple[str, ...] = ()
+    max_parallel: int = 4
+    timeout: float = 3600
+    retry: Retry = field(default_factory=Retry)
+    windows: tuple[Window, ...] = ()
+    notify: Sequence[Mapping[str, Any]] = ()
+
+    def step_of(self, labels: Mapping[str, Any]) -> int | None:
+        """Return the index of the first step that matches `labels`."""
+        return next((index for index, step in enumerate(self.steps) if step.match.matches(labels)), None)

@@ -1,0 +1,79 @@
+"""Selecting by labels or parameters."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.errors import PlaysetError
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+OPERATORS = ("In", "NotIn", "Exists", "DoesNotExist")
+
+
+def value_at(values: Any, key: str) -> Any:
+    """Return the value under a dotted `key`, None if there is none."""
+    if not is_map(values):
+        return None
+    if key in values:
+        return values[key]
+    first, _, rest = key.partition(".")
+    return value_at(values.get(first), rest)
+
+
+def _word(value: Any) -> str:
+    return str(value).lower() if isinstance(value, bool) else str(value)
+
+
+@dataclass(frozen=True, slots=True)
+class Condition:
+    """One demand on the value under `key`. Values are compared as text; of a list, any item counts."""
+
+    key: str
+    operator: str
+    values: frozenset[str]
+
+    def holds(self, values: Mapping[str, Any]) -> bool:
+        """Whether `values` meet the demand."""
+        value = value_at(values, self.key)
+        is_there = value is not None
+        if is_there and self.values:
+            is_there = not self.values.isdisjoint(map(_word, as_list(value)))
+        return is_there == (self.operator in ("In", "Exists"))
+
+
+@dataclass(frozen=True, slots=True)
+class Selector:
+    """Conditions that must all hold. Without any, it matches everything."""
+
+    conditions: tuple[Condition, ...] = ()
+
+    def matches(self, values: Mapping[str, Any]) -> bool:
+        """Whether all conditions hold."""
+        return all(condition.holds(values) for condition in self.conditions)
+
+
+def as_list(value: Any) -> list[Any]:
+    """Return the items of a key that takes one value or a list."""
+    return value if is_list(value) else [value]
+
+
+def parse_selector(written: Any) -> Selector:
+    """Return the selector for the short form, a list of conditions, or None. Raises PlaysetError."""
+    if not is_map(written):
+        return Selector(tuple(map(_condition, written or ())))
+    if "key" in written and "operator" in written:
+        return Selector((_condition(written),))
+    return parse_selector([{"key": key, "operator": "In", "values": value} for key, value in written.items()])
+
+
+def _condition(written: Mapping[str, Any]) -> Condition:
+    operator, values = written["operator"], frozenset(map(_word, as_list(written.get("values", []))))
+    if operator not in OPERATORS or bool(values) != (operator in ("In", "NotIn")):
+        mend = "In and NotIn take `values`; Exists and DoesNotExist take none"
+        raise PlaysetError.of("playset-value", "operator and values do not fit", origin_of(written), help=mend)
+    return Condition(str(written["key"]), str(operator), values)

@@ -1,0 +1,157 @@
+"""Shapes of values. Each one checks a value, with places, and describes itself as JSON Schema."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any, Protocol
+
+from pyplay.diagnostics.model import Diagnostic, Origin
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+
+class Shape(Protocol):
+    """What a value must look like."""
+
+    def faults(self, value: Any, name: str, origin: Origin | None, /) -> Iterator[Diagnostic]:
+        """Yield what is wrong with `value`, which stands under the key `name` at `origin`."""
+        ...
+
+    def schema(self) -> dict[str, Any]:
+        """Return the JSON Schema."""
+        ...
+
+
+def _wrong(value: Any, name: str, origin: Origin | None, wanted: str, hint: str = "") -> Diagnostic:
+    message = f"`{name}` has a wrong value"
+    return Diagnostic("playset-value", message, origin_of(value) or origin, help=hint or f"write {wanted}")
+
+
+@dataclass(frozen=True)
+class Scalar:
+    """A value that passes `test`. `wanted` describes it for people, `json` for editors."""
+
+    wanted: str
+    test: Callable[[Any], object]
+    json: dict[str, Any] = field(default_factory=dict[str, Any])
+
+    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+        """Yield one fault if the test fails."""
+        if not self.test(value):
+            yield _wrong(value, name, origin, self.wanted, did_you_mean(str(value), self.json.get("enum", ())))
+
+    def schema(self) -> dict[str, Any]:
+        """Return the JSON Schema."""
+        return self.json
+
+
+def choice(*words: str) -> Scalar:
+    """Return the shape of one of `words`."""
+    return Scalar(f"one of {', '.join(words)}", words.__contains__, {"enum": list(words)})
+
+
+def matching(wanted: str, pattern: str, *, numbers: bool = False) -> Scalar:
+    """Return the shape of text that matches `pattern`, and with `numbers` of numbers that do."""
+    types = (str, int, float) if numbers else (str,)
+    json = {"type": ["string", "number"] if numbers else "string", "pattern": f"^(?:{pattern})$"}
+    return Scalar(wanted, lambda value: isinstance(value, types) and re.fullmatch(pattern, str(value)), json)
+
+
+@dataclass(frozen=True)
+class ListOf:
+    """A list of at least `minimum` items."""
+
+    item: Shape
+    minimum: int = 0
+
+    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+        """Yield the faults of the list, or of its items."""
+        if not is_list(value) or len(value) < self.minimum:
+            yield _wrong(value, name, origin, f"a list of at least {self.minimum}" if self.minimum else "a list")
+            return
+        for item in value:
+            yield from self.item.faults(item, name, origin_of(item) or origin)
+
+    def schema(self) -> dict[str, Any]:
+        """Return the JSON Schema."""
+        return {"type": "array", "items": self.item.schema(), "minItems": self.minimum}
+
+
+@dataclass(frozen=True)
+class Record:
+    """A mapping with `fields`, all `required` ones and exactly `one_of` some. `others` is the shape of other keys."""
+
+    fields: Mapping[str, Shape]
+    required: tuple[str, ...] = ()
+    one_of: tuple[str, ...] = ()
+    others: Shape | None = None
+
+    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+        """Yield the faults of the mapping, or of its members."""
+        if not is_map(value):
+            yield _wrong(value, name, origin, f"a mapping of {', '.join(self.fields) or 'names to values'}")
+            return
+        misspelt = False
+        for key, member in value.items():
+            place = getattr(value, "key_origins", {}).get(key, origin)
+            if isinstance(key, str) and (shape := self.fields.get(key, self.others)):
+                yield from shape.faults(member, key, place)
+                continue
+            misspelt = True
+            mend = did_you_mean(str(key), self.fields) or f"the keys are {', '.join(self.fields) or 'text: quote it'}"
+            yield Diagnostic("playset-key", f"`{name}` has no key `{key}`", place, len(str(key)), help=mend)
+        if misspelt:
+            return
+        for key in self.required:
+            if key not in value:
+                yield Diagnostic("playset-key", f"`{name}` needs `{key}`", origin, help=f"add `{key}:`")
+        if self.one_of and sum(key in value for key in self.one_of) != 1:
+            yield _wrong(value, name, origin, f"exactly one of the keys {', '.join(self.one_of)}")
+
+    def schema(self) -> dict[str, Any]:
+        """Return the JSON Schema."""
+        return {
+            "type": "object",
+            "properties": {key: shape.schema() for key, shape in self.fields.items()},
+            "required": list(self.required),
+            "additionalProperties": self.others.schema() if self.others else False,
+            **({"oneOf": [{"required": [key]} for key in self.one_of]} if self.one_of else {}),
+        }
+
+
+@dataclass(frozen=True)
+class Either:
+    """The shape `special` for values of the type `kind`, and `usual` for all others."""
+
+    usual: Shape
+    kind: type
+    special: Shape
+
+    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+        """Return the faults by the shape that the type selects."""
+        return (self.special if isinstance(value, self.kind) else self.usual).faults(value, name, origin)
+
+    def schema(self) -> dict[str, Any]:
+        """Return the JSON Schema."""
+        return {"anyOf": [self.usual.schema(), self.special.schema()]}
+
+
+@dataclass(frozen=True)
+class Reference:
+    """A shape that is defined later under `name`, so that it can contain itself."""
+
+    name: str
+    target: Callable[[], Shape]
+
+    def faults(self, value: Any, name: str, origin: Origin | None) -> Iterator[Diagnostic]:
+        """Return the faults by the target."""
+        return self.target().faults(value, name, origin)
+
+    def schema(self) -> dict[str, Any]:
+        """Return the JSON Schema."""
+        return {"$ref": f"#/$defs/{self.name}"}

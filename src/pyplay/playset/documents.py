@@ -1,0 +1,89 @@
+"""Reconciles and rollouts as JSON. The text for people is made from these documents."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.generators.generate import kind_of
+from pyplay.playset.rollout.gates import Survey, survey
+from pyplay.playset.rollout.state import Health, Member, Phase, Rollout
+from pyplay.playset.rollout.verdict import verdict
+from pyplay.playset.sync.events import timestamp
+from pyplay.playset.values import shown
+
+if TYPE_CHECKING:
+    from pyplay.playset.application import Application
+    from pyplay.playset.definition.model import Playset
+    from pyplay.playset.reconcile import Reconciled
+
+
+def application_document(application: Application, playset: Playset) -> dict[str, Any]:
+    """Return a rendered application."""
+    step = playset.step_of(application.labels)
+    return {
+        "name": application.name,
+        "step": None if step is None else step + 1,
+        "revision": application.revision,
+        **({"commit": application.commit} if application.commit else {}),
+        **{key: shown(value) for key, value in application.spec.items() if value and key != "health"},
+        "host_names": list(application.hosts),
+    }
+
+
+def reconcile_document(reconciled: Reconciled) -> dict[str, Any]:
+    """Return what each of the first three stages found."""
+    playset = reconciled.playset
+    unmatched = [name for name, each in reconciled.applications.items() if playset.step_of(each.labels) is None]
+    return {
+        "playset": playset.name,
+        "generate": [
+            {"kind": kind_of(each), "sets": count}
+            for each, count in zip(playset.generators, reconciled.counts, strict=True)
+        ],
+        "render": {"applications": sum(reconciled.counts), "in_no_step": unmatched},
+        "compare": [
+            {"name": each.name, "action": each.action, "fields": each.fields, "held": each.held}
+            for each in reconciled.differences
+        ],
+    }
+
+
+def status_document(rollout: Rollout, playset: Playset, now: float) -> dict[str, Any]:
+    """Return the tree of playset, steps, applications and hosts."""
+    gates = survey(rollout, playset, now)
+    standing, reason = verdict(rollout, gates)
+    steps = [
+        {
+            "step": None if index is None else index + 1,
+            "soak_until": timestamp(gates.soaking[index]) if index in gates.soaking else None,
+            "applications": [_member(member, gates, paused=rollout.paused) for member in members],
+        }
+        for index, members in gates.steps.items()
+        if members or index is not None
+    ]
+    return {
+        "playset": playset.name,
+        "status": standing if rollout.generation or rollout.error or rollout.alarms else Health.MISSING,
+        "reason": reason,
+        "paused": rollout.paused,
+        "conflicts": {name: why for name, why in rollout.alarms.items() if name not in rollout.members},
+        "steps": steps,
+    }
+
+
+def _member(member: Member, gates: Survey, *, paused: bool) -> dict[str, Any]:
+    wait = gates.waits.get(member.name)
+    return {
+        "name": member.name,
+        "phase": Phase.WAITING if wait else member.phase,
+        "health": Health.SUSPENDED if paused and wait else member.health,
+        "reason": wait or member.reason,
+        "since": timestamp(member.since),
+        "revision": member.target.revision,
+        "commit": member.target.commit or None,
+        "live_revision": member.live.revision if member.live else None,
+        "override": member.override,
+        "removal": member.removal or None,
+        "held": member.held or None,
+        "hosts": {host: member.hosts.get(host) for host in member.target.hosts},
+    }

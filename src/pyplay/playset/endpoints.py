@@ -1,0 +1,120 @@
+"""Sending JSON to a program or a URL, for plugin generators and notifications."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import tempfile
+import time
+import urllib.error
+from http.client import HTTPException
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.content.network.download import chunks
+from pyplay.content.network.transport import Transport
+from pyplay.content.network.urls import shown
+from pyplay.playset.definition.parse import seconds
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.programs import end_group
+from pyplay.source.text import origin_of
+from pyplay.source.yaml import read_text
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.source.vault import VaultSecrets
+
+MAX_ANSWER = 32 << 20
+
+
+class Endpoint:
+    """A program or server as the playset describes it. Relative paths start from `directory`."""
+
+    def __init__(
+        self, options: Mapping[str, Any], directory: Path, vault: VaultSecrets | None, environ: Mapping[str, str]
+    ) -> None:
+        self._options, self._directory, self._vault, self._environ = options, directory, vault, environ
+        self.timeout = seconds(options.get("timeout", 30))
+
+    def headers(self) -> dict[str, str]:
+        """Return the header with the token, which is read anew at each call. Raises AuthorError."""
+        token = self._token()
+        return {"Authorization": f"Bearer {token}"} if token else {}
+
+    def send(self, document: Any, route: str = "") -> bytes:
+        """Return the answer to `document`. `route` is appended to a URL. Raises AuthorError."""
+        body = json.dumps(document).encode() + b"\n"
+        answer = self._run(body) if "command" in self._options else self._post(body, route)
+        if len(answer) > MAX_ANSWER:
+            raise self._error(f"the answer is larger than {MAX_ANSWER >> 20} MB", "make it return less")
+        return answer
+
+    def _token(self) -> str:
+        if "token" in self._options and "token_file" in self._options:
+            raise self._error("there are both `token` and `token_file`", "remove one")
+        if "token" in self._options:
+            token = self._options["token"].reveal().strip()
+        elif "token_file" in self._options:
+            path = self._directory / Path(self._options["token_file"]).expanduser()
+            token = read_text(str(path), vault=self._vault)[0].strip()
+        else:
+            return ""
+        if not (token and token.isascii() and token.isprintable()):
+            raise self._error("the token is not one line of ASCII text", "store the token alone")
+        return token
+
+    def _post(self, body: bytes, route: str) -> bytes:
+        url = self._options["url"].rstrip("/") + route if route else self._options["url"]
+        server = "/".join(shown(url).split("/")[:3])  # the path of a webhook is often its secret
+        headers = {"Content-Type": "application/json", **self.headers()}
+        answer = bytearray()
+        try:
+            with Transport(self.timeout, verify=True, https_only=False).post(url, headers, body) as response:
+                for chunk in chunks(response, timeout=self.timeout, clock=time.monotonic, total=self.timeout):
+                    answer += chunk
+                    if len(answer) > MAX_ANSWER:
+                        break
+        except urllib.error.HTTPError as error:
+            error.close()
+            mend = "check the token" if error.code in (401, 403) else "check `url` and the server's log"
+            raise self._error(f"{server} answered with status {error.code}", mend) from error
+        except (OSError, HTTPException) as error:
+            raise self._error(f"{server} did not answer: {error}", "check `url`, or raise `timeout`") from error
+        return bytes(answer)
+
+    def _run(self, body: bytes) -> bytes:
+        words, token = self._options["command"], self._token()
+        environ = {**self._environ, **({"PYPLAY_TOKEN": token} if token else {})}
+        with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
+            try:
+                process = subprocess.Popen(
+                    words,
+                    cwd=self._directory,
+                    env=environ,
+                    stdin=subprocess.PIPE,
+                    stdout=out,
+                    stderr=err,
+                    start_new_session=True,
+                )
+            except OSError as error:
+                mend = "name a program on the PATH, or write ./NAME for one beside the playset file"
+                raise self._error(f"cannot run {words[0]}: {error.strerror}", mend) from error
+            with process:
+                try:
+                    process.communicate(body, self.timeout)
+                except subprocess.TimeoutExpired as error:
+                    raise self._error(f"{words[0]} took more than {self.timeout:g} s", "raise `timeout`") from error
+                finally:
+                    if process.returncode is None:
+                        end_group(process)
+            out.seek(0)
+            err.seek(0)
+            if process.returncode:
+                reason = err.read(1 << 16).decode(errors="replace").strip().rpartition("\n")[2]
+                reason = reason.replace(token, "********") if token else reason
+                raise self._error(f"{words[0]} exited with {process.returncode}: {reason[:300]}", "run it by hand")
+            return out.read(MAX_ANSWER + 1)
+
+    def _error(self, message: str, mend: str) -> PlaysetError:
+        return PlaysetError.of("playset-endpoint", message, origin_of(self._options), help=mend)

@@ -1,0 +1,1 @@
+"""The stage `generate`: sources of parameter sets."""

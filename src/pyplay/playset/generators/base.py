@@ -1,0 +1,64 @@
+"""What all generators work with."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.errors import PlaysetError
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.inventory.model import Inventory
+    from pyplay.playset.endpoints import Endpoint
+    from pyplay.playset.git import Repositories
+    from pyplay.playset.templates import Templates
+
+Parameters = dict[str, Any]
+
+_MAX_VALUES, _MAX_DEPTH = 1_000_000, 40
+
+
+@dataclass(frozen=True)
+class Context:
+    """The surroundings of a generator.
+
+    `inventory` loads sources, or without any the command's own. `outer` are the parameters of the generators before
+    this one in a matrix.
+    """
+
+    playset: str
+    templates: Templates
+    repositories: Repositories
+    inventory: Callable[[tuple[str, ...]], Inventory]
+    endpoint: Callable[[Mapping[str, Any]], Endpoint]
+    outer: Parameters = field(default_factory=Parameters)
+
+    def text(self, written: Any) -> str:
+        """Return an option, rendered with the outer parameters."""
+        return self.templates.text(written, self.outer)
+
+
+def normalized(text: str, length: int = 253) -> str:
+    """Return `text` as a name of lower-case letters, digits, dots and hyphens."""
+    return re.sub(r"[^a-z0-9.-]", "-", text.lower())[:length].strip("-.")
+
+
+def checked_sets(value: Any, source: str) -> list[Parameters]:
+    """Return `value` if it is a list of mappings of bounded size. Raises PlaysetError that names `source`."""
+    if not is_list(value) or not all(is_map(each) and all(isinstance(key, str) for key in each) for each in value):
+        mend = "a parameter set is a mapping whose keys are text"
+        raise PlaysetError.of("playset-generator", f"{source} gives no list of parameter sets", help=mend)
+    stack: list[tuple[Any, int]] = [(value, 0)]
+    count = 0
+    while stack:  # YAML aliases can make a small file stand for a huge value
+        container, depth = stack.pop()
+        count += len(container)
+        if count > _MAX_VALUES or depth > _MAX_DEPTH:
+            raise PlaysetError.of("playset-generator", f"{source} is too large or too deep", help="simplify it")
+        members = container.values() if is_map(container) else container
+        stack += [(member, depth + 1) for member in members if is_map(member) or is_list(member)]
+    return value

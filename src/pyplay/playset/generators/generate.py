@@ -1,0 +1,111 @@
+"""Running generators, and the generators that need no source: list, matrix and merge."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.playset.definition.selector import parse_selector, value_at
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.base import Context, Parameters, checked_sets
+from pyplay.playset.generators.git import from_git
+from pyplay.playset.generators.inventory import from_inventory
+from pyplay.playset.generators.plugin import from_plugin
+from pyplay.playset.generators.scm import from_pull_requests, from_scm
+from pyplay.playset.templates import holds_template
+from pyplay.playset.values import encode, shown
+from pyplay.source.combining import merge
+from pyplay.source.shapes import is_map
+from pyplay.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping, Sequence
+
+MAX_SETS = 100_000
+
+
+def kind_of(generator: Mapping[str, Any]) -> str:
+    """Return which generator this is."""
+    return next(key for key in generator if key in _KINDS)
+
+
+def generate(generator: Mapping[str, Any], context: Context) -> list[Parameters]:
+    """Return the parameter sets of a generator, with its `values`, filtered by its `selector`. Raises AuthorError."""
+    kind, selector = kind_of(generator), parse_selector(generator.get("selector"))
+    try:
+        sets = _KINDS[kind](generator[kind], context)
+        if "values" in generator:
+            render = context.templates.value
+            sets = [merge(each, {"values": render(generator["values"], context.outer | each)}) for each in sets]
+        return [each for each in sets if selector.matches(each)]
+    except AuthorError as error:
+        raise error.placed(origin_of(generator)) from error
+
+
+def describe(value: Any) -> str:
+    """Return parameters as one line for a message."""
+    return json.dumps(shown(encode(value)))[:400]
+
+
+def _list(elements: Any, context: Context) -> list[Parameters]:
+    return checked_sets(context.templates.value(elements, context.outer), "`list`")
+
+
+def _matrix(generators: Sequence[Mapping[str, Any]], context: Context) -> list[Parameters]:
+    product: list[Parameters] = [{}]
+    for generator in generators:
+        rows, product = product, []
+        constant = None if holds_template(generator) else generate(generator, context)
+        for row in rows:
+            sets = generate(generator, replace(context, outer=context.outer | row)) if constant is None else constant
+            product += [_joined(row, each) for each in sets]
+            if len(product) > MAX_SETS:
+                message = f"the matrix gives more than {MAX_SETS} parameter sets"
+                raise PlaysetError.of("playset-generator", message, help="narrow its generators with `selector`")
+    return product
+
+
+def _joined(first: Parameters, second: Parameters, prefix: str = "") -> Parameters:
+    joined = first | second
+    for key in (key for key in first if key in second):
+        if is_map(first[key]) and is_map(second[key]):
+            joined[key] = _joined(first[key], second[key], f"{prefix}{key}.")
+        elif first[key] != second[key]:
+            message = f"the matrix gives `{prefix}{key}` two values: {describe(first[key])} and {describe(second[key])}"
+            mend = "rename one parameter; for two git generators, set `path_param_prefix`"
+            raise PlaysetError.of("playset-collision", message, help=mend)
+    return joined
+
+
+def _merge(options: Mapping[str, Any], context: Context) -> list[Parameters]:
+    base, *overrides = (_by_keys(generator, options["merge_keys"], context) for generator in options["generators"])
+    for override in overrides:
+        base = {key: merge(each, override.get(key, {})) for key, each in base.items()}
+    return list(base.values())
+
+
+def _by_keys(generator: Mapping[str, Any], keys: Sequence[str], context: Context) -> dict[str, Parameters]:
+    sets: dict[str, Parameters] = {}
+    for each in generate(generator, context):
+        values = {key: value_at(each, key) for key in keys}
+        identity = json.dumps(shown(encode(values)), sort_keys=True)
+        if None in values.values() or identity in sets:
+            message = f"the merge keys {describe(values)} are {'not unique' if identity in sets else 'incomplete'}"
+            mend = "every set of a generator needs all merge keys, with values that no other set has"
+            raise PlaysetError.of("playset-collision", message, origin_of(generator), help=mend)
+        sets[identity] = each
+    return sets
+
+
+_KINDS: dict[str, Callable[[Any, Context], Iterable[Parameters]]] = {
+    "list": _list,
+    "git": from_git,
+    "inventory": from_inventory,
+    "matrix": _matrix,
+    "merge": _merge,
+    "scm": from_scm,
+    "pull_request": from_pull_requests,
+    "plugin": from_plugin,
+}

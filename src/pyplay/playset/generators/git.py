@@ -1,0 +1,77 @@
+"""The generator `git`: the directories of a repository, or the contents of its files."""
+
+from __future__ import annotations
+
+from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.playset.definition.selector import as_list
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.base import Context, Parameters, checked_sets, normalized
+from pyplay.playset.git import DIRECTORY, FILES, TreeEntry
+from pyplay.source.shapes import is_map
+from pyplay.source.yaml import load_text
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+_MAX_BYTES = 32 << 20
+
+
+def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameters]:
+    """Yield a set for each matching directory, or the sets in each matching file."""
+    repository = context.repositories.get(context.templates.repository(options["repo"], context.outer))
+    entries = repository.entries(repository.commit(context.text(options.get("revision", "HEAD"))))
+    prefix = options.get("path_param_prefix")
+    if "directories" in options:
+        visible = [entry for entry in entries if entry.mode == DIRECTORY and "/." not in f"/{entry.path}"]
+        for directory in _matching(visible, options["directories"], context):
+            yield _path_parameters(directory.path, prefix)
+        return
+    files = _matching([entry for entry in entries if entry.mode in FILES], options["files"], context)
+    if sum(file.size for file in files) > _MAX_BYTES:
+        message = f"the matching files of {repository.url} are larger than {_MAX_BYTES >> 20} MB"
+        raise PlaysetError.of("playset-generator", message, help="narrow `files`")
+    for file, content in zip(files, repository.read(files), strict=True):
+        parent, _, name = file.path.rpartition("/")
+        path = _path_parameters(parent or ".", prefix, filename=name, filename_normalized=normalized(name))
+        yield from ({**each, **path} for each in _sets_in(content, f"{file.path} in {repository.url}"))
+
+
+def _sets_in(content: bytes, source: str) -> list[Parameters]:
+    try:
+        document = load_text(content.decode(), source, trusted=False, duplicates="error")
+    except UnicodeDecodeError as error:
+        raise PlaysetError.of("playset-generator", f"{source} is not UTF-8 text", help="narrow `files`") from error
+    except AuthorError as error:
+        raise error.led(f"{source}:") from error
+    return checked_sets([{}] if document is None else as_list(document), source)
+
+
+def _path_parameters(directory: str, prefix: str | None, **more: str) -> Parameters:
+    segments = directory.split("/")
+    names = {"basename": segments[-1], "basename_normalized": normalized(segments[-1])}
+    parameters = {"path": {"path": directory, "segments": segments, **names, **more}}
+    return {str(prefix): parameters} if prefix else parameters
+
+
+def _matching(entries: Sequence[TreeEntry], written: Any, context: Context) -> list[TreeEntry]:
+    """Return the entries that some pattern includes and none excludes."""
+    included: set[str] = set()
+    excluded: set[str] = set()
+    for item in as_list(written):
+        rule = item if is_map(item) else {"path": item}
+        pattern = context.text(rule["path"]).removeprefix("./").strip("/").split("/")
+        paths = excluded if rule.get("exclude") else included
+        paths.update(entry.path for entry in entries if _matches(entry.path.split("/"), pattern))
+    return [entry for entry in entries if entry.path in included and entry.path not in excluded]
+
+
+def _matches(path: Sequence[str], pattern: Sequence[str]) -> bool:
+    """Whether the segments match: `*` stays within a segment, and `**` stands for any number of them."""
+    if pattern and pattern[0] == "**":
+        return any(_matches(path[start:], pattern[1:]) for start in range(len(path) + 1))
+    if not path or not pattern:
+        return not path and not pattern
+    return fnmatchcase(path[0], pattern[0]) and _matches(path[1:], pattern[1:])

@@ -1,0 +1,47 @@
+"""The generator `inventory`: hosts or groups, selected by their labels and variables."""
+
+from __future__ import annotations
+
+from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING, Any
+
+from pyplay.inventory.export import InventoryView
+from pyplay.inventory.patterns import select
+from pyplay.playset.definition.selector import as_list, parse_selector
+from pyplay.playset.generators.base import Context, Parameters, normalized
+from pyplay.playset.values import holds_decrypted
+from pyplay.source.shapes import is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+
+def from_inventory(options: Mapping[str, Any], context: Context) -> list[Parameters]:
+    """Return a set for each selected host or group, or with `flat_list` one set that lists them all."""
+    inventory = context.inventory(())
+    view = InventoryView(inventory)
+    if "hosts" in options:
+        hosts = select(inventory, context.templates.pattern(options["hosts"], context.outer))
+        variables = {host.name: view.host_vars(host) for host in hosts}
+    else:
+        patterns = [context.text(pattern) for pattern in as_list(options["groups"])]
+        variables = {
+            name: view.group_vars(group)
+            for name, group in inventory.groups.items()
+            if name in patterns or (name not in ("all", "ungrouped") and any(fnmatchcase(name, p) for p in patterns))
+        }
+    by_labels, by_vars = parse_selector(options.get("labels")), parse_selector(options.get("vars"))
+    sets = [_parameters(name, values) for name, values in variables.items() if by_vars.matches(values)]
+    sets = [each for each in sets if by_labels.matches(each["labels"])]
+    return [{"members": sets}] if options.get("flat_list") and sets else sets
+
+
+def _parameters(name: str, variables: Mapping[str, Any]) -> Parameters:
+    """Return the set of a host or group. It is stored and shown, so it has no connection variables and no secrets."""
+    public = {
+        key: value
+        for key, value in variables.items()
+        if not str(key).startswith("ansible_") and not holds_decrypted(value)
+    }
+    labels = public.pop("labels") if is_map(public.get("labels")) else Parameters()
+    return {"name": str(name), "name_normalized": normalized(name), "labels": labels, "vars": public}

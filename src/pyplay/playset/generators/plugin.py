@@ -1,0 +1,31 @@
+"""The generator `plugin`: a program or server that speaks the protocol of Argo CD's plugin generator."""
+
+from __future__ import annotations
+
+import json
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.definition.selector import value_at
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.base import Context, Parameters, checked_sets
+from pyplay.playset.values import encode, shown
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+
+def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters]:
+    """Return the sets that the plugin answers with. It cannot set `generator` or `values`."""
+    given = {"input": {"parameters": context.templates.value(options.get("parameters", {}), context.outer)}}
+    stored = encode(given)
+    if '{"!vault":' in json.dumps(stored):
+        raise PlaysetError.of("playset-secret", "`parameters` cannot hold vault values", help="use `token`")
+    request = {"applicationSetName": context.playset, **shown(stored)}
+    answer = context.endpoint(options).send(request, "/api/v1/getparams.execute")
+    try:
+        document = json.loads(answer)
+    except (ValueError, RecursionError) as error:
+        mend = 'it must answer {"output": {"parameters": [...]}}'
+        raise PlaysetError.of("playset-generator", "the plugin's answer is not JSON", help=mend) from error
+    sets = checked_sets(value_at(document, "output.parameters"), "`output.parameters` of the plugin's answer")
+    return [{key: value for key, value in each.items() if key != "values"} | {"generator": given} for each in sets]

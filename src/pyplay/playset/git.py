@@ -1,0 +1,133 @@
+"""Git repositories, mirrored into a cache directory by the system's git."""
+
+from __future__ import annotations
+
+import os
+import re
+import subprocess
+import tempfile
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.programs import file_lock
+from pyplay.playset.values import digest
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from pathlib import Path
+
+_TIMEOUT = 600
+_REVISION = re.compile(r"\w[^\s:~^?*\[\\{]*")
+_OF_OTHER_REPOSITORIES = ("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_QUARANTINE_PATH")
+DIRECTORY, SUBMODULE, FILES = "040000", "160000", ("100644", "100755")
+
+
+class TreeEntry(NamedTuple):
+    """A file, directory, link or submodule of a commit."""
+
+    path: str
+    mode: str
+    object: str
+    size: int
+
+
+class Repository:
+    """The mirror of `url` in `directory`, as it was fetched. Every method raises PlaysetError."""
+
+    def __init__(self, url: str, directory: Path, environ: Mapping[str, str]) -> None:
+        self.url, self._directory = url, directory
+        self._environ = {name: value for name, value in environ.items() if name not in _OF_OTHER_REPOSITORIES}
+        self._environ |= {"GIT_TERMINAL_PROMPT": "0", "LC_ALL": "C", "GIT_ALLOW_PROTOCOL": "file:git:http:https:ssh"}
+        self._commits: dict[str, str] = {}
+        self._entries: dict[str, list[TreeEntry]] = {}
+
+    def fetch(self) -> None:
+        """Bring all references up to date."""
+        with file_lock(self._directory.with_suffix(".lock")):
+            self._git("init", "--quiet", "--bare", "--template=")
+            self._git("fetch", "--quiet", "--prune", "--", self.url, "+refs/*:refs/*")
+
+    def commit(self, revision: str) -> str:
+        """Return the commit that a branch, tag or commit names. `HEAD` is the default branch."""
+        if revision not in self._commits:
+            name = revision
+            if revision == "HEAD":
+                name = self._git("ls-remote", "--", self.url, "HEAD").decode(errors="replace").partition("\t")[0]
+            commit = self._object(f"{name}^{{commit}}", "commit") if _REVISION.fullmatch(name) else None
+            if commit is None:
+                message = f"{self.url} has no branch, tag or commit '{revision}'"
+                raise PlaysetError.of("playset-git", message, help="correct `revision`, or push it")
+            self._commits[revision] = commit
+        return self._commits[revision]
+
+    def tree(self, commit: str, directory: str) -> str:
+        """Return the hash of a directory of a commit; `.` is the whole."""
+        tree = self._object(f"{commit}:{'' if directory == '.' else directory}", "tree")
+        if tree is None:
+            message = f"{self.url} has no directory '{directory}' at {commit[:8]}"
+            raise PlaysetError.of("playset-git", message, help="correct `playbook.root`")
+        return tree
+
+    def entries(self, tree: str) -> list[TreeEntry]:
+        """Return everything in a commit or tree, at any depth."""
+        if tree not in self._entries:
+            listing = self._git("ls-tree", "-rtlz", "--full-tree", tree).decode(errors="replace")
+            rows = re.findall(r"(\d+) \w+ (\w+) +(\d*)-?\t([^\0]*)\0", listing)
+            self._entries[tree] = [TreeEntry(path, mode, name, int(size or 0)) for mode, name, size, path in rows]
+        return self._entries[tree]
+
+    def read(self, files: Sequence[TreeEntry]) -> list[bytes]:
+        """Return the contents of `files`."""
+        output = self._git("cat-file", "--batch", stdin="".join(f"{file.object}\n" for file in files))
+        contents: list[bytes] = []
+        position = 0
+        for file in files:
+            start = output.index(b"\n", position) + 1
+            contents.append(output[start : start + file.size])
+            position = start + file.size + 1
+        return contents
+
+    def check_out(self, tree: str, target: Path) -> None:
+        """Write the files of `tree` into the empty directory `target`."""
+        if submodules := [entry.path for entry in self.entries(tree) if entry.mode == SUBMODULE]:
+            message = f"{self.url} has the submodule {submodules[0]}, and submodules are not supported"
+            raise PlaysetError.of("playset-git", message, help="install it with `requirements`")
+        with tempfile.TemporaryDirectory() as scratch:
+            self._git("read-tree", "--reset", "-u", tree, GIT_INDEX_FILE=f"{scratch}/index", GIT_WORK_TREE=str(target))
+
+    def _object(self, name: str, kind: str) -> str | None:
+        answer = self._git("cat-file", "--batch-check", stdin=f"{name}\n").decode(errors="replace")
+        match = re.fullmatch(rf"([0-9a-f]+) {kind} \d+\n", answer)
+        return match[1] if match else None
+
+    def _git(self, *words: str, stdin: str = "", **environ: str) -> bytes:
+        try:
+            done = subprocess.run(  # in a session of its own, ssh has no terminal to ask questions on
+                ["git", f"--git-dir={self._directory}", *words], input=stdin.encode(), env=self._environ | environ,
+                capture_output=True, check=False, timeout=_TIMEOUT, start_new_session=True,
+            )  # fmt: skip
+        except FileNotFoundError as error:
+            raise PlaysetError.of("no-git", f"{self.url} needs git", help="install git") from error
+        except subprocess.TimeoutExpired as error:
+            message = f"{self.url}: git took more than {_TIMEOUT} s"
+            raise PlaysetError.of("playset-git", message, help="check the server") from error
+        if done.returncode:
+            reason = os.fsdecode(done.stderr).strip().partition("\n")[0][:300]
+            raise PlaysetError.of("playset-git", f"{self.url}: {reason}", help="check the URL with `git ls-remote`")
+        return done.stdout
+
+
+class Repositories:
+    """The repositories of one reconcile. Each is fetched once, so that all applications see the same commits."""
+
+    def __init__(self, directory: Path, environ: Mapping[str, str]) -> None:
+        self._directory, self._environ = directory, environ
+        self._fetched: dict[str, Repository] = {}
+
+    def get(self, url: str) -> Repository:
+        """Return the repository at `url`. Raises PlaysetError if it cannot be fetched."""
+        if url not in self._fetched:
+            repository = Repository(url, self._directory / digest(url), self._environ)
+            repository.fetch()
+            self._fetched[url] = repository
+        return self._fetched[url]

@@ -1,0 +1,120 @@
+"""The first three stages in a row, and how their result enters the rollout. No playbook is parsed, no host asked."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.inventory.patterns import select_names
+from pyplay.playset.application import Application, Spec
+from pyplay.playset.compare import Action, Difference, compare
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.generate import generate
+from pyplay.playset.render import render
+from pyplay.playset.rollout.transitions import desire, remove
+from pyplay.playset.values import digest
+from pyplay.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Mapping, Sequence
+
+    from pyplay.playset.definition.model import Playset
+    from pyplay.playset.generators.base import Context
+    from pyplay.playset.rollout.state import Rollout
+    from pyplay.playset.snapshots import Snapshots
+
+
+@dataclass(frozen=True)
+class Reconciled:
+    """What a reconcile found: how many sets each generator gave, the differences, and the desired applications."""
+
+    playset: Playset
+    counts: Sequence[int]
+    differences: Sequence[Difference]
+    applications: Mapping[str, Application]
+
+    def enter(self, rollout: Rollout, now: float) -> Rollout:
+        """Return the rollout with all that is not held back."""
+        gone = [each for each in self.differences if each.spec is None and each.name in rollout.members]
+        kept = [rollout.members[each.name].desired for each in gone if each.held]
+        rollout = desire(rollout, self.playset, [*self.applications.values(), *kept], now)
+        leaving = [each.name for each in gone if not each.held]
+        rollout = remove(rollout, leaving, now, destroy=not self.playset.preserve_on_deletion)
+        notes = {each.name: f"{each.action} held back: {each.held}" for each in self.differences if each.held}
+        return rollout.updated(
+            (
+                replace(each, held=notes.get(name, ""))
+                for name, each in rollout.members.items()
+                if each.held != notes.get(name, "")
+            ),
+            alarms={each.name: each.held for each in self.differences if each.alarming},
+            error="",
+        )
+
+
+def reconcile(
+    playset: Playset,
+    context: Context,
+    snapshots: Snapshots,
+    rollout: Rollout,
+    foreign: Callable[[Collection[str]], Mapping[str, str]],
+) -> Reconciled:
+    """Generate, render and compare. `foreign` tells who has names. Raises AuthorError that names the stage."""
+    try:
+        generated = [generate(generator, context) for generator in playset.generators]
+    except AuthorError as error:
+        raise PlaysetError(error.diagnostics).led(f"{playset.name}: generate:") from error
+    owned = {name: member.desired.spec for name, member in rollout.members.items()}
+    empty = [number for number, sets in enumerate(generated, 1) if not sets]
+    try:
+        specs = render(playset, generated, context.templates)
+        snapshots.exclude({source for spec in specs.values() for source in spec["inventory"]})
+        differences = compare(playset, specs, owned, foreign(specs.keys() - owned.keys()), empty)
+        applications = {
+            each.name: _resolved(each.name, each.spec, context, snapshots) for each in differences if each.spec
+        }
+        _check_steps(playset, {each.name: spec for each in differences if (spec := each.spec or specs.get(each.name))})
+    except AuthorError as error:
+        raise (
+            PlaysetError(error.diagnostics).placed(origin_of(playset.template)).led(f"{playset.name}: render:")
+        ) from error
+    differences = [
+        _with_sources(each, rollout.members[each.name].desired, applications[each.name])
+        if each.action is Action.NONE
+        else each
+        for each in differences
+    ]
+    return Reconciled(playset, [len(sets) for sets in generated], differences, applications)
+
+
+def _resolved(name: str, spec: Spec, context: Context, snapshots: Snapshots) -> Application:
+    try:
+        snapshot, commit = snapshots.take(spec)
+        hosts = sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"])))
+    except AuthorError as error:
+        raise error.led(f"{name}:") from error
+    return Application(
+        name=name, spec=spec, revision=digest([snapshot, spec]), snapshot=snapshot, commit=commit, hosts=tuple(hosts)
+    )
+
+
+def _with_sources(difference: Difference, old: Application, new: Application) -> Difference:
+    """Return an update where the spec is the same, but its files or hosts are not."""
+    fields = ("files",) * (old.snapshot != new.snapshot) + ("host list",) * (old.hosts != new.hosts)
+    return replace(difference, action=Action.UPDATE, fields=fields) if fields else difference
+
+
+def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
+    """Raise PlaysetError for what looks like a misspelt label: the rollout would go ahead without that step."""
+    examples = {playset.step_of(spec["labels"]): name for name, spec in specs.items()}
+    for index, step in enumerate(playset.steps):
+        if index in examples:
+            continue
+        if None in examples:
+            message = f"step {index + 1} matches no application, and {examples[None]} matches no step"
+            mend = f"correct `match`, or remove the step; the labels are {specs[examples[None]]['labels']}"
+            raise PlaysetError.of("playset-strategy", message, step.origin, help=mend)
+        if step.match.conditions and any(step.match.matches(spec["labels"]) for spec in specs.values()):
+            message = f"earlier steps take every application that step {index + 1} matches"
+            raise PlaysetError.of("playset-strategy", message, step.origin, help="narrow their `match`")

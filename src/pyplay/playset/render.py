@@ -1,0 +1,100 @@
+"""The stage `render`: parameter sets and a template make the specs of applications."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.playset.definition.model import NAME_PATTERN, Playset
+from pyplay.playset.definition.parse import template_for
+from pyplay.playset.definition.selector import as_list
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.generators.generate import describe, kind_of
+from pyplay.playset.values import encode, shown
+from pyplay.source.text import origin_of
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.playset.application import Spec
+    from pyplay.playset.generators.base import Parameters
+    from pyplay.playset.templates import Templates
+
+_MAX_FAULTS = 5
+_RESERVED = re.compile(
+    r"(_?ansible_|pyplay_|playset_|!).*|inventory_(hostname(_short)?|dir|file)|groups|group_names|hostvars|omit"
+    r"|play_hosts|playbook_dir|role_(name|names|path)",
+    re.DOTALL,
+)
+"""Parameters become extra variables, which win over all others. With these names they would steer the run itself."""
+
+
+def render(playset: Playset, generated: Sequence[Sequence[Parameters]], templates: Templates) -> dict[str, Spec]:
+    """Return the specs by name, from the sets of each generator. Raises PlaysetError."""
+    specs: dict[str, Spec] = {}
+    sources: dict[str, tuple[int, int]] = {}
+    faults: dict[str, Diagnostic] = {}
+
+    def source(index: int, number: int) -> str:
+        generator = playset.generators[index]
+        place = f", line {origin.line}" if (origin := origin_of(generator)) else ""
+        parameters = describe(generated[index][number])
+        return f"set {number + 1} of generator {index + 1} ({kind_of(generator)}{place}): {parameters}"
+
+    for index, sets in enumerate(generated):
+        template = template_for(playset.template, playset.generators[index])
+        shared = {"vars": encode(template.get("vars", {})), "health": playset.health}
+        for number, parameters in enumerate(sets):
+            try:
+                name = _name(template["name"], parameters, templates)
+                specs[name] = _spec(template, parameters, templates) | shared
+            except AuthorError as error:
+                fault = error.placed(origin_of(playset.generators[index])).diagnostics[0]
+                faults.setdefault(fault.message, replace(fault, notes=(source(index, number),)))
+                continue
+            if (first := sources.setdefault(name, (index, number))) != (index, number):
+                faults.setdefault(name, _duplicate(name, template, source(*first), source(index, number)))
+    if faults:
+        raise PlaysetError(list(faults.values())[:_MAX_FAULTS])
+    return specs
+
+
+def _duplicate(name: str, template: Mapping[str, Any], *sources: str) -> Diagnostic:
+    message, mend = f"two parameter sets make the application {name}", "add a parameter in which they differ to `name`"
+    return Diagnostic("playset-duplicate", message, origin_of(template["name"]), help=mend, notes=sources)
+
+
+def _name(written: str, parameters: Parameters, templates: Templates) -> str:
+    name = str(templates.text(written, parameters))
+    if not re.fullmatch(NAME_PATTERN, name):
+        mend = "use up to 200 letters, digits and . _ -; parameters that end in _normalized or _slug are safe"
+        raise PlaysetError.of("playset-name", f"'{name}' cannot name an application", origin_of(written), help=mend)
+    return name
+
+
+def _spec(template: Mapping[str, Any], parameters: Parameters, templates: Templates) -> dict[str, Any]:
+    for key in filter(_RESERVED.fullmatch, parameters):
+        mend = "rename it; variables that steer the run belong in the template's `vars` or in the inventory"
+        raise PlaysetError.of("playset-parameter", f"a parameter cannot be named `{key}`", help=mend)
+    return {
+        "labels": shown(encode(templates.value(template.get("labels", {}), parameters))),
+        "playbook": _playbook(template["playbook"], parameters, templates),
+        "inventory": [templates.path(each, parameters) for each in as_list(template.get("inventory", []))],
+        "hosts": [templates.pattern(each, parameters) for each in as_list(template["hosts"])],
+        "requirements": templates.path(template["requirements"], parameters) if "requirements" in template else None,
+        "parameters": encode(parameters),
+    }
+
+
+def _playbook(written: Mapping[str, Any], parameters: Parameters, templates: Templates) -> dict[str, str]:
+    paths = {
+        key: posixpath.normpath(templates.path(written[key], parameters)) for key in ("path", "root") if key in written
+    }
+    if "repo" not in written:
+        return {"root": posixpath.dirname(paths["path"]) or ".", **paths}
+    revision = str(templates.text(written.get("revision", "HEAD"), parameters))
+    return {"repo": templates.repository(written["repo"], parameters), "revision": revision, "root": ".", **paths}

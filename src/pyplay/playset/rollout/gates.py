@@ -1,0 +1,174 @@
+"""Which applications may be synced or removed now, and why the others wait.
+
+Nothing here is stored. It is worked out again from the members after every event, so it cannot be out of date.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from pyplay.playset.rollout.state import Job, Member, Override, Phase, Rollout
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+
+    from pyplay.playset.definition.model import Playset
+
+_QUEUED = (Phase.WAITING, Phase.PENDING)
+UNMATCHED = "no step matches its labels"
+NOT_SELECTED = "not selected by --app"
+OUTSIDE_WINDOWS = "outside its sync windows"
+
+
+@dataclass(slots=True)
+class Survey:
+    """Where a rollout stands.
+
+    Attributes:
+        steps: The members of each step, and under None those that no step matches.
+        admitted: The members whose sync or removal may start.
+        waits: Why each of the other members that need one waits.
+        checks: When the health of members must next be checked for a gate.
+        soaking: When the soak of each step that is in one ends.
+        current: The first step that is not complete.
+        unpromoted: Whether that step waits for `promote`.
+    """
+
+    steps: dict[int | None, list[Member]]
+    admitted: list[Member] = field(default_factory=list[Member])
+    waits: dict[str, str] = field(default_factory=dict[str, str])
+    checks: dict[str, float] = field(default_factory=dict[str, float])
+    soaking: dict[int, float] = field(default_factory=dict[int, float])
+    current: int | None = None
+    unpromoted: bool = False
+
+
+def survey(rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None) -> Survey:
+    """Return where the rollout stands at `now`. With `only`, no other applications are admitted."""
+    return _Surveyor(rollout, playset, now, only).run()
+
+
+def names_of(members: Sequence[Member]) -> str:
+    """Return the first few names, and how many more there are."""
+    more = f" and {len(members) - 3} more" if len(members) > 3 else ""
+    return ", ".join(member.name for member in members[:3]) + more
+
+
+class _Surveyor:
+    def __init__(self, rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None) -> None:
+        self.rollout, self.playset, self.only = rollout, playset, only
+        self.windows = [(window, window.covers(now)) for window in playset.windows]
+        self.result = Survey({index: [] for index in (*range(len(playset.steps)), None)})
+        for _, member in sorted(rollout.members.items()):
+            self.result.steps[playset.step_of(member.desired.labels)].append(member)
+
+    def run(self) -> Survey:
+        self._admit_removals()
+        steps = [self._staying(index) for index in range(len(self.playset.steps))]
+        needed = [any(each.phase in _QUEUED and not each.override for each in members) for members in steps]
+        gate = ""
+        for index, members in enumerate(steps):
+            unpromoted = (
+                needed[index] and self.playset.steps[index].needs_promotion and index not in self.rollout.promoted
+            )
+            self._admit(index, members, gate or (f"step {index + 1} waits for `pyplay rollout promote`" * unpromoted))
+            if not gate and (gate := self._incomplete(index, members, is_gate=any(needed[index + 1 :]))):
+                self.result.current, self.result.unpromoted = index, unpromoted
+        for member in self._staying(None):
+            if member.phase in _QUEUED:
+                is_wanted = member.name in (self.only or ()) or member.is_rolled_back
+                self._decide(member, self._own_wait(member) if is_wanted else UNMATCHED)
+        return self.result
+
+    def _staying(self, index: int | None) -> list[Member]:
+        return [member for member in self.result.steps[index] if not member.removal]
+
+    def _decide(self, member: Member, wait: str) -> None:
+        if wait:
+            self.result.waits[member.name] = wait
+        else:
+            self.result.admitted.append(member)
+
+    def _admit_removals(self) -> None:
+        gate = ""
+        for members in reversed(self.result.steps.values()):
+            leaving = [member for member in members if member.removal == "destroy"]
+            for member in leaving:
+                if member.phase in _QUEUED:
+                    self._decide(member, self._own_wait(member) or gate)
+            if leaving and self.playset.reverse_deletion and not gate:
+                gate = f"waits for the removal of {names_of(leaving)}"
+
+    def _admit(self, index: int, members: Sequence[Member], gate: str) -> None:
+        """Admit as many members of a step as `max_update` allows. A rollback passes every gate."""
+        limit = max(1, self.playset.steps[index].max_update.of(len(members)))
+        busy = [member for member in self.result.steps[index] if _takes_a_place(member)]
+        holding = [member for member in members if self.playset.rolling and _holds_its_step(member)]
+        # Broken ones go first, so that a second bad revision hits the same applications as the first.
+        queue = sorted(
+            (member for member in members if member.phase in _QUEUED),
+            key=lambda member: (not member.is_broken, member.phase is not Phase.PENDING),
+        )
+        for member in queue:
+            wait = self._own_wait(member)
+            if not wait and not member.is_rolled_back:
+                wait = gate or (f"held by {_described(holding)}" if holding and not member.is_broken else "")
+            if not wait and len(busy) >= limit:
+                wait = f"max_update is {limit}: waits for {names_of(busy)}"
+            if not wait:
+                busy.append(member)
+            self._decide(member, wait)
+
+    def _own_wait(self, member: Member) -> str:
+        """Return why a member waits, whatever its step does."""
+        if self.only is not None and member.name not in self.only:
+            return NOT_SELECTED
+        if not member.is_rolled_back:
+            if member.override:
+                return f"{member.override}, until a new revision or `pyplay rollout retry`"
+            if self.rollout.paused:
+                return "paused, until `pyplay rollout resume`"
+            if self.rollout.error:
+                return "the last reconcile failed"
+        if not member.removal and not member.target.hosts:
+            return "no host matches it; add one, or use `pyplay rollout skip`"
+        windows = [(window, covers) for window, covers in self.windows if window.match.matches(member.desired.labels)]
+        allowed = [covers for window, covers in windows if window.allows]
+        denied = any(covers for window, covers in windows if not window.allows)
+        return OUTSIDE_WINDOWS if denied or (allowed and not any(allowed)) else ""
+
+    def _incomplete(self, index: int, members: Sequence[Member], *, is_gate: bool) -> str:
+        """Return why the steps after this one must wait, and note the health checks that would end the wait."""
+        members = [member for member in members if member.override is not Override.SKIPPED]
+        if behind := [member for member in members if member.phase is not Phase.HEALTHY or member.is_rolled_back]:
+            return f"waits for step {index + 1}: {_described([*filter(_holds_its_step, behind)] or behind)}"
+        soak = 0 if index in self.rollout.soaked else self.playset.steps[index].soak
+        if soak and members:
+            end = max(member.since for member in members) + soak
+            if soaking := [member for member in members if member.checked_at < end]:
+                self.result.checks |= {m.name: min(end, m.not_before) if self.playset.health else end for m in soaking}
+                self.result.soaking[index] = end
+                return f"waits for the soak of step {index + 1}"
+        stale = [member for member in members if member.checked_at < self.rollout.fresh_after]
+        if stale and is_gate and self.playset.health:
+            self.result.checks |= {member.name: 0.0 for member in stale}
+            return f"waits for a fresh health check of step {index + 1}"
+        return ""
+
+
+def _takes_a_place(member: Member) -> bool:
+    """Whether it counts against `max_update`. A stalled member does not, but it holds its whole step."""
+    if member.job in (Job.SYNC, Job.RECOVER):
+        return True
+    is_out = member.stalled or member.removal or member.override is Override.SKIPPED
+    return member.phase is Phase.PROGRESSING and not is_out
+
+
+def _holds_its_step(member: Member) -> bool:
+    return member.is_rolled_back or (member.stalled and member.override is not Override.SKIPPED)
+
+
+def _described(members: Sequence[Member]) -> str:
+    states = dict.fromkeys(each.override or (each.health if each.stalled else each.phase) for each in members[:3])
+    return f"{names_of(members)} ({', '.join(states)})"

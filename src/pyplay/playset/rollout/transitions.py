@@ -1,0 +1,145 @@
+"""What happens to a rollout when revisions arrive, jobs end and controllers restart."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from pyplay.playset.rollout.state import (
+    LEAVING,
+    NEW_APPLICATION,
+    NEW_REVISION,
+    Health,
+    Job,
+    Member,
+    Outcome,
+    Phase,
+    Rollout,
+)
+from pyplay.playset.values import digest
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from pyplay.playset.application import Application
+    from pyplay.playset.definition.model import Playset
+
+
+def desire(rollout: Rollout, playset: Playset, applications: Iterable[Application], now: float) -> Rollout:
+    """Return the rollout with these applications desired. Any new revision starts it again at the first step."""
+    generation = rollout.generation + 1
+    members = [_desired(rollout.members.get(each.name), each, generation, now) for each in applications]
+    strategy = digest(
+        [[(c.key, c.operator, sorted(c.values)) for c in step.match.conditions] for step in playset.steps]
+    )
+    if strategy != rollout.strategy:
+        rollout = replace(rollout, strategy=strategy, promoted=(), soaked=())
+    if any(member.generation == generation for member in members):
+        rollout = replace(rollout, generation=generation, promoted=(), soaked=(), fresh_after=now)
+    return rollout.updated(members)
+
+
+def _desired(member: Member | None, application: Application, generation: int, now: float) -> Member:
+    if member is None:
+        return Member(desired=application, generation=generation, reason=NEW_APPLICATION, since=now)
+    if member.removal:
+        member = restarted(replace(member, removal=""), "generated again", now)
+    if member.desired.revision == application.revision:
+        if member.desired.hosts == application.hosts:
+            return member
+        member = replace(member, desired=application)
+        if member.live and member.is_current and not member.job:
+            return replace(member, live=member.target)
+        return member if member.phase is Phase.WAITING else restarted(member, "new hosts", now)
+    is_proven = member.health is Health.HEALTHY and member.live and member.live.revision != application.revision
+    fallback = member.live if is_proven else member.fallback
+    member = replace(member, desired=application, generation=generation, fallback=fallback, override=None)
+    return restarted(member, NEW_REVISION, now)
+
+
+def restarted(member: Member, reason: str, now: float) -> Member:
+    """Return the member at the start of the way to its target. A sync that runs is let end first."""
+    member = replace(member, failures=0, stalled=False, not_before=0, due=())
+    if member.job in (Job.SYNC, Job.DESTROY, Job.RECOVER):
+        return member
+    if not member.is_current or member.synced_at is None or member.removal:
+        return member.moved(Phase.WAITING, reason, now)
+    return member.moved(Phase.HEALTHY if member.health is Health.HEALTHY else Phase.PROGRESSING, reason, now)
+
+
+def remove(rollout: Rollout, names: Iterable[str], now: float, *, destroy: bool, again: bool = False) -> Rollout:
+    """Return the rollout with these members marked to leave it. With `again`, failed removals start anew."""
+    members: list[Member] = []
+    for member in (rollout.members[name] for name in names):
+        removal = "destroy" if destroy else "forget"
+        if again or member.removal != removal:
+            members.append(restarted(replace(member, removal=removal, override=None), LEAVING, now))
+    return rollout.updated(members)
+
+
+def refresh(rollout: Rollout, playset: Playset) -> Rollout:
+    """Return the rollout with a health check due for each settled member, and with `self_heal` a probe for drift."""
+    due = (Job.DRIFT,) * playset.self_heal + (Job.CHECK,) * bool(playset.health)
+    return rollout.updated(
+        replace(member, due=due)
+        for member in rollout.members.values()
+        if due and not member.due and member.synced_at is not None and (member.phase is Phase.HEALTHY or member.stalled)
+    )
+
+
+def recover(rollout: Rollout, now: float) -> Rollout:
+    """Return the rollout as a new controller takes it over. Interrupted syncs keep their place and their hosts."""
+    members = [
+        replace(member, job=None if member.job in (Job.CHECK, Job.DRIFT) else Job.RECOVER)
+        for member in rollout.members.values()
+        if member.job
+    ]
+    return rollout.updated(members, fresh_after=now)
+
+
+def finish(rollout: Rollout, playset: Playset, name: str, outcome: Outcome, now: float) -> Rollout:
+    """Return the rollout after the job of the member `name` has ended."""
+    job, member = rollout.members[name].job, replace(rollout.members[name], job=None)
+    succeeded = outcome.health is Health.HEALTHY
+    if job is Job.DESTROY and member.removal:
+        return rollout.without(name) if succeeded else rollout.updated([_failed(member, playset, outcome, now)])
+    if job is Job.SYNC:
+        member = _synced(member, playset, outcome, now) if succeeded else _failed(member, playset, outcome, now)
+        if not member.is_current or member.removal:
+            member = restarted(member, "changed during its sync", now)
+    elif job in (Job.RECOVER, Job.DESTROY):
+        member = member.moved(Phase.WAITING, "it was interrupted", now)
+    elif member.phase in (Phase.WAITING, Phase.PENDING):
+        pass  # it got a new target while it was probed
+    elif job is Job.CHECK:
+        member = _checked(member, playset, outcome, now)
+    elif outcome.health is Health.DEGRADED:
+        member = restarted(replace(member, synced_at=None), outcome.reason, now)
+    return rollout.updated([member])
+
+
+def _synced(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+    member = replace(member, synced_at=now, failures=0, not_before=0, hosts=outcome.hosts)
+    if playset.health:
+        return member.moved(Phase.PROGRESSING, outcome.reason, now)
+    return member.moved(Phase.HEALTHY, outcome.reason, now, health=Health.HEALTHY, checked_at=now)
+
+
+def _failed(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+    member = replace(member, failures=member.failures + 1, hosts=outcome.hosts)
+    if outcome.final or member.failures > playset.retry.limit:
+        return member.moved(Phase.PROGRESSING, outcome.reason, now, health=outcome.health, stalled=True)
+    delay = playset.retry.delay_after(member.failures)
+    reason = f"{outcome.reason}; retry {member.failures} of {playset.retry.limit} in {delay:g}s"
+    return member.moved(Phase.PENDING, reason, now, not_before=now + delay)
+
+
+def _checked(member: Member, playset: Playset, outcome: Outcome, now: float) -> Member:
+    member = replace(member, checked_at=member.job_started, not_before=now + playset.interval, hosts=outcome.hosts)
+    if outcome.health is Health.HEALTHY:
+        reason = member.reason if member.phase is Phase.HEALTHY else "its health checks passed"
+        return member.moved(Phase.HEALTHY, reason, now, health=Health.HEALTHY, stalled=False)
+    # The deadline counts from the sync, not from the last success, or a flapping application would never reach it.
+    stalled = outcome.final or now >= (member.synced_at or 0) + playset.progress_deadline
+    health = outcome.health if stalled or outcome.health is Health.UNKNOWN else Health.PROGRESSING
+    return member.moved(Phase.PROGRESSING, outcome.reason, now, health=health, stalled=stalled)

@@ -1,0 +1,60 @@
+"""A whole rollout in one word and one sentence."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.playset.rollout.gates import UNMATCHED, Survey, names_of
+from pyplay.playset.rollout.state import Override, Phase, Rollout
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+
+class Standing(StrEnum):
+    """Where a whole rollout stands."""
+
+    COMPLETE = "Complete"
+    PROGRESSING = "Progressing"
+    WAITING = "Waiting"  # for a person, a window or a host
+    FAILED = "Failed"
+
+
+class Verdict(NamedTuple):
+    """Where a rollout stands, and who is waited for and why."""
+
+    standing: Standing
+    reason: str
+
+
+def verdict(rollout: Rollout, gates: Survey, only: Collection[str] | None = None) -> Verdict:
+    """Return the verdict on all applications, or `only` on some."""
+    members = [member for step in gates.steps.values() for member in step if only is None or member.name in only]
+    unmatched = [member for member in members if gates.waits.get(member.name) == UNMATCHED]
+    skipped = [member for member in members if member.override is Override.SKIPPED]
+    left_out = {member.name for member in (*unmatched, *skipped)}
+    members = [member for member in members if member.name not in left_out]
+    alarms = [f"{name}: {reason}" for name, reason in rollout.alarms.items() if only is None or name in only]
+    behind = [member for member in members if member.phase is not Phase.HEALTHY]
+    if rollout.error:
+        return Verdict(Standing.FAILED, rollout.error)
+    if stalled := [member for member in members if member.stalled]:
+        return Verdict(Standing.FAILED, f"{names_of(stalled)}: {stalled[0].health}: {stalled[0].reason}")
+    if active := [member for member in behind if member.name not in gates.waits]:
+        return Verdict(Standing.PROGRESSING, f"waits for {names_of(active)}")
+    if gates.soaking and only is None:
+        return Verdict(Standing.PROGRESSING, f"waits for the soak of step {min(gates.soaking) + 1}")
+    if alarms:
+        return Verdict(Standing.FAILED, alarms[0] + f" (and {len(alarms) - 1} more)" * (len(alarms) > 1))
+    if behind:
+        wait = gates.waits[behind[0].name]
+        alike = [member for member in behind if gates.waits[member.name] == wait]
+        return Verdict(Standing.PROGRESSING if gates.checks else Standing.WAITING, f"{names_of(alike)}: {wait}")
+    others = {
+        "rolled back": [each for each in members if each.is_rolled_back],
+        "skipped": skipped,
+        "in no step": unmatched,
+    }
+    notes = "".join(f"; {word}: {names_of(group)}" for word, group in others.items() if group)
+    return Verdict(Standing.COMPLETE, f"{len(members)} healthy{notes}" if rollout.members else "no applications")

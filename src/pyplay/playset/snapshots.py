@@ -1,0 +1,147 @@
+"""Snapshots: the files of a playbook at one moment, kept under their hash, so that every step runs the same files."""
+
+from __future__ import annotations
+
+import hashlib
+import os
+import shutil
+import tempfile
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from pyplay.playset.definition.model import DAY
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.values import digest
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Generator, Iterator, Mapping
+
+    from pyplay.playset.application import Application, Spec
+    from pyplay.playset.git import Repositories
+
+_MAX_BYTES = 256 << 20
+_LEFT_OUT = frozenset({".git", ".pyplay", ".venv", ".ansible", "__pycache__", "nohup.out"})
+_LEFT_OUT_ENDINGS = (".log", ".retry", ".swp", "~")
+
+
+class Snapshots:
+    """Takes snapshots into `directory`, each at most once.
+
+    Local playbooks are found from `project`. The files in `excluded` (real paths) are part of no local snapshot.
+    """
+
+    def __init__(self, directory: Path, project: Path, repositories: Repositories, excluded: Collection[Path]) -> None:
+        self._directory, self._project, self._repositories = directory, project, repositories
+        self._excluded = set(excluded)
+        self._taken: dict[tuple[str | None, ...], tuple[str, str]] = {}
+        self._checked: set[tuple[str | None, ...]] = set()
+
+    def exclude(self, paths: Collection[str]) -> None:
+        """Leave these paths of the project out of local snapshots, too."""
+        self._excluded.update(Path(os.path.realpath(self._project / path)) for path in paths)
+
+    def take(self, spec: Spec) -> tuple[str, str]:
+        """Return the hash of the snapshot for `spec`, and its commit if it has one. Raises PlaysetError."""
+        playbook = spec["playbook"]
+        key = playbook.get("repo"), playbook.get("revision"), playbook["root"]
+        if key not in self._taken:
+            self._taken[key] = self._of_commit(playbook) if "repo" in playbook else self._of_directory(playbook["root"])
+        for path in filter(None, (playbook["path"], spec["requirements"])):
+            if (*key, path) not in self._checked:
+                file_in(self._directory / self._taken[key][0], spec, path)
+                self._checked.add((*key, path))
+        return self._taken[key]
+
+    def restore(self, application: Application) -> Path:
+        """Return the directory of an application's snapshot, fetched again if it is gone. Raises PlaysetError."""
+        directory = self._directory / application.snapshot
+        if not directory.is_dir() and application.commit:
+            self._of_commit({**application.spec["playbook"], "revision": application.commit})
+        if not directory.is_dir():
+            message = f"the snapshot of revision {application.revision[:8]} is not in {self._directory}"
+            raise PlaysetError.of("playset-snapshot", message, help="restore the playbook's files and sync")
+        return directory
+
+    def _of_commit(self, playbook: Mapping[str, str]) -> tuple[str, str]:
+        repository = self._repositories.get(playbook["repo"])
+        commit = repository.commit(playbook.get("revision", "HEAD"))
+        tree = repository.tree(commit, playbook["root"])
+        if not (self._directory / tree).is_dir():
+            with staged(self._directory / tree) as staging:
+                repository.check_out(tree, staging)
+        return tree, commit
+
+    def _of_directory(self, name: str) -> tuple[str, str]:
+        root = self._project / name
+        try:
+            files = [path.relative_to(root) for path in self._files(root, ())]
+            if sum((root / file).stat().st_size for file in files) > _MAX_BYTES:
+                mend = "move the playbook and its files into a directory of their own, or into a repository"
+                raise PlaysetError.of("playset-snapshot", f"{root} holds more than {_MAX_BYTES >> 20} MB", help=mend)
+            snapshot = _hash(root, files)
+            if not (self._directory / snapshot).is_dir():
+                with staged(self._directory / snapshot) as staging:
+                    for file in files:
+                        (staging / file).parent.mkdir(parents=True, exist_ok=True)
+                        shutil.copy(root / file, staging / file)
+                    if _hash(staging, files) != snapshot:
+                        raise PlaysetError.of("playset-snapshot", f"{root} changed while it was read", help="try again")
+        except OSError as error:
+            message = f"cannot take a snapshot of {error.filename or root}: {error.strerror}"
+            raise PlaysetError.of("playset-snapshot", message, help="check `playbook` and the permissions") from error
+        return snapshot, ""
+
+    def _files(self, directory: Path, above: tuple[Path, ...]) -> Iterator[Path]:
+        """Yield the files below `directory`. Links are followed, except those that lead to a directory above."""
+        above = (*above, directory.resolve())
+        for path in sorted(directory.iterdir()):
+            real = Path(os.path.realpath(path))
+            if path.name in _LEFT_OUT or path.name.endswith(_LEFT_OUT_ENDINGS) or real in self._excluded:
+                continue
+            if path.is_file():
+                yield path
+            elif path.is_dir() and real not in above:
+                yield from self._files(path, above)
+
+
+def _hash(root: Path, files: Collection[Path]) -> str:
+    return digest(
+        [
+            (str(file), os.access(root / file, os.X_OK), hashlib.sha256((root / file).read_bytes()).hexdigest())
+            for file in files
+        ]
+    )
+
+
+def file_in(snapshot: Path, spec: Spec, path: str) -> Path:
+    """Return the file of `snapshot` that a spec names as `path`. Raises PlaysetError unless it is inside."""
+    playbook = spec["playbook"]
+    file = snapshot / os.path.relpath(path, playbook["root"])
+    if not (file.is_file() and file.resolve().is_relative_to(snapshot.resolve())):
+        where = f" of {playbook['repo']} at {playbook.get('revision')}" if "repo" in playbook else ""
+        message = f"there is no file {path} within the directory '{playbook['root']}'{where}"
+        raise PlaysetError.of("playset-path", message, help="correct the path, or `playbook.root`")
+    return file
+
+
+@contextmanager
+def staged(target: Path) -> Generator[Path]:
+    """Yield an empty directory that becomes `target` once it is complete, unless another process was faster."""
+    target.parent.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=target.parent) as scratch:
+        staging = Path(scratch, "files")
+        staging.mkdir()
+        yield staging
+        try:
+            staging.rename(target)
+        except OSError:
+            if not target.is_dir():
+                raise
+
+
+def remove_unused(directory: Path, used: Collection[str], now: float) -> None:
+    """Remove the snapshots that are not `used`. Those of the last day stay: another command may be planning one."""
+    for path in directory.glob("*"):
+        if path.stem not in used and path.stat().st_mtime < now - DAY:
+            shutil.rmtree(path, ignore_errors=True)

@@ -1,0 +1,74 @@
+"""Running pyplay's own commands as child processes."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+import threading
+from typing import IO, TYPE_CHECKING
+
+from pyplay.playset.programs import end_group
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from pathlib import Path
+
+_TAIL = 1 << 20
+_PLAIN_OUTPUT = {
+    "ANSIBLE_STDOUT_CALLBACK": "default",
+    "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
+    "ANSIBLE_FORCE_COLOR": "0",
+    "ANSIBLE_RETRY_FILES_ENABLED": "0",
+}
+
+
+class Children:
+    """Starts commands in sessions of their own, so that Ctrl-C reaches the controller and not a half-done sync."""
+
+    def __init__(self, environ: Mapping[str, str]) -> None:
+        self._environ = {**environ, **_PLAIN_OUTPUT}
+        self._running: set[subprocess.Popen[bytes]] = set()
+        self._lock, self._cancelled = threading.Lock(), False
+
+    def run(
+        self,
+        words: Sequence[str],
+        log: Path,
+        *,
+        lock: int,
+        timeout: float,
+        environ: Mapping[str, str],
+        out: IO[bytes] | None = None,
+    ) -> tuple[int, str]:
+        """Run `pyplay WORDS`; return its exit code and the end of what it appended to `log`.
+
+        The child inherits the descriptor `lock`. Its standard output goes to `out`, if given. Raises OSError, also
+        when the time is up or the children are cancelled.
+        """
+        with log.open("ab+") as file:
+            start = file.tell()
+            with self._lock:
+                if self._cancelled:
+                    raise InterruptedError("cancelled")
+                process = subprocess.Popen(
+                    [sys.executable, "-P", "-m", "pyplay", *words], env={**self._environ, **environ},
+                    stdin=subprocess.DEVNULL, stdout=out or file, stderr=file, pass_fds=(lock,), start_new_session=True,
+                )  # fmt: skip
+                self._running.add(process)
+            try:
+                code = process.wait(timeout)
+            except subprocess.TimeoutExpired as error:
+                end_group(process)
+                raise TimeoutError(f"`pyplay {words[0]}` took more than {timeout:g} s") from error
+            finally:
+                with self._lock:
+                    self._running.remove(process)
+            file.seek(max(start, log.stat().st_size - _TAIL))
+            return code, file.read().decode(errors="replace")
+
+    def cancel(self) -> None:
+        """End all children, and start no more."""
+        with self._lock:
+            self._cancelled, running = True, list(self._running)
+        for process in running:
+            end_group(process)

@@ -1,0 +1,61 @@
+"""Keeping two applications from managing one resource."""
+
+from __future__ import annotations
+
+import threading
+from fnmatch import fnmatchcase
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.model import Key
+from pyplay.plan.document import HIDDEN
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.sync.store import APPLICATION
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.ledger.base import Ledger
+
+SHARED = "playset-shared-resource"
+
+
+class Claims:
+    """The resources that applications have in the ledger, and those of plans that are not applied yet."""
+
+    def __init__(self, ledger: Ledger) -> None:
+        self._ledger, self._lock = ledger, threading.Lock()
+        self._planned: dict[Key, str] = {}
+
+    def take(self, name: str, plan: Mapping[str, Any], shared: Sequence[str]) -> None:
+        """Reserve the resources of a plan's document. Raises PlaysetError if another application has one."""
+        keys = {
+            key for key in _keys(plan) if not any(fnmatchcase(f"{key.kind}:{key.identity}", each) for each in shared)
+        }
+        with self._lock:
+            for key, other in self._others(name, keys):
+                message = f"{name} and {other} both manage {key.kind}:{key.identity} on {key.scope}"
+                mend = "leave it to one of them, or list it in `shared_resources`"
+                raise PlaysetError.of(SHARED, message, help=mend)
+            self._planned |= dict.fromkeys(keys, name)
+
+    def release(self, name: str) -> None:
+        """Drop the reservations of an application. What it applied is in the ledger by now."""
+        with self._lock:
+            self._planned = {key: owner for key, owner in self._planned.items() if owner != name}
+
+    def _others(self, name: str, keys: set[Key]) -> Iterator[tuple[Key, str]]:
+        yield from ((key, self._planned[key]) for key in sorted(keys) if self._planned.get(key, name) != name)
+        for scope in sorted({key.scope for key in keys}):
+            entries = self._ledger.entries(scope)
+            for key in sorted(keys & entries.keys()):
+                stacks = sorted({claim.stack for claim in entries[key].claims} - {name})
+                yield from ((key, stack) for stack in stacks if self._ledger.document(APPLICATION, stack).version)
+
+
+def _keys(plan: Mapping[str, Any]) -> Iterator[Key]:
+    for group in plan["groups"]:
+        for step in group["steps"]:
+            for resource in step["resources"]:
+                if resource["id"] != HIDDEN and "********" not in resource["id"] and not resource.get("implied"):
+                    scopes = {resource["endpoint"] or step["scope"] or host for host in group["hosts"]}
+                    yield from (Key(scope, resource["kind"], resource["id"]) for scope in scopes)

@@ -1,0 +1,181 @@
+"""The pyplay commands of one application, and the files that they need."""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import tempfile
+from dataclasses import dataclass
+from functools import cached_property
+from typing import IO, TYPE_CHECKING, Any
+
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.programs import file_lock
+from pyplay.playset.rollout.state import Health, Outcome
+from pyplay.playset.snapshots import Snapshots, file_in, staged
+from pyplay.playset.sync.outcomes import of_plan, of_run
+from pyplay.playset.values import digest, encode, to_yaml
+from pyplay.report.output import Output
+from pyplay.report.plan_text import PlanText
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+    from pathlib import Path
+
+    from pyplay.playset.application import Application
+    from pyplay.playset.definition.model import Playset
+    from pyplay.playset.sync.children import Children
+
+
+@dataclass(frozen=True)
+class Setup:
+    """What the commands of all applications share.
+
+    Attributes:
+        directory: Holds a directory for each playset, with its logs and snapshots.
+        snapshots: Returns the snapshots of a playset.
+        inventory: Returns the sources for the `inventory` of a spec.
+        options: The command line's options of connections and passwords.
+        search_paths: Where roles and collections are searched, by environment variable.
+    """
+
+    directory: Path
+    snapshots: Callable[[Playset], Snapshots]
+    inventory: Callable[[Sequence[str]], Sequence[str]]
+    options: Sequence[str]
+    search_paths: Mapping[str, Sequence[str]]
+
+
+class CommandError(Exception):
+    """A command of an application failed with `outcome`."""
+
+    def __init__(self, outcome: Outcome) -> None:
+        super().__init__(outcome.reason)
+        self.outcome = outcome
+
+
+@dataclass(frozen=True)
+class Commands:
+    """Runs commands for `application` under `lock`. Every method raises CommandError, AuthorError or OSError."""
+
+    setup: Setup
+    children: Children
+    playset: Playset
+    application: Application
+    scratch: Path
+    log: Path
+    lock: int
+
+    def plan(self, *, save: bool = False) -> dict[str, Any]:
+        """Return the document of a complete plan, and with `save` keep the plan for `apply`."""
+        words = ["plan", "--json", f"--stack={self.application.name}", *self._selection(), str(self._playbook)]
+        words += [f"--out={self.scratch}/plan"] * save + ["--prune"] * self.playset.prune_resources
+        with tempfile.TemporaryFile() as out:
+            code, errors = self._run([*words, *self.setup.options], self._search_paths, out=out)
+            out.seek(0)
+            try:
+                document = json.load(out)
+            except ValueError as error:
+                raise CommandError(of_run(code or 1, errors, ())) from error
+        with self.log.open("a", encoding="utf-8") as log:
+            PlanText(Output(log.write, log.write)).write(document)
+        _checked(of_plan(document))
+        _checked(of_run(code, errors, ()))
+        return document
+
+    def apply(self) -> Outcome:
+        """Apply the saved plan."""
+        return self._on_hosts(["apply", self._patience, f"{self.scratch}/plan"], self._search_paths)
+
+    def destroy(self) -> Outcome:
+        """Remove the resources of the application's stack."""
+        words = ["destroy", "--auto-approve", f"--stack={self.application.name}", self._patience, *self._inventory()]
+        return self._on_hosts(words, self._search_paths)
+
+    def play(self, play: Mapping[str, Any], timeout: float | None = None) -> Outcome:
+        """Run a stored play on the hosts. It lies beside the playbook, to see the same roles and variables."""
+        plays = [{"hosts": "{{ playset_hosts }}", **play}]
+        path = self._playbook.with_name(f".pyplay-{digest(plays)}.yml")
+        (self.scratch / "play.yml").write_text(to_yaml(plays))
+        (self.scratch / "play.yml").replace(path)
+        environ = {**self._search_paths, "PYPLAY_LEDGER": "never"}
+        return self._on_hosts(["playbook", *self._selection(), str(path)], environ, timeout)
+
+    def _on_hosts(self, words: list[str], environ: Mapping[str, str], timeout: float | None = None) -> Outcome:
+        code, output = self._run([*words, *self.setup.options], environ, timeout)
+        return _checked(of_run(code, output, set(self.application.hosts)))
+
+    def _run(
+        self, words: list[str], environ: Mapping[str, str], timeout: float | None = None, out: IO[bytes] | None = None
+    ) -> tuple[int, str]:
+        timeout = timeout or self.playset.timeout
+        return self.children.run(words, self.log, lock=self.lock, timeout=timeout, environ=environ, out=out)
+
+    @property
+    def _patience(self) -> str:
+        return f"--lock-timeout={self.playset.timeout / 2:g}"
+
+    def _inventory(self) -> list[str]:
+        return [f"--inventory={source}" for source in self.setup.inventory(self.application.spec["inventory"])]
+
+    def _selection(self) -> list[str]:
+        """Return the options for hosts and variables. Their values go through files, never the command line."""
+        application = self.application
+        odd = [
+            host
+            for host in application.hosts
+            if not re.fullmatch(r"[\w.][\w.@/%+=-]*|[\da-fA-F]*:[\da-fA-F]*:[\w:.%]*", host)
+        ]
+        if odd or not application.hosts:  # an empty limit would select every host
+            message = f"the host name {odd[0]!r} would be read as a pattern" if odd else "no host matches it"
+            raise PlaysetError.of("playset-hosts", message, help="correct the inventory")
+        own = {
+            "playset_name": self.playset.name,
+            "playset_application": application.name,
+            "playset_revision": application.revision,
+            "playset_commit": application.commit,
+            "playset_hosts": list(application.hosts),
+        }
+        parameters = application.spec["parameters"]
+        # `port: "{{ port }}"` passes a parameter on; as a variable it would refer to itself.
+        variables = {
+            key: value
+            for key, value in application.spec["vars"].items()
+            if key not in parameters or str(value).replace(" ", "") != "{{" + key + "}}"
+        }
+        (self.scratch / "hosts").write_text("\n".join(application.hosts), encoding="utf-8")
+        (self.scratch / "vars.yml").write_text(to_yaml({**parameters, **variables, **encode(own)}))
+        return [
+            *self._inventory(),
+            f"--limit=@{os.path.relpath(self.scratch)}/hosts",
+            f"--extra-vars=@{self.scratch}/vars.yml",
+        ]
+
+    @cached_property
+    def _snapshot(self) -> Path:
+        return self.setup.snapshots(self.playset).restore(self.application)
+
+    @cached_property
+    def _playbook(self) -> Path:
+        return file_in(self._snapshot, self.application.spec, self.application.spec["playbook"]["path"])
+
+    @cached_property
+    def _search_paths(self) -> dict[str, str]:
+        """The environment that finds the requirements. They are installed once for each snapshot."""
+        spec = self.application.spec
+        if not spec["requirements"]:
+            return {}
+        target = self._snapshot.with_suffix(f".{digest(spec['requirements'])}")
+        with file_lock(self._snapshot.with_suffix(".lock")):
+            if not target.is_dir():
+                with staged(target) as staging:
+                    words = ["install", f"--requirements={file_in(self._snapshot, spec, spec['requirements'])}"]
+                    _checked(of_run(*self._run([*words, f"--path={staging}"], {}), ()))
+        return {name: os.pathsep.join((str(target), *paths)) for name, paths in self.setup.search_paths.items()}
+
+
+def _checked(outcome: Outcome) -> Outcome:
+    if outcome.health is not Health.HEALTHY:
+        raise CommandError(outcome)
+    return outcome

@@ -1,0 +1,143 @@
+"""The controller: it runs the jobs that the state machine starts, and feeds their outcomes back.
+
+A job is in the ledger before it starts, so the next controller knows what a killed one was doing.
+"""
+
+from __future__ import annotations
+
+import queue
+import time
+from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING, Protocol
+
+from pyplay.playset.definition.model import EventKind, Playset
+from pyplay.playset.rollout.gates import survey
+from pyplay.playset.rollout.schedule import busy_hosts, schedule
+from pyplay.playset.rollout.transitions import finish
+from pyplay.playset.rollout.verdict import Standing, Verdict, verdict
+from pyplay.playset.sync.events import Event, events_between
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Sequence
+
+    from pyplay.playset.rollout.state import Member, Outcome, Rollout
+    from pyplay.playset.sync.store import Store
+
+_POLL = 0.5  # seconds between looks at the ledger for an operator's orders
+_MAX_THREADS = 1024
+
+
+class Jobs(Protocol):
+    """What carries out jobs."""
+
+    def run(self, playset: Playset, member: Member) -> Outcome:
+        """Do the member's job on its `live` application. It is called from several threads at once."""
+        ...
+
+    def cancel(self) -> None:
+        """End all running jobs now."""
+        ...
+
+
+@dataclass
+class Managed:
+    """A playset under control: what was last `seen` of it and `announced`, what is `running`, and what is due when."""
+
+    playset: Playset
+    store: Store
+    seen: Rollout
+    announced: Verdict | None = None
+    running: set[str] = field(default_factory=set[str])
+    wake_at: float | None = None
+
+
+class Controller:
+    """Drives playsets. With `only`, it syncs and removes no other applications."""
+
+    def __init__(
+        self,
+        managed: Sequence[Managed],
+        jobs: Jobs,
+        emit: Callable[[Playset, Event], None],
+        only: Collection[str] | None = None,
+        clock: Callable[[], float] = time.time,
+    ) -> None:
+        self.managed, self.stopping = managed, False
+        self._jobs, self._emit, self._only, self._clock = jobs, emit, only, clock
+        self._inbox: queue.SimpleQueue[Callable[[], object]] = queue.SimpleQueue()
+
+    def call_soon(self, function: Callable[[], object]) -> None:
+        """Have the loop call `function`. Safe in other threads and in signal handlers."""
+        self._inbox.put(function)
+
+    def change(self, managed: Managed, transition: Callable[[Rollout], Rollout]) -> None:
+        """Store a transition, and emit the events since the last one."""
+        old, managed.seen = managed.seen, managed.store.change(transition)
+        for event in events_between(old, managed.seen, managed.playset, self._clock()):
+            managed.announced = None
+            self._emit(managed.playset, event)
+
+    def run(self, on_poll: Callable[[], None], *, forever: bool = False) -> None:
+        """Run jobs until none is left or due, or `forever`. Once `stopping`, running jobs end and none starts."""
+        with ThreadPoolExecutor(_MAX_THREADS) as threads:
+            try:
+                while True:
+                    on_poll()
+                    for managed in () if self.stopping else self.managed:
+                        self._advance(managed, threads)
+                    has_future = forever or any(each.wake_at is not None for each in self.managed)
+                    if not any(each.running for each in self.managed) and (self.stopping or not has_future):
+                        return
+                    self._wait(on_poll)
+            except BaseException:
+                self._jobs.cancel()
+                raise
+
+    def _advance(self, managed: Managed, threads: ThreadPoolExecutor) -> None:
+        playset, now = managed.playset, self._clock()
+        taken = {host for other in self.managed if other is not managed for host in busy_hosts(other.seen)}
+
+        def start_jobs(rollout: Rollout) -> Rollout:
+            scheduled = schedule(rollout, playset, now, self._only, taken)
+            managed.wake_at = scheduled.wake_at
+            return scheduled.rollout
+
+        self.change(managed, start_jobs)
+        for name, member in managed.seen.members.items():
+            if member.job and name not in managed.running:
+                managed.running.add(name)
+                threads.submit(self._jobs.run, playset, member).add_done_callback(partial(self._ended, managed, name))
+        if not managed.running:
+            self._announce(managed, now)
+
+    def _ended(self, managed: Managed, name: str, future: Future[Outcome]) -> None:
+        def record() -> None:
+            self.change(managed, lambda rollout: finish(rollout, managed.playset, name, future.result(), self._clock()))
+            managed.running.remove(name)
+
+        self.call_soon(record)
+
+    def _announce(self, managed: Managed, now: float) -> None:
+        current = verdict(managed.seen, survey(managed.seen, managed.playset, now, self._only), self._only)
+        if current != managed.announced:
+            managed.announced = current
+            kinds = {Standing.COMPLETE: EventKind.COMPLETED, Standing.PROGRESSING: EventKind.PROGRESSING}
+            kind = EventKind.ERROR if managed.seen.error else kinds.get(current.standing, EventKind.HELD)
+            self._emit(managed.playset, Event(now, managed.playset.name, kind, current.reason))
+
+    def _wait(self, on_poll: Callable[[], None]) -> None:
+        """Return once something has happened or is due; at the latest at the next minute, when windows open."""
+        alarms = [each.wake_at for each in self.managed if each.wake_at is not None and not self.stopping]
+        until = min([(self._clock() // 60 + 1) * 60, *alarms])
+        while True:
+            with suppress(queue.Empty):
+                self._inbox.get(timeout=max(0, min(_POLL, until - self._clock())))()
+                while not self._inbox.empty():  # a failure that is already known must count before anything starts
+                    self._inbox.get()()
+                return
+            on_poll()
+            if self._clock() >= until or any(each.store.read() is not each.seen for each in self.managed):
+                return

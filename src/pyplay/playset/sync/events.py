@@ -1,0 +1,70 @@
+"""Events: the transitions of applications and rollouts, for output and notifications."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass
+from datetime import UTC, datetime
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.definition.model import EventKind, Playset
+from pyplay.playset.rollout.state import LEAVING, NEW_APPLICATION, NEW_REVISION, QUEUED, Member, Rollout
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+
+def timestamp(moment: float) -> str:
+    """Return a moment in the form of RFC 3339."""
+    return datetime.fromtimestamp(moment, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """One transition. Without an `application` it is about the whole playset. Steps count from 1."""
+
+    time: float
+    playset: str
+    event: EventKind
+    reason: str
+    application: str | None = None
+    step: int | None = None
+    revision: str | None = None
+
+    @property
+    def is_routine(self) -> bool:
+        """Whether it says no more than the stage `compare` did."""
+        return self.reason in (NEW_APPLICATION, NEW_REVISION, LEAVING, QUEUED)
+
+    def document(self) -> dict[str, Any]:
+        """Return the event as JSON."""
+        return asdict(self) | {"time": timestamp(self.time)}
+
+
+def events_between(old: Rollout, new: Rollout, playset: Playset, now: float) -> Iterator[Event]:
+    """Yield an event for each application that is gone, or whose phase or reason has changed."""
+    for name, member in new.members.items():
+        before = old.members.get(name)
+        if before is member or (before and _news(before) == _news(member)):
+            continue
+        step, application = playset.step_of(member.desired.labels), (member.job and member.live) or member.target
+        yield Event(
+            now,
+            playset.name,
+            _kind(member),
+            member.reason,
+            name,
+            None if step is None else step + 1,
+            application.revision,
+        )
+    for name in sorted(old.members.keys() - new.members.keys()):
+        reason = "its resources were removed" if old.members[name].removal == "destroy" else "its hosts are left alone"
+        yield Event(now, playset.name, EventKind.REMOVED, reason, name)
+
+
+def _kind(member: Member) -> EventKind:
+    return EventKind((member.health if member.stalled else member.phase).lower())
+
+
+def _news(member: Member) -> tuple[EventKind, str]:
+    """Return what must differ for an event. A degraded application is announced once, whatever later checks say."""
+    return _kind(member), "" if member.stalled else member.reason

@@ -1,0 +1,102 @@
+"""Jobs, carried out by child processes: each application has its own variables, log and recap."""
+
+from __future__ import annotations
+
+import shutil
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.playset.errors import summary
+from pyplay.playset.programs import file_lock
+from pyplay.playset.rollout.state import Health, Job, Member, Outcome
+from pyplay.playset.sync.claims import SHARED, Claims
+from pyplay.playset.sync.commands import CommandError, Commands, Setup
+from pyplay.playset.sync.outcomes import drift_in
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+    from pathlib import Path
+
+    from pyplay.ledger.base import Ledger
+    from pyplay.playset.application import Application
+    from pyplay.playset.definition.model import Playset
+    from pyplay.playset.sync.children import Children
+
+_MIN_CHECK_TIMEOUT = 60
+
+
+def application_directory(directory: Path, playset: str, name: str) -> Path:
+    """Return where the logs of an application are."""
+    return directory / playset / "applications" / name
+
+
+class ProcessJobs:
+    """Carries out jobs with `pyplay plan`, `apply`, `playbook` and `destroy`."""
+
+    def __init__(self, setup: Setup, children: Children, ledger: Ledger) -> None:
+        self._setup, self._children, self._ledger, self._claims = setup, children, ledger, Claims(ledger)
+
+    def run(self, playset: Playset, member: Member) -> Outcome:
+        """Do the member's job."""
+        try:
+            with self._commands(playset, member.live or member.target, str(member.job)) as commands:
+                return self._do(member, commands)
+        except (CommandError, AuthorError, OSError) as error:
+            return Outcome(Health.UNKNOWN) if member.job is Job.DRIFT else _outcome_of(error)
+        finally:
+            self._claims.release(member.name)
+
+    def preview(self, playset: Playset, application: Application) -> dict[str, Any]:
+        """Return an application's `plan`, or its `error`. Its resources stay reserved against further previews."""
+        try:
+            with self._commands(playset, application, "plan") as commands:
+                plan = commands.plan()
+            self._claims.take(application.name, plan, playset.shared_resources)
+        except (CommandError, AuthorError, OSError) as error:
+            return {"error": _outcome_of(error).reason}
+        return {"plan": plan}
+
+    def cancel(self) -> None:
+        """End all running jobs now."""
+        self._children.cancel()
+
+    def _do(self, member: Member, commands: Commands) -> Outcome:
+        job, playset, application = member.job, commands.playset, commands.application
+        if job is Job.SYNC:
+            self._claims.take(application.name, commands.plan(save=True), playset.shared_resources)
+            return commands.apply()
+        if job is Job.DRIFT:
+            return drift_in(commands.plan())
+        if job is Job.CHECK and application.spec["health"] and application.hosts:
+            return commands.play(application.spec["health"], max(_MIN_CHECK_TIMEOUT, playset.progress_deadline))
+        if job is Job.DESTROY:
+            if playset.on_delete and member.live and application.hosts:
+                commands.play(playset.on_delete)
+            if self._ledger.scopes(application.name):
+                return commands.destroy()
+        return Outcome()  # to recover, it is enough to have got the lock
+
+    @contextmanager
+    def _commands(self, playset: Playset, application: Application, job: str) -> Generator[Commands]:
+        directory = application_directory(self._setup.directory, playset.name, application.name)
+        log, scratch = directory / f"{job}.log", directory / "scratch"
+        with file_lock(directory / "lock") as lock:
+            if log.exists():
+                log.replace(log.with_suffix(".previous.log"))
+            scratch.mkdir(exist_ok=True)
+            try:
+                yield Commands(self._setup, self._children, playset, application, scratch, log, lock)
+            finally:
+                shutil.rmtree(scratch, ignore_errors=True)
+
+
+def _outcome_of(error: Exception) -> Outcome:
+    if isinstance(error, CommandError):
+        return error.outcome
+    if isinstance(error, AuthorError):
+        fault = error.diagnostics[0]
+        return Outcome(
+            Health.DEGRADED, "; ".join(filter(None, (fault.message, fault.help))), final=fault.code == SHARED
+        )
+    return Outcome(Health.DEGRADED, summary(error))

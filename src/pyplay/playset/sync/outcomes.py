@@ -1,0 +1,58 @@
+"""Reading the outcome of a job from what its command printed. Only the exit code can make a run a success."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.rollout.state import Health, Outcome
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping
+
+_MAX_REASON = 240
+_RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d+) +unreachable=(\d+) +failed=(\d+)", re.MULTILINE)
+_FAILURE = re.compile(r"^(?:fatal|failed): \[([^\]\s]+).*(?:\n[ }].*)*", re.MULTILINE)
+_MESSAGE = re.compile(r'"msg": "((?:[^"\\]|\\.)*)"')
+_ERROR = re.compile(r"^(?:error\[[\w-]+\]: (.*)|(.* is not as planned.*):)$", re.MULTILINE)
+
+
+def of_run(code: int, output: str, hosts: Collection[str]) -> Outcome:
+    """Return the outcome of a command from its exit code and the end of its output."""
+    states = {
+        host: "failed" if int(failed) else "unreachable" if int(unreachable) else "changed" if int(changed) else "ok"
+        for host, changed, unreachable, failed in _RECAP.findall(output.rpartition("\nPLAY RECAP ")[2])
+        if host in hosts
+    }
+    last_line = output.strip().rpartition("\n")[2]
+    if code == 0:
+        return Outcome(Health.HEALTHY, last_line[:_MAX_REASON], states)
+    if failures := [each for each in _FAILURE.finditer(output) if states.get(each[1]) in ("failed", "unreachable")]:
+        failure = min(reversed(failures), key=lambda each: each[1])
+        message = _MESSAGE.search(failure[0])
+        return _failure(f"{failure[1]}: {message[1] if message else states[failure[1]]}", states)
+    error = _ERROR.search(output)
+    return _failure(error[1] or error[2] if error else f"exit code {code}: {last_line}", states)
+
+
+def of_plan(plan: Mapping[str, Any]) -> Outcome:
+    """Return the outcome of planning, from the plan's document."""
+    states = {host: group["status"] for group in plan["groups"] for host in group["hosts"]}
+    for group in plan["groups"]:
+        if group["status"] != "planned":
+            reasons = [step["reason"] for step in group["steps"] if step["verdict"] == "failure"]
+            return _failure(f"plan: {group['hosts'][0]}: {reasons[-1] if reasons else group['status']}", states)
+    return Outcome(hosts=states) if states else _failure("plan: no play of the playbook matches its hosts", states)
+
+
+def drift_in(plan: Mapping[str, Any]) -> Outcome:
+    """Return `DEGRADED` if a plan changes any resource. Actions run every time, so they are no drift."""
+    for group in plan["groups"]:
+        for resource in (each for step in group["steps"] for each in step["resources"] if each["change"] != "none"):
+            return _failure(f"drift: {resource['kind']}:{resource['id']} on {group['hosts'][0]}", {})
+    return Outcome()
+
+
+def _failure(reason: str, states: Mapping[str, str]) -> Outcome:
+    is_unknown = "unreachable" in states.values() and "failed" not in states.values()
+    return Outcome(Health.UNKNOWN if is_unknown else Health.DEGRADED, " ".join(reason.split())[:_MAX_REASON], states)

@@ -1,0 +1,140 @@
+"""A rollout in the ledger: a document for the playset, and one for each application that names its owner.
+
+Every write also rewrites the playset's document, so its version alone tells whether anything has changed.
+"""
+
+from __future__ import annotations
+
+from dataclasses import fields, replace
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.base import Batch, Ledger
+from pyplay.ledger.errors import ConflictError
+from pyplay.ledger.model import Document
+from pyplay.playset.application import Application
+from pyplay.playset.errors import PlaysetError
+from pyplay.playset.rollout.state import Health, Job, Member, Override, Phase, Rollout
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Mapping
+
+PLAYSET, APPLICATION = "playset", "application"
+_FORMAT = 1
+_ATTEMPTS = 50
+
+
+def lock_name(playset: str) -> str:
+    """Return the name of the lock that the controller of a playset holds."""
+    return f"playset {playset}"
+
+
+class Store:
+    """The rollout of the playset `name`. Several processes may change it at once. Every method raises AuthorError."""
+
+    def __init__(self, ledger: Ledger, name: str) -> None:
+        self._ledger, self._name = ledger, name
+        self._rollout, self._version = Rollout(), 0
+        self._versions: dict[str, int] = {}
+
+    def read(self) -> Rollout:
+        """Return the rollout: the same object as last time if nobody has changed it."""
+        head = self._ledger.document(PLAYSET, self._name)
+        if head.version != self._version:
+            if head.body and head.body["format"] != _FORMAT:
+                message = f"the state of the playset {self._name} was written by another version of pyplay"
+                raise PlaysetError.of("playset-state", message, help="upgrade pyplay")
+            owned = [each for each in self._ledger.documents(APPLICATION) if each.body["playset"] == self._name]
+            members = {each.name: _member(each.body["member"]) for each in owned}
+            self._rollout = Rollout(**_with_tuples(head.body["rollout"] if head.body else {}), members=members)
+            self._version, self._versions = head.version, {each.name: each.version for each in owned}
+        return self._rollout
+
+    def change(self, transition: Callable[[Rollout], Rollout]) -> Rollout:
+        """Store and return what `transition` makes of the rollout. It is called again if another write came between."""
+        for _ in range(_ATTEMPTS):
+            old = self.read()
+            new = transition(old)
+            try:
+                self._write(old, new)
+            except ConflictError:
+                continue
+            return self._rollout
+        message = f"another command is changing the applications of {self._name}"
+        raise PlaysetError.of("playset-state", message, help="try again")
+
+    def foreign(self, names: Collection[str]) -> dict[str, str]:
+        """Return who has each of `names`, if that is another playset, or a stack that was not this playset's."""
+        if not names:
+            return {}
+        released = set(self.read().released)
+        owners = {each.name: f"the playset {each.body['playset']}" for each in self._ledger.documents(APPLICATION)}
+        return {
+            name: owners.get(name, "a stack outside this playset")
+            for name in names
+            if name in owners or (name not in released and self._ledger.scopes(name))
+        }
+
+    def adopt(self, name: str) -> None:
+        """Make `name` available to this playset, and take it from the playset that owns it."""
+
+        def give_up(rollout: Rollout) -> Rollout:
+            if name in rollout.members and rollout.members[name].job:
+                raise PlaysetError.of("playset-state", f"{name} is being worked on", help="let its sync end first")
+            return replace(rollout.without(name), released=rollout.released)
+
+        if body := self._ledger.document(APPLICATION, name).body:
+            Store(self._ledger, body["playset"]).change(give_up)
+        self.change(lambda rollout: rollout.without(name))
+
+    def _write(self, old: Rollout, new: Rollout) -> None:
+        if new == old:
+            return
+        gone = old.members.keys() - new.members.keys()
+        released = (
+            name for name in new.released if name not in new.members and (name not in gone or self._ledger.scopes(name))
+        )
+        new = replace(new, released=tuple(released))
+        head = {key: value for key, value in _fields(new).items() if key != "members"}
+        put = [
+            Document(APPLICATION, name, {"playset": self._name, "member": _body(member)}, self._versions.get(name, 0))
+            for name, member in new.members.items()
+            if member is not old.members.get(name)
+        ]
+        self._ledger.write(
+            Batch(
+                put=[Document(PLAYSET, self._name, {"format": _FORMAT, "rollout": head}, self._version), *put],
+                remove=[Document(APPLICATION, name, version=self._versions[name]) for name in gone],
+                durable=True,
+            )
+        )
+        self._rollout, self._version = new, self._version + 1
+        self._versions |= {each.name: each.version + 1 for each in put}
+        for name in gone:
+            del self._versions[name]
+
+
+def _fields(value: Any) -> dict[str, Any]:
+    return {field.name: getattr(value, field.name) for field in fields(value)}
+
+
+def _with_tuples(body: Mapping[str, Any]) -> dict[str, Any]:
+    return {key: tuple(value) if value.__class__ is list else value for key, value in body.items()}
+
+
+def _body(member: Member) -> dict[str, Any]:
+    """Return a member as JSON. `live` is left out where it equals `desired`, as it mostly does."""
+    body = {key: _fields(value) if isinstance(value, Application) else value for key, value in _fields(member).items()}
+    if member.live == member.desired:
+        del body["live"]
+    return body
+
+
+def _member(body: Mapping[str, Any]) -> Member:
+    values = dict(body)
+    for key in filter(body.get, ("desired", "live", "fallback")):
+        values[key] = Application(**_with_tuples(body[key]))
+    for key, kind in (("phase", Phase), ("health", Health), ("job", Job), ("override", Override)):
+        values[key] = body[key] and kind(body[key])
+    values.setdefault("live", values["desired"])
+    values["due"] = tuple(map(Job, body["due"]))
+    return Member(**values)

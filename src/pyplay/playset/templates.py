@@ -1,0 +1,98 @@
+"""Rendering parts of a playset with parameters, and keeping what parameters say within what the author meant."""
+
+from __future__ import annotations
+
+import os
+import re
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from pyplay.playset.errors import PlaysetError
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import may_be_evaluated, origin_of
+from pyplay.templating.syntax import has_template
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+    from pathlib import Path
+
+REMOTE_REPOSITORY = re.compile(r"(https?|ssh|git)://[^-\s]\S*|\w[\w.@-]*:(?!:|//)\S+")
+_EXPRESSION = re.compile(r"\{\{.*?\}\}", re.DOTALL)
+_NAME_IN_PATTERN = re.compile(r"[^,:*?~!&\[\]\s]+")
+
+
+@dataclass(frozen=True)
+class Templates:
+    """Renders templates with `render`. `mask` hides secrets. `directory` is that of the playset file.
+
+    Every method raises AuthorError with the template's place.
+    """
+
+    render: Callable[[Any, Mapping[str, Any]], Any]
+    mask: Callable[[str], str]
+    directory: Path
+
+    def value(self, written: Any, parameters: Mapping[str, Any]) -> Any:
+        """Return `written` with its templates rendered. Vault values in it stay encrypted."""
+        if is_map(written):
+            return {key: self.value(member, parameters) for key, member in written.items()}
+        if is_list(written):
+            return [self.value(member, parameters) for member in written]
+        if not (may_be_evaluated(written) and has_template(written)):
+            return written
+        value = self.render(written, parameters)
+        if self.mask(str(value)) != str(value):
+            mend = "use it in `vars`, which is rendered when the playbook runs"
+            raise PlaysetError.of("playset-secret", "a secret would be stored in clear", written.origin, help=mend)
+        return value
+
+    def text(self, written: Any, parameters: Mapping[str, Any]) -> str:
+        """Return the one line of text that `written` renders to."""
+        value = self.value(written, parameters)
+        if type(value) is int:
+            return str(value)
+        if not isinstance(value, str) or not value.strip() or not value.isprintable():
+            message = f"this gives {value!r:.80}, but one line of text is needed"
+            raise PlaysetError.of("playset-value", message, origin_of(written), help="quote or correct the parameter")
+        return value
+
+    def path(self, written: str, parameters: Mapping[str, Any]) -> str:
+        """Return a path. Data cannot lead out of the directory that is written before the first template."""
+        path = self.text(written, parameters)
+        if not may_be_evaluated(path):
+            fixed = written.partition("{")[0]
+            rest = path[fixed.rfind("/") + 1 :]
+            if rest.startswith("/") or ".." in rest.split("/") or (":" in rest and ":" not in written):
+                message = f"a parameter makes the path '{path}', which leaves its directory"
+                mend = "write the directory in the playset, and take only the rest from parameters"
+                raise PlaysetError.of("playset-path", message, origin_of(written), help=mend)
+        return str(path)
+
+    def repository(self, written: str, parameters: Mapping[str, Any]) -> str:
+        """Return the URL of a git repository, or its absolute path."""
+        url = self.text(written, parameters)
+        if re.match(r"https?://[^/]*@", url):
+            message, mend = "the URL of a repository holds credentials", "use an SSH key or a git credential helper"
+            raise PlaysetError.of("playset-secret", message, help=mend)
+        if REMOTE_REPOSITORY.fullmatch(url) and not url.startswith("file:"):
+            return str(url)
+        return os.path.normpath(self.directory / self.path(written, parameters).removeprefix("file://"))
+
+    def pattern(self, written: str, parameters: Mapping[str, Any]) -> str:
+        """Return a host pattern. A parameter that is only a part of it cannot add or remove operators."""
+        pattern, skeleton = self.text(written, parameters), _EXPRESSION.sub("x", written)
+        is_partial = skeleton != "x" and not has_template(skeleton)
+        if is_partial and _NAME_IN_PATTERN.sub("x", pattern) != _NAME_IN_PATTERN.sub("x", skeleton):
+            message = f"a parameter is empty or holds operators, which makes the host pattern '{pattern}'"
+            mend = "give a parameter that is a whole pattern an item of its own: ['{{ pattern }}', '&prod']"
+            raise PlaysetError.of("playset-hosts", message, origin_of(written), help=mend)
+        return str(pattern)
+
+
+def holds_template(written: Any) -> bool:
+    """Whether there is a template anywhere in `written`."""
+    if is_map(written):
+        return any(map(holds_template, written.values()))
+    return (
+        any(map(holds_template, written)) if is_list(written) else may_be_evaluated(written) and has_template(written)
+    )

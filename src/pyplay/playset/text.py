@@ -1,0 +1,103 @@
+"""The documents of playsets as lines for people. Whoever prints them escapes them."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, NamedTuple
+
+from pyplay.playset.compare import Action
+from pyplay.playset.sync.events import Event, timestamp
+from pyplay.report.plan_text import counted
+
+Document = Mapping[str, Any]
+
+_COLOURS = {
+    **dict.fromkeys(("healthy", "complete", "completed", "create"), "ok"),
+    **dict.fromkeys(("progressing", "update", "held", "forget"), "changed"),
+    **dict.fromkeys(("degraded", "unknown", "failed", "error", "destroy", "conflict"), "error"),
+}
+_SIGNS = {Action.CREATE: "+", Action.UPDATE: "~", Action.FORGET: "-", Action.DESTROY: "-", Action.CONFLICT: "!"}
+_MEANINGS = {
+    Action.FORGET: "forget it, and leave its hosts alone",
+    Action.DESTROY: "destroy its resources on the hosts",
+}
+
+
+class Line(NamedTuple):
+    """A line of output, and the name of its colour."""
+
+    text: str
+    colour: str = ""
+
+
+def _line(text: str, state: str) -> Line:
+    return Line(text.rstrip(), _COLOURS.get(state.lower(), ""))
+
+
+def _listed(names: Sequence[str], limit: int = 6) -> str:
+    return ", ".join(names[:limit]) + (f" and {len(names) - limit} more" if len(names) > limit else "")
+
+
+def event_line(event: Event) -> Line:
+    """Return an event as one line."""
+    return _line(
+        f"{timestamp(event.time)[11:]} {event.event:<11} {event.application or event.playset}: {event.reason}",
+        event.event,
+    )
+
+
+def reconcile_lines(document: Document) -> Iterator[Line]:
+    """Yield a line for each stage, and one for each application that differs."""
+    generated = ", ".join(f"{counted(each['sets'], 'set')} from {each['kind']}" for each in document["generate"])
+    yield Line(f"Playset {document['playset']}")
+    yield Line(f"  generate  {generated}")
+    yield Line(f"  render    {counted(document['render']['applications'], 'application')}")
+    if unmatched := document["render"]["in_no_step"]:
+        yield Line(f"    in no step, and so not synced: {', '.join(unmatched)}", "warn")
+    counts = Counter(
+        "held back" if each["held"] else "unchanged" if each["action"] is Action.NONE else f"to {each['action']}"
+        for each in document["compare"]
+    )
+    yield Line(f"  compare   {', '.join(f'{count} {word}' for word, count in counts.items()) or 'nothing'}")
+    yield from (difference_line(**each) for each in document["compare"] if each["action"] is not Action.NONE)
+
+
+def difference_line(name: str, action: Action, fields: Sequence[str] = (), held: str = "") -> Line:
+    """Return what is done to one application, or held back."""
+    detail = _MEANINGS.get(action) or _listed(fields)
+    text = f"    {_SIGNS[action]} {name}" + f": {detail}" * bool(detail) + f" (held back: {held})" * bool(held)
+    return _line(text, action)
+
+
+def status_lines(document: Document, *, brief: bool = False) -> Iterator[Line]:
+    """Yield the tree of a status. A `brief` one shows only the applications that are in progress."""
+    paused = " (paused)" * document["paused"]
+    yield _line(f"{document['playset']}  {document['status']}{paused}: {document['reason']}", document["status"])
+    yield Line(f"  controller: {document['controller'] or 'none is running'}; logs: {document['logs']}")
+    yield from (Line(f"  conflict: {name}: {reason}", "error") for name, reason in document["conflicts"].items())
+    width = max((len(each["name"]) for step in document["steps"] for each in step["applications"]), default=0)
+    for step in document["steps"]:
+        phases = Counter(each["phase"] for each in step["applications"])
+        counts = ", ".join(f"{count} {phase.lower()}" for phase, count in phases.items()) or "no applications"
+        title = f"step {step['step']}" if step["step"] else "in no step"
+        yield Line(f"  {title}: {counts}" + f"; soaks until {step['soak_until']}" * bool(step["soak_until"]))
+        for application in step["applications"]:
+            if not brief or application["phase"] == "Progressing":
+                yield from _application_lines(application, width)
+
+
+def _application_lines(application: Document, width: int) -> Iterator[Line]:
+    live, target = (application["live_revision"] or "none")[:8], application["revision"][:8]
+    revisions = live if live == target else f"{live} -> {target}"
+    phase, health = application["phase"], application["health"]
+    state = phase if phase == health else f"{phase}, {health}"
+    override = f" ({application['override']})" * bool(application["override"])
+    text = f"    {application['name']:<{width}}  {state}{override}  {revisions}  since {application['since']}"
+    yield _line(text, health if phase == "Progressing" else phase)
+    notes = (application["reason"] if phase != "Healthy" else None, application["held"])
+    yield from (Line(f"      {note}") for note in notes if note)
+    hosts: defaultdict[str, list[str]] = defaultdict(list)
+    for host, word in application["hosts"].items():
+        hosts[word or "hosts"].append(host)
+    yield from (_line(f"      {word}: {_listed(names)}", word) for word, names in hosts.items())

@@ -1,0 +1,93 @@
+"""Values as the ledger stores them: JSON that remembers which text is data, and keeps vault values encrypted.
+
+A JSON string is text that the user wrote. Whatever JSON cannot say is a mapping with one key that begins with `!`.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from datetime import date, datetime
+from typing import Any
+
+import yaml
+
+from pyplay.playset.errors import PlaysetError
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import may_be_evaluated, origin_of
+from pyplay.source.vault import Secret, SecretFloat, SecretInt, VaultText
+
+_DATA, _VAULT, _TIME, _PAIRS = "!unsafe", "!vault", "!time", "!pairs"
+_DECRYPTED = (Secret, SecretInt, SecretFloat)
+
+
+def encode(value: Any) -> Any:
+    """Return the stored form of `value`. Raises PlaysetError for a decrypted secret or an unsupported type."""
+    if isinstance(value, _DECRYPTED):
+        mend = "use it in `vars`, which is rendered when the playbook runs"
+        raise PlaysetError.of("playset-secret", "a secret would be stored in clear", origin_of(value), help=mend)
+    if isinstance(value, str):
+        text = str.__str__(value)
+        return text if may_be_evaluated(value) else {_VAULT if isinstance(value, VaultText) else _DATA: text}
+    if is_map(value):
+        if all(isinstance(key, str) and not key.startswith("!") for key in value):
+            return {str(key): encode(member) for key, member in value.items()}
+        return {_PAIRS: [[encode(key), encode(member)] for key, member in value.items()]}
+    if is_list(value):
+        return [encode(member) for member in value]
+    if isinstance(value, date):
+        return {_TIME: value.isoformat()}
+    if value is None or isinstance(value, int | float):
+        return value
+    message = f"a value of type {type(value).__name__} cannot be part of an application"
+    raise PlaysetError.of("playset-value", message, help="use text, numbers, dates, lists and mappings")
+
+
+def holds_decrypted(value: Any) -> bool:
+    """Whether `value` holds anything that was read from an encrypted file."""
+    if is_map(value):
+        return any(map(holds_decrypted, value.values()))
+    return any(map(holds_decrypted, value)) if is_list(value) else isinstance(value, _DECRYPTED)
+
+
+def shown(stored: Any) -> Any:
+    """Return a stored value as plain JSON for output."""
+    if is_list(stored):
+        return [shown(member) for member in stored]
+    if not is_map(stored):
+        return stored
+    if _PAIRS in stored:
+        return {str(shown(key)): shown(member) for key, member in stored[_PAIRS]}
+    if is_tagged(stored):
+        return "(vault)" if _VAULT in stored else next(iter(stored.values()))
+    return {key: shown(member) for key, member in stored.items()}
+
+
+def is_tagged(stored: dict[str, Any]) -> bool:
+    """Whether a mapping of a stored value stands for something other than a plain mapping."""
+    return next(iter(stored), "").startswith("!")
+
+
+def digest(stored: Any) -> str:
+    """Return a hash of a stored value that does not depend on the order of keys."""
+    return hashlib.sha256(json.dumps(stored, sort_keys=True).encode()).hexdigest()[:32]
+
+
+def to_yaml(stored: Any) -> str:
+    """Return a stored value as YAML for a run, with data marked `!unsafe` so that it is never a template."""
+    return str(yaml.serialize(_node(stored), Dumper=yaml.SafeDumper))  # pyright: ignore[reportUnknownMemberType]
+
+
+def _node(stored: Any) -> yaml.Node:
+    if is_list(stored):
+        return yaml.SequenceNode("tag:yaml.org,2002:seq", [_node(member) for member in stored])
+    if not is_map(stored):
+        representer: Any = yaml.representer.SafeRepresenter()
+        return representer.represent_data(stored)
+    if _TIME in stored:
+        return _node((datetime if "T" in stored[_TIME] else date).fromisoformat(stored[_TIME]))
+    for tag in (_DATA, _VAULT):
+        if tag in stored:
+            return yaml.ScalarNode(tag, stored[tag], style='"')
+    pairs = stored.get(_PAIRS) or [({_DATA: key} if "{" in key else key, member) for key, member in stored.items()]
+    return yaml.MappingNode("tag:yaml.org,2002:map", [(_node(key), _node(member)) for key, member in pairs])
