@@ -1,6 +1,7 @@
 """`playset from-argo`."""
 
 from __future__ import annotations
+
 import pytest
 import yaml
 

@@ -1,10 +1,10 @@
 """Forges and HTTP plugins, against a stand-in. The forges' own client libraries must read the same from it."""
 
 from __future__ import annotations
+
 import json
-import re
 from http.server import BaseHTTPRequestHandler
-from urllib.parse import parse_qsl, unquote, urlencode, urlsplit
+from urllib.parse import parse_qsl, urlencode, urlsplit
 
 import pytest
 from web import Server, serving
@@ -63,13 +63,17 @@ class Forge(BaseHTTPRequestHandler):
         for name, value in {"Content-Type": "application/json", **headers}.items():
             self.send_header(name, value)
         self.end_headers()
-        self.wfile.write(json.dumps(document).encode())
+        self.wfile.write(b"<html>" if "maintenance" in self.path else json.dumps(document).encode())
 
     def do_GET(self):
         url, server = urlsplit(self.path), f"http://{self.headers['Host']}"
         api, route, query = url.path[:7], url.path[7:], dict(parse_qsl(url.query))
-        routes = gitlab_routes() if api == APIS["gitlab"] else github_routes(server + api, "sha" if api == APIS["github"] else "id")
-        document, page = routes.get(route), int(query.get("page", 1))
+        routes = (
+            gitlab_routes()
+            if api == APIS["gitlab"]
+            else github_routes(server + api, "sha" if api == APIS["github"] else "id")
+        )
+        document, page = routes.get(route.replace("maintenance", "acme")), int(query.get("page", 1))
         if not isinstance(document, list):
             return self.answer(document)
         link = {"Link": f'<{server}{url.path}?{urlencode(query | {"page": page + 1})}>; rel="next"'}
@@ -77,7 +81,9 @@ class Forge(BaseHTTPRequestHandler):
 
     def do_POST(self):
         request = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
-        self.answer({"output": {"parameters": [{"n": 1, "got": request}]}} if self.path == "/api/v1/getparams.execute" else None)
+        self.answer(
+            {"output": {"parameters": [{"n": 1, "got": request}]}} if self.path == "/api/v1/getparams.execute" else None
+        )
 
 
 @pytest.fixture(scope="module")
@@ -93,7 +99,9 @@ def ask(site, server):
 
     def ask(kind, provider, *keys, **options):
         subject = {"organization": "acme"} if kind == "scm" else {"repository": "acme/shop"}
-        sets = site.generate({kind: {"provider": provider, "api": server + APIS[provider], "token_file": "token", **subject, **options}})
+        sets = site.generate(
+            {kind: {"provider": provider, "api": server + APIS[provider], "token_file": "token", **subject, **options}}
+        )
         return [tuple(each[key] for key in keys) for each in sets] if keys else sets
 
     return ask
@@ -107,8 +115,9 @@ def test_scm(ask, provider):
     ]  # fmt: skip
     filters = [{"paths_exist": ["deploy"]}, {"repository_match": "^w", "paths_do_not_exist": ["deploy"]}]
     assert ask("scm", provider, "repository", filters=filters) == [("blog",), ("wiki",)]
-    with pytest.raises(PlaysetError):
-        ask("scm", provider, organization="nobody")
+    for organization in ("nobody", "maintenance"):
+        with pytest.raises(PlaysetError, match="generate:"):
+            ask("scm", provider, organization=organization)
 
 
 @pytest.mark.parametrize("provider", APIS)
@@ -116,20 +125,36 @@ def test_pull_requests(ask, provider):
     assert ask("pull_request", provider, labels=["preview"]) == [
         {"number": 1, "title": "{{ 7 * 7 }}", "author": "acme", "branch": "feature/X.1", "branch_slug": "feature-x-1", "target_branch": "main", "head_sha": SHA, "head_short_sha": SHA[:8], "labels": ["preview"]}
     ]  # fmt: skip
-    assert ask("pull_request", provider, "number", forks=True, filters=[{"branch_match": "^f[eo]", "target_branch_match": "main"}]) == [(1,), (3,), (4,)]
+    assert ask(
+        "pull_request",
+        provider,
+        "number",
+        forks=True,
+        filters=[{"branch_match": "^f[eo]", "target_branch_match": "main"}],
+    ) == [(1,), (3,), (4,)]
 
 
 def read_github(server):
     github = pytest.importorskip("github")
-    with github.Github(base_url=server + APIS["github"], auth=github.Auth.Token(TOKEN), seconds_between_requests=0) as client:
-        branches = [(r.ssh_url, b.name, b.commit.sha) for r in client.get_organization("acme").get_repos() for b in r.get_branches()]
+    with github.Github(
+        base_url=server + APIS["github"], auth=github.Auth.Token(TOKEN), seconds_between_requests=0
+    ) as client:
+        branches = [
+            (r.ssh_url, b.name, b.commit.sha)
+            for r in client.get_organization("acme").get_repos()
+            for b in r.get_branches()
+        ]
         return branches, [(p.number, p.head.ref, p.user.login) for p in client.get_repo("acme/shop").get_pulls()]
 
 
 def read_gitlab(server):
     with pytest.importorskip("gitlab").Gitlab(server, oauth_token=TOKEN) as client:
         projects = client.groups.get("acme", lazy=True).projects.list(get_all=True)
-        branches = [(p.ssh_url_to_repo, b.name, b.commit["id"]) for p in projects for b in client.projects.get(p.path_with_namespace, lazy=True).branches.list(get_all=True)]
+        branches = [
+            (p.ssh_url_to_repo, b.name, b.commit["id"])
+            for p in projects
+            for b in client.projects.get(p.path_with_namespace, lazy=True).branches.list(get_all=True)
+        ]
         pulls = client.projects.get("acme/shop", lazy=True).mergerequests.list(get_all=True)
         return branches, [(p.iid, p.source_branch, p.author["username"]) for p in pulls]
 
@@ -138,11 +163,20 @@ def read_gitea(server):
     gitea = pytest.importorskip("gitea")
     client = gitea.Gitea(server, TOKEN)
     with client.requests:
-        branches = [(r.ssh_url, b.name, b.commit["id"]) for r in gitea.Organization.request(client, "acme").get_repositories() for b in r.get_branches()]
-        return branches, [(p["number"], p["head"]["ref"], p["user"]["login"]) for p in client.requests_get_paginated("/repos/acme/shop/pulls")]
+        branches = [
+            (r.ssh_url, b.name, b.commit["id"])
+            for r in gitea.Organization.request(client, "acme").get_repositories()
+            for b in r.get_branches()
+        ]
+        return branches, [
+            (p["number"], p["head"]["ref"], p["user"]["login"])
+            for p in client.requests_get_paginated("/repos/acme/shop/pulls")
+        ]
 
 
-@pytest.mark.parametrize(("provider", "read"), [("github", read_github), ("gitlab", read_gitlab), ("gitea", read_gitea)])
+@pytest.mark.parametrize(
+    ("provider", "read"), [("github", read_github), ("gitlab", read_gitlab), ("gitea", read_gitea)]
+)
 def test_real_clients_read_the_same(ask, server, provider, read):
     branches, pulls = read(server)
     assert len(branches) == len(pulls) == 4
@@ -157,7 +191,9 @@ def test_a_plugin_server_gets_the_token_of_the_moment(site, server):
         with pytest.raises(PlaysetError, match="status 403"):
             project.reconcile(project.playsets[0])
         site.write({"token": encrypt(TOKEN.encode(), VaultSecret("default", b"pw"))})
-        assert project.reconcile(project.playsets[0]).applications["app-1"].spec["parameters"]["got"]["input"] == {"parameters": {"a": 1}}
+        assert project.reconcile(project.playsets[0]).applications["app-1"].spec["parameters"]["got"]["input"] == {
+            "parameters": {"a": 1}
+        }
     inline = f"token: !vault {json.dumps((site.root / 'token').read_text())}"
     site.write({"playset.yml": (site.root / "playset.yml").read_text().replace("token_file: token", inline)})
     assert site.reconcile(vault_password_file=("password",)).counts == [1]

@@ -1,6 +1,7 @@
 """The generators that need no server."""
 
 from __future__ import annotations
+
 import asyncio
 import os
 from pathlib import Path
@@ -35,6 +36,7 @@ def program(script, **more):
     (merged(numbered(1, 2, a=0), numbered(2, 3, a=1, b=1), numbered(2, a=2)), [{"n": 1, "a": 0}, {"n": 2, "a": 2, "b": 1}]),
     ({"matrix": [merged(numbered(1), numbered(1, a=1)), {"matrix": [numbered(1), {"list": [{"b": "{{ a }}"}]}]}]}, [{"n": 1, "a": 1, "b": 1}]),
     ({"inventory": {"groups": "region_*", "labels": {"tier": "gold"}}}, [EU]),
+    ({"inventory": {"groups": "region_eu"}, "values": {"z": "{{ vars.zone }}"}}, [EU | {"values": {"z": "west"}}]),
     ({"inventory": {"hosts": "all", "vars": {"size": 3}}}, [H3]),
     ({"inventory": {"hosts": "region_us", "flat_list": True}}, [{"members": [H3]}]),
 ])  # fmt: skip
@@ -67,26 +69,57 @@ def test_an_unreadable_inventory_is_not_an_empty_one(site):
 
 
 def test_a_plugin_program_gets_the_request_and_the_token(site):
-    site.write({"token": "abc\n", "plugin": """#!/bin/sh\necho '{"output": {"parameters": [{"values": 1, "token": "'$PYPLAY_TOKEN'", "got": '$(cat)'}]}}'"""})
+    site.write(
+        {
+            "token": "abc\n",
+            "plugin": """#!/bin/sh\necho '{"output": {"parameters": [{"values": 1, "token": "'$PYPLAY_TOKEN'", "got": '$(cat)'}]}}'""",
+        }
+    )
     given = {"input": {"parameters": {"a": 1}}}
     sets = site.generate({"plugin": {"command": ["./plugin"], "parameters": {"a": 1}, "token_file": "token"}})
     assert sets == [{"token": "abc", "got": {"applicationSetName": "shop", **given}, "generator": given}]
 
 
 def test_git_directories_and_files(site):
-    site.commit({"apps/My_App/c.json": '{"a": "{{ 1 + 1 }}", "b": 1}', "apps/old/deep/c.yml": "[{a: 1}, {a: 2}]", "apps/.hidden/x": ""})
+    site.commit(
+        {
+            "apps/My_App/c.json": '{"a": "{{ 1 + 1 }}", "b": 1}',
+            "apps/old/deep/c.yml": "[{a: 1}, {a: 2}]",
+            "apps/.hidden/x": "",
+        }
+    )
     (site.root / "repo/apps/old/c.json").symlink_to("/etc/passwd")
     site.commit({})
-    path = {"path": "apps/My_App", "segments": ["apps", "My_App"], "basename": "My_App", "basename_normalized": "my-app"}
+    path = {
+        "path": "apps/My_App",
+        "segments": ["apps", "My_App"],
+        "basename": "My_App",
+        "basename_normalized": "my-app",
+    }
     directories = [{"path": "apps/old", "exclude": True}, "apps/*"]
-    assert site.generate({"git": {"repo": "repo", "directories": directories, "path_param_prefix": "p"}}) == [{"p": {"path": path}}]
-    sets = site.generate({"git": {"repo": f"file://{site.root}/repo", "files": "apps/*/c.*"}, "values": {"a": "{{ a }}"}})
-    assert sets == [{"a": "{{ 1 + 1 }}", "b": 1, "values": {"a": "{{ 1 + 1 }}"}, "path": path | {"filename": "c.json", "filename_normalized": "c.json"}}]
-    assert [each["a"] for each in site.generate({"git": {"repo": "repo", "revision": "main", "files": "**/*.yml"}})] == [1, 2]
+    assert site.generate({"git": {"repo": "repo", "directories": directories, "path_param_prefix": "p"}}) == [
+        {"p": {"path": path}}
+    ]
+    sets = site.generate(
+        {"git": {"repo": f"file://{site.root}/repo", "files": "apps/*/c.*"}, "values": {"a": "{{ a }}"}}
+    )
+    assert sets == [
+        {
+            "a": "{{ 1 + 1 }}",
+            "b": 1,
+            "values": {"a": "{{ 1 + 1 }}"},
+            "path": path | {"filename": "c.json", "filename_normalized": "c.json"},
+        }
+    ]
+    assert [
+        each["a"] for each in site.generate({"git": {"repo": "repo", "revision": "main", "files": "**/*.yml"}})
+    ] == [1, 2]
 
 
 def test_a_file_cannot_blow_up_through_aliases(site):
-    site.commit({"c.yml": "a0: &a0 [1]\n" + "".join(f"a{n + 1}: &a{n + 1} [{f'*a{n},' * 3}{'1,' * 300}]\n" for n in range(30))})
+    site.commit(
+        {"c.yml": "a0: &a0 [1]\n" + "".join(f"a{n + 1}: &a{n + 1} [{f'*a{n},' * 3}{'1,' * 300}]\n" for n in range(30))}
+    )
     with pytest.raises(PlaysetError, match="too large"):
         site.generate({"git": {"repo": "repo", "files": "c.yml"}})
 
@@ -99,18 +132,28 @@ def test_git_over_ssh(site):
         def begin_auth(self, username):
             return False
 
+    async def copy(reader, writer):
+        while data := await reader.read(65536):
+            writer.write(data)
+        writer.write_eof()
+
     async def serve(process):
         child = await asyncio.create_subprocess_shell(process.command, stdin=-1, stdout=-1)
-        await process.redirect(stdin=child.stdin)
-        while data := await child.stdout.read(65536):
-            process.stdout.write(data)
+        await asyncio.gather(copy(process.stdin, child.stdin), copy(child.stdout, process.stdout))
         process.exit(await child.wait())
 
     async def fetch():
         keys = [asyncssh.generate_private_key("ssh-ed25519")]
-        async with asyncssh.listen("127.0.0.1", 0, server_factory=Open, server_host_keys=keys, process_factory=serve, encoding=None) as server:
-            environ = {**os.environ, "GIT_SSH_COMMAND": "ssh -F none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null"}
-            return await asyncio.to_thread(Repositories(site.root / "cache", environ).get, f"ssh://127.0.0.1:{server.get_port()}{site.root}/repo")
+        async with asyncssh.listen(
+            "127.0.0.1", 0, server_factory=Open, server_host_keys=keys, process_factory=serve, encoding=None
+        ) as server:
+            environ = {
+                **os.environ,
+                "GIT_SSH_COMMAND": "ssh -F none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null",
+            }
+            return await asyncio.to_thread(
+                Repositories(site.root / "cache", environ).get, f"ssh://127.0.0.1:{server.get_port()}{site.root}/repo"
+            )
 
     repository = asyncio.run(fetch())
     assert repository.read(repository.entries(repository.commit("main"))) == [b"text"]

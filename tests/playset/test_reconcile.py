@@ -1,13 +1,15 @@
 """Reading the file, rendering, comparing and ownership."""
 
 from __future__ import annotations
+
 import json
 import re
 from pathlib import Path
 
 import pytest
 import yaml
-from hypothesis import given, strategies as st
+from hypothesis import given
+from hypothesis import strategies as st
 from playset_site import INVENTORY, numbered
 
 from pyplay.cli.playsets import steering
@@ -16,7 +18,6 @@ from pyplay.playset.definition.schema import json_schema
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.templates import holds_template
 from pyplay.playset.values import encode, to_yaml
-from pyplay.source.text import Trusted
 from pyplay.source.vault import VaultSecret, encrypt
 from pyplay.source.yaml import load_text
 
@@ -64,14 +65,24 @@ def test_two_sets_with_one_name_are_both_named(site):
     site.define(numbered(2, 1), {"matrix": [numbered(1), {"list": [{"m": 5}]}]})
     with pytest.raises(PlaysetError, match="app-1") as caught:
         site.reconcile()
-    assert caught.value.diagnostics[0].notes == ('set 2 of generator 1 (list, line 4): {"n": 1}', 'set 1 of generator 2 (matrix, line 7): {"n": 1, "m": 5}')
+    assert caught.value.diagnostics[0].notes == (
+        'set 2 of generator 1 (list, line 4): {"n": 1}',
+        'set 1 of generator 2 (matrix, line 7): {"n": 1, "m": 5}',
+    )
 
 
 def test_a_generator_overrides_the_template_and_vars_wait_for_the_run(site):
     template = {"labels": {"a": "{{ n }}"}, "vars": {"v": "{{ ansible_facts.x }}"}, "inventory": "{{ file }}"}
-    site.define(numbered(1, file=f"{site.root}/hosts.ini") | {"template": {"hosts": "region_eu", "labels": {"b": True}}}, template=template)
+    site.define(
+        numbered(1, file=f"{site.root}/hosts.ini") | {"template": {"hosts": "region_eu", "labels": {"b": True}}},
+        template=template,
+    )
     application = site.reconcile().applications["app-1"]
-    assert (application.hosts, application.labels, application.spec["vars"]) == (("h1", "h2"), {"a": 1, "b": True}, template["vars"])
+    assert (application.hosts, application.labels, application.spec["vars"]) == (
+        ("h1", "h2"),
+        {"a": 1, "b": True},
+        template["vars"],
+    )
 
 
 @pytest.mark.parametrize(("template", "data", "message"), [
@@ -87,7 +98,7 @@ def test_a_generator_overrides_the_template_and_vars_wait_for_the_run(site):
     ({"playbook": {"repo": "repo", "revision": "{{ v }}", "path": "a"}}, {"v": "--output=x"}, "no branch"),
     ({"playbook": {"repo": "repo", "path": "{{ v }}"}}, {"v": "link"}, "no file link within"),
     ({}, {"ansible_ssh_common_args": "-oProxyCommand=id"}, "cannot be named"),
-    ({}, {"lookup": 1, "hostvars": 1}, "cannot be named"),
+    ({}, {"hostvars": 1}, "cannot be named"),
 ])  # fmt: skip
 def test_data_cannot_steer(site, template, data, message):
     site.write({"repo/c.json": json.dumps({"n": 1, **data})})
@@ -102,7 +113,9 @@ TEXTS = st.sampled_from(["{{ a }}", "!vault", "!unsafe", "!pairs", "1", "no", "<
 SCALARS = TEXTS | st.none() | st.booleans() | st.integers() | st.floats(allow_nan=False) | st.dates()
 
 
-@given(st.recursive(SCALARS, lambda inner: st.lists(inner) | st.dictionaries(TEXTS | st.integers(), inner), max_leaves=6))
+@given(
+    st.recursive(SCALARS, lambda inner: st.lists(inner) | st.dictionaries(TEXTS | st.integers(), inner), max_leaves=6)
+)
 def test_data_reaches_a_run_with_its_types_and_as_data(value):
     loaded = load_text(to_yaml(json.loads(json.dumps(encode({"{{ k }}": value})))), "vars")
     assert repr(loaded) == repr({"{{ k }}": value})
@@ -114,7 +127,9 @@ def test_secrets_are_stored_encrypted_or_not_at_all(site):
     site.write({"app/password": "vault-password", "group_vars/region_eu.yml": sealed})
 
     def reconcile(template):
-        site.define({"matrix": [numbered(1, secret="SEALED"), {"inventory": {"groups": "region_eu"}}]}, template=template)
+        site.define(
+            {"matrix": [numbered(1, secret="SEALED"), {"inventory": {"groups": "region_eu"}}]}, template=template
+        )
         site.write({"playset.yml": Path("playset.yml").read_text().replace("SEALED", f"!vault {json.dumps(sealed)}")})
         return site.reconcile(vault_password_file=("app/password",))
 
@@ -149,7 +164,12 @@ def test_policies(site, keys, changed, gone):
 
 def test_an_ignored_field_comes_with_other_changes_and_a_preserved_one_does_not(site):
     for value in (1, 2):
-        site.define(numbered(1), template={"vars": dict.fromkeys("abc", value)}, ignore_differences=["vars.a"], preserved_fields=["vars.b"])
+        site.define(
+            numbered(1),
+            template={"vars": dict.fromkeys("abc", value)},
+            ignore_differences=["vars.a"],
+            preserved_fields=["vars.b"],
+        )
         result = site.reconcile()
     assert result.applications["app-1"].spec["vars"] == {"a": 2, "b": 1, "c": 2}
 

@@ -1,15 +1,17 @@
 """The state machine: examples, and a model that keeps its own record of what happened on the hosts."""
 
 from __future__ import annotations
+
 import json
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime, time
-from contextlib import suppress
 from zoneinfo import ZoneInfo
 
 import pytest
-from hypothesis import settings, strategies as st
-from hypothesis.stateful import RuleBasedStateMachine, initialize, precondition, rule, run_state_machine_as_test
+from hypothesis import settings
+from hypothesis import strategies as st
+from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
 from pyplay.playset.application import Application
 from pyplay.playset.definition.model import Amount, Playset, Retry, Step, Window
@@ -33,13 +35,25 @@ class World:
     """A rollout with a clock. It checks every job that starts against its own record."""
 
     def __init__(self, a=None, b=None, c=None, **keys):
-        steps = tuple(Step(parse_selector({"ring": ring}), **(each or {})) for ring, each in zip("abc", (a, b, c), strict=True))
-        self.playset = Playset(**{"name": "p", "rolling": True, "steps": steps, "health": {"tasks": []}, "progress_deadline": 30, **keys})
+        steps = tuple(
+            Step(parse_selector({"ring": ring}), **(each or {})) for ring, each in zip("abc", (a, b, c), strict=True)
+        )
+        self.playset = Playset(
+            **{"name": "p", "rolling": True, "steps": steps, "health": {"tasks": []}, "progress_deadline": 30, **keys}
+        )
         self.rollout, self.now, self.only, self.wake_at = Rollout(), 1.0, None, None
         self.running, self.on_hosts, self.seen_healthy, self.log = {}, {}, {}, []
 
     def push(self, revision, names=NAMES, hosts=None):
-        applications = [Application(name=name, spec={"labels": {"ring": name[0]}}, revision=revision, hosts=(name,) if hosts is None else hosts) for name in names]
+        applications = [
+            Application(
+                name=name,
+                spec={"labels": {"ring": name[0]}},
+                revision=revision,
+                hosts=(name,) if hosts is None else hosts,
+            )
+            for name in names
+        ]
         self.rollout = desire(self.rollout, self.playset, applications, self.now)
         return self
 
@@ -68,7 +82,11 @@ class World:
         index = "abc".index(member.name[0])
         staying = [each for each in self.rollout.members.values() if not each.removal]
         ring = [each for each in staying if each.name[0] == member.name[0]]
-        unproven = [each for each in ring if each.phase is Phase.PROGRESSING and not each.stalled and each.override is not Override.SKIPPED]
+        unproven = [
+            each
+            for each in ring
+            if each.phase is Phase.PROGRESSING and not each.stalled and each.override is not Override.SKIPPED
+        ]
         busy = {each.name for each in unproven} | {each.name for each in ring if each.job in (Job.SYNC, Job.RECOVER)}
         assert len(busy) <= max(1, self.playset.steps[index].max_update.of(len(ring)))
         if member.is_rolled_back:
@@ -170,7 +188,11 @@ def test_promotion_counts_for_one_revision():
     for revision in ("v1", "v2"):
         with pytest.raises(PlaysetError, match="no step waits"):
             world.push(revision).order("promote")
-        assert [world.settle(), world.order("promote").settle(), world.order("promote").settle()] == ["a1 a2", "b1 b2 b3", "c1"]
+        assert [world.settle(), world.order("promote").settle(), world.order("promote").settle()] == [
+            "a1 a2",
+            "b1 b2 b3",
+            "c1",
+        ]
 
 
 def test_pause_abort_and_retry():
@@ -215,16 +237,27 @@ def test_reverse_deletion():
     assert not world.rollout.members
 
 
-@pytest.mark.parametrize(("moment", "synced"), [("03T21:59", ""), ("03T22:00", "a1 b1"), ("04T01:30", "a1"), ("04T02:00", ""), ("04T22:00", "")])
+@pytest.mark.parametrize(
+    ("moment", "synced"),
+    [("03T21:59", ""), ("03T22:00", "a1 b1"), ("04T01:30", "a1"), ("04T02:00", ""), ("04T22:00", "")],
+)
 def test_windows(moment, synced):
-    friday_night = Window(allows=True, days=["fri"], start=time(22), duration=4 * 3600, time_zone=ZoneInfo("Europe/Berlin"))
+    friday_night = Window(
+        allows=True, days=["fri"], start=time(22), duration=4 * 3600, time_zone=ZoneInfo("Europe/Berlin")
+    )
     world = World(windows=(friday_night, Window(allows=False, days=["sat"], match=parse_selector({"ring": "b"}))))
     world.now = datetime.fromisoformat(f"2025-01-{moment}+01:00").timestamp()
     assert world.push("v1", ["a1", "b1"]).settle() == synced
 
 
 SOME = st.just(NAMES) | st.lists(st.sampled_from(NAMES), min_size=1, max_size=3, unique=True)
-STEPS = st.fixed_dictionaries({"max_update": st.sampled_from([ONE, Amount(67), Amount(), Amount(0)]), "soak": st.sampled_from([0, 15]), "pause": st.sampled_from([False, False, True])})
+STEPS = st.fixed_dictionaries(
+    {
+        "max_update": st.sampled_from([ONE, Amount(67), Amount(), Amount(0)]),
+        "soak": st.sampled_from([0, 15]),
+        "pause": st.sampled_from([False, False, True]),
+    }
+)
 
 
 class Model(RuleBasedStateMachine):
@@ -258,9 +291,14 @@ class Model(RuleBasedStateMachine):
 
     @rule(name=st.sampled_from(NAMES), destroy=st.booleans())
     def vanish(self, name, destroy):
-        self.world.rollout = remove(self.world.rollout, {name} & self.world.rollout.members.keys(), self.world.now, destroy=destroy)
+        self.world.rollout = remove(
+            self.world.rollout, {name} & self.world.rollout.members.keys(), self.world.now, destroy=destroy
+        )
 
-    @rule(verb=st.sampled_from(["promote", "pause", "resume", "abort", "retry", "rollback", "skip", "sync"]), names=st.just(()) | SOME)
+    @rule(
+        verb=st.sampled_from(["promote", "pause", "resume", "abort", "retry", "rollback", "skip", "sync"]),
+        names=st.just(()) | SOME,
+    )
     def order(self, verb, names):
         with suppress(PlaysetError):
             self.world.order(verb, *names)
@@ -268,7 +306,10 @@ class Model(RuleBasedStateMachine):
     @rule()
     def kill(self):
         world = self.world
-        members = {name: store._member(json.loads(json.dumps(store._body(each)))) for name, each in world.rollout.members.items()}
+        members = {
+            name: store._member(json.loads(json.dumps(store._body(each))))
+            for name, each in world.rollout.members.items()
+        }
         assert members == world.rollout.members
         world.rollout, world.running = recover(replace(world.rollout, members=members), world.now), {}
 

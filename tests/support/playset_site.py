@@ -1,11 +1,11 @@
 """A directory with a playset file, an inventory and a git repository."""
 
 from __future__ import annotations
+
 import json
 import os
 import subprocess
 import sys
-from pathlib import Path
 from textwrap import dedent
 
 import yaml
@@ -34,9 +34,14 @@ def numbered(*numbers, **more):
 
 
 class Site:
-    def __init__(self, root: Path) -> None:
+    def __init__(self, root):
         self.root = root
-        self.environ = {"HOME": str(root), "PATH": os.environ["PATH"], "PYPLAY_KEY": "k" * 32, "ANSIBLE_INVENTORY": "hosts.ini"}
+        self.environ = {
+            "HOME": str(root),
+            "PATH": os.environ["PATH"],
+            "PYPLAY_KEY": "k" * 32,
+            "ANSIBLE_INVENTORY": "hosts.ini",
+        }
         self.write({"hosts.ini": INVENTORY, "app/site.yml": "[]"})
 
     def write(self, files):
@@ -47,7 +52,9 @@ class Site:
             path.chmod(0o755 if text.startswith("#!") else 0o644)
 
     def git(self, *words):
-        return subprocess.check_output(["git", "-C", self.root / "repo", "-c", "user.name=t", "-c", "user.email=t@example.com", *words], text=True).strip()
+        return subprocess.check_output(
+            ["git", "-C", self.root / "repo", "-c", "user.name=t", "-c", "user.email=t@example.com", *words], text=True
+        ).strip()
 
     def commit(self, files):
         self.write({f"repo/{name}": text for name, text in files.items()})
@@ -76,7 +83,15 @@ class Site:
         return [shown(each.spec["parameters"]) for each in self.reconcile(**params).applications.values()]
 
     def start(self, line):
-        return subprocess.Popen([sys.executable, "-m", "pyplay", *line.split()], cwd=self.root, env=self.environ, text=True, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        return subprocess.Popen(
+            [sys.executable, "-m", "pyplay", *line.split()],
+            cwd=self.root,
+            env=self.environ,
+            text=True,
+            stdin=subprocess.DEVNULL,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+        )
 
     def run(self, line, code=0):
         with self.start(line) as process:

@@ -153,7 +153,7 @@ def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warnin
         names.update(dict.fromkeys(match(part)))
     for part in parts:
         if part[0] == "&":
-            kept = set(match(part[1:]))
+            kept = match.as_set(part[1:])
             names = {name: None for name in names if name in kept}
     for part in parts:
         if part[0] == "!":
@@ -179,6 +179,15 @@ class _Matcher:
         if end is None:
             return names[start:][:1] if start >= -len(names) else []
         return names[start : end + 1 if end >= 0 else None]
+
+    def as_set(self, part: str) -> set[str]:
+        """Return the names for `part` as a set. That of a group is kept: many patterns may intersect with it."""
+        if part not in self.inventory.groups:
+            return set(self(part))
+        cache, key = self.inventory.cache(), ("host set", part)
+        if key not in cache:
+            cache[key] = set(self(part))
+        return cache[key]
 
     def subscript(self, part: str) -> tuple[str, int | None, int | None]:
         """Split `web[1:3]`: expression, first and last index (inclusive; -1 the last host). No index: None."""

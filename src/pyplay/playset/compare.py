@@ -84,7 +84,7 @@ def _removal_guard(playset: Playset, gone: int, total: int, empty: Sequence[int]
 def _update(playset: Playset, name: str, old: Spec, new: Spec) -> Difference:
     for path in playset.preserved_fields:
         new = _preserving(old, new, path)
-    if digest(old) == digest(new):  # not ==, for which 1, 1.0 and true are the same
+    if repr(old) == repr(new):  # not ==, for which 1, 1.0 and true are the same
         return Difference(name, Action.NONE, old)
     ignored = tuple(f"{path}." for path in playset.ignore_differences)
     fields = tuple(path for path in _differing(old, new) if not f"{path}.".startswith(ignored))

@@ -65,14 +65,17 @@ def reconcile(
         generated = [generate(generator, context) for generator in playset.generators]
     except AuthorError as error:
         raise PlaysetError(error.diagnostics).led(f"{playset.name}: generate:") from error
-    owned = {name: member.desired.spec for name, member in rollout.members.items()}
+    known = {name: member.desired for name, member in rollout.members.items()}
+    owned = {name: application.spec for name, application in known.items()}
     empty = [number for number, sets in enumerate(generated, 1) if not sets]
     try:
         specs = render(playset, generated, context.templates)
         snapshots.exclude({source for spec in specs.values() for source in spec["inventory"]})
         differences = compare(playset, specs, owned, foreign(specs.keys() - owned.keys()), empty)
         applications = {
-            each.name: _resolved(each.name, each.spec, context, snapshots) for each in differences if each.spec
+            each.name: _resolved(each.name, each.spec, context, snapshots, known.get(each.name))
+            for each in differences
+            if each.spec
         }
         _check_steps(playset, {each.name: spec for each in differences if (spec := each.spec or specs.get(each.name))})
     except AuthorError as error:
@@ -80,22 +83,22 @@ def reconcile(
             PlaysetError(error.diagnostics).placed(origin_of(playset.template)).led(f"{playset.name}: render:")
         ) from error
     differences = [
-        _with_sources(each, rollout.members[each.name].desired, applications[each.name])
-        if each.action is Action.NONE
-        else each
+        _with_sources(each, known[each.name], applications[each.name]) if each.action is Action.NONE else each
         for each in differences
     ]
     return Reconciled(playset, [len(sets) for sets in generated], differences, applications)
 
 
-def _resolved(name: str, spec: Spec, context: Context, snapshots: Snapshots) -> Application:
+def _resolved(name: str, spec: Spec, context: Context, snapshots: Snapshots, known: Application | None) -> Application:
     try:
         snapshot, commit = snapshots.take(spec)
-        hosts = sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"])))
+        hosts = tuple(sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"]))))
     except AuthorError as error:
         raise error.led(f"{name}:") from error
+    if known and known.spec is spec and (known.snapshot, known.hosts) == (snapshot, hosts):
+        return known
     return Application(
-        name=name, spec=spec, revision=digest([snapshot, spec]), snapshot=snapshot, commit=commit, hosts=tuple(hosts)
+        name=name, spec=spec, revision=digest([snapshot, spec]), snapshot=snapshot, commit=commit, hosts=hosts
     )
 
 

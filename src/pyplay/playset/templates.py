@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.errors import PlaysetError
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import may_be_evaluated, origin_of
+from pyplay.source.text import Trusted, may_be_evaluated, origin_of
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:
@@ -18,6 +18,7 @@ if TYPE_CHECKING:
 
 REMOTE_REPOSITORY = re.compile(r"(https?|ssh|git)://[^-\s]\S*|\w[\w.@-]*:(?!:|//)\S+")
 _EXPRESSION = re.compile(r"\{\{.*?\}\}", re.DOTALL)
+_PARAMETER = re.compile(r"\{\{ *([a-z_]\w*) *\}\}")
 _NAME_IN_PATTERN = re.compile(r"[^,:*?~!&\[\]\s]+")
 
 
@@ -40,7 +41,9 @@ class Templates:
             return [self.value(member, parameters) for member in written]
         if not (may_be_evaluated(written) and has_template(written)):
             return written
-        value = self.render(written, parameters)
+        value = _substituted(written, parameters)
+        if value is None:
+            value = self.render(written, parameters)
         if self.mask(str(value)) != str(value):
             mend = "use it in `vars`, which is rendered when the playbook runs"
             raise PlaysetError.of("playset-secret", "a secret would be stored in clear", written.origin, help=mend)
@@ -87,6 +90,19 @@ class Templates:
             mend = "give a parameter that is a whole pattern an item of its own: ['{{ pattern }}', '&prod']"
             raise PlaysetError.of("playset-hosts", message, origin_of(written), help=mend)
         return str(pattern)
+
+
+def _substituted(written: str, parameters: Mapping[str, Any]) -> Any:
+    """Return the result of a template that only inserts parameters that are text or whole numbers, else None.
+
+    Most templates are like that, and with thousands of applications Jinja would dominate a reconcile.
+    """
+    parts: list[Any] = _PARAMETER.split(written)
+    parts[1::2] = map(parameters.get, parts[1::2])
+    for part in parts:
+        if type(part) is not int and (type(part) not in (str, Trusted) or "{" in part or "\n" in part):
+            return None
+    return parts[1] if parts[::2] == ["", ""] else "".join(map(str, parts))
 
 
 def holds_template(written: Any) -> bool:

@@ -87,7 +87,7 @@ class Syncer:
                 mend = "a playset has one controller: stop that one, or steer it with `pyplay rollout` and SIGHUP"
                 raise PlaysetError.of("playset-locked", summary(error), help=mend) from error
             if self._interval:
-                signal.signal(signal.SIGHUP, lambda *_: self._controller.call_soon(self._reread))
+                signal.signal(signal.SIGHUP, lambda _number, _frame: self._controller.call_soon(self._reread))
             for managed in self._controller.managed:
                 self._controller.change(managed, partial(recover, now=time.time()))
             yield
@@ -103,9 +103,7 @@ class Syncer:
             return 0 if self._interval else INTERRUPTED
         standings = {each.announced.standing for each in self._controller.managed if each.announced}
         if any(member.stalled for each in self._controller.managed for member in each.seen.members.values()):
-            _warn(
-                "Go on with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`."
-            )
+            _warn("Go on with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`.")
         return 1 if Standing.FAILED in standings else 0 if standings == {Standing.COMPLETE} else WAITING
 
     def _stop(self, *_: object) -> None:

@@ -46,7 +46,8 @@ def events_between(old: Rollout, new: Rollout, playset: Playset, now: float) -> 
         before = old.members.get(name)
         if before is member or (before and _news(before) == _news(member)):
             continue
-        step, application = playset.step_of(member.desired.labels), (member.job and member.live) or member.target
+        step = playset.step_of(member.desired.labels)
+        application = member.live if member.job and member.live else member.target
         yield Event(
             now,
             playset.name,
