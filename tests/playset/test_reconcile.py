@@ -174,6 +174,12 @@ def test_an_ignored_field_comes_with_other_changes_and_a_preserved_one_does_not(
     assert result.applications["app-1"].spec["vars"] == {"a": 2, "b": 1, "c": 2}
 
 
+def test_the_ledger_keeps_the_order_of_keys(site):
+    site.define(numbered(1, z=1, a=1))
+    site.reconcile()
+    assert list(site.reconcile().applications["app-1"].spec["parameters"]) == ["n", "z", "a"]
+
+
 def test_an_emptied_generator_removes_nothing(site):
     site.define(numbered(1), numbered(2))
     site.reconcile()

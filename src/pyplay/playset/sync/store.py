@@ -5,6 +5,7 @@ Every write also rewrites the playset's document, so its version alone tells whe
 
 from __future__ import annotations
 
+import json
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any
 
@@ -121,9 +122,17 @@ def _with_tuples(body: Mapping[str, Any]) -> dict[str, Any]:
     return {key: tuple(value) if value.__class__ is list else value for key, value in body.items()}
 
 
+def _application_body(application: Application) -> dict[str, Any]:
+    """Return an application with its spec as text: the ledger sorts keys, but their order matters to playbooks."""
+    return _fields(application) | {"spec": json.dumps(application.spec, separators=(",", ":"))}
+
+
 def _body(member: Member) -> dict[str, Any]:
     """Return a member as JSON. `live` is left out where it equals `desired`, as it mostly does."""
-    body = {key: _fields(value) if isinstance(value, Application) else value for key, value in _fields(member).items()}
+    body = {
+        key: _application_body(value) if isinstance(value, Application) else value
+        for key, value in _fields(member).items()
+    }
     if member.live == member.desired:
         del body["live"]
     return body
@@ -132,7 +141,7 @@ def _body(member: Member) -> dict[str, Any]:
 def _member(body: Mapping[str, Any]) -> Member:
     values = dict(body)
     for key in filter(body.get, ("desired", "live", "fallback")):
-        values[key] = Application(**_with_tuples(body[key]))
+        values[key] = Application(**_with_tuples(body[key]) | {"spec": json.loads(body[key]["spec"])})
     for key, kind in (("phase", Phase), ("health", Health), ("job", Job), ("override", Override)):
         values[key] = body[key] and kind(body[key])
     values.setdefault("live", values["desired"])
