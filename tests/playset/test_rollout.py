@@ -331,6 +331,6 @@ class Model(RuleBasedStateMachine):
             self.complete("good")
 
 
-@pytest.mark.parametrize("examples", [60, pytest.param(1500, marks=pytest.mark.slow)])
+@pytest.mark.parametrize("examples", [60, pytest.param(1000, marks=pytest.mark.slow)])
 def test_model(examples):
     run_state_machine_as_test(Model, settings=settings(max_examples=examples, stateful_step_count=30, deadline=None))

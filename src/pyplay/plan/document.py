@@ -82,6 +82,7 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
         "endpoint": "",
         "change": resource.change.value,
         "cause": resource.cause,
+        "implied": resource.implied,
         "attributes": [],
     }
     if hide is None:

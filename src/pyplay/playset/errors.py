@@ -10,7 +10,7 @@ class PlaysetError(AuthorError):
 
 
 def summary(error: Exception) -> str:
-    """Return an error as one line."""
+    """Return the first message of an error."""
     if isinstance(error, AuthorError):
-        return "; ".join(fault.message for fault in error.diagnostics[:3])
+        return error.diagnostics[0].message
     return str(error)

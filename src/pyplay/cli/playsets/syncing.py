@@ -141,7 +141,7 @@ class Syncer:
             try:
                 self._reconcile(managed, first=first)
             except PlaysetError as error:
-                message = self._project.session.secrets.mask(summary(error))
+                message = self._project.session.secrets.mask(summary(error)).removeprefix(f"{managed.playset.name}: ")
                 if first or message != managed.seen.error:
                     _show(error)
                 self._controller.change(managed, partial(replace, error=message))

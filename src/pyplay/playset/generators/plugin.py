@@ -24,6 +24,7 @@ def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters
     answer = context.endpoint(options).send(request, "/api/v1/getparams.execute")
     try:
         document = json.loads(answer)
+        json.dumps(document, ensure_ascii=False, allow_nan=False).encode()  # lone surrogates and NaN are no JSON
     except (ValueError, RecursionError) as error:
         mend = 'it must answer {"output": {"parameters": [...]}}'
         raise PlaysetError.of("playset-generator", "the plugin's answer is not JSON", help=mend) from error

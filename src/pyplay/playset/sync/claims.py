@@ -48,7 +48,7 @@ class Claims:
         for scope in sorted({key.scope for key in keys}):
             entries = self._ledger.entries(scope)
             for key in sorted(keys & entries.keys()):
-                stacks = sorted({claim.stack for claim in entries[key].claims} - {name})
+                stacks = sorted({claim.stack for claim in entries[key].claims if not claim.implied} - {name})
                 yield from ((key, stack) for stack in stacks if self._ledger.document(APPLICATION, stack).version)
 
 
@@ -56,6 +56,6 @@ def _keys(plan: Mapping[str, Any]) -> Iterator[Key]:
     for group in plan["groups"]:
         for step in group["steps"]:
             for resource in step["resources"]:
-                if resource["id"] != HIDDEN and "********" not in resource["id"] and not resource.get("implied"):
+                if resource["id"] != HIDDEN and "********" not in resource["id"] and not resource["implied"]:
                     scopes = {resource["endpoint"] or step["scope"] or host for host in group["hosts"]}
                     yield from (Key(scope, resource["kind"], resource["id"]) for scope in scopes)

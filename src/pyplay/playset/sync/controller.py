@@ -92,7 +92,7 @@ class Controller:
                     if not any(each.running for each in self.managed) and (self.stopping or not has_future):
                         return
                     self._wait(on_poll)
-            except BaseException:
+            except KeyboardInterrupt:  # after any other error, such as a closed output, running syncs are let end
                 self._jobs.cancel()
                 raise
 

@@ -13,6 +13,7 @@ from pyplay.playset.rollout.state import Health, Job, Member, Outcome
 from pyplay.playset.sync.claims import SHARED, Claims
 from pyplay.playset.sync.commands import CommandError, Commands, Setup
 from pyplay.playset.sync.outcomes import drift_in
+from pyplay.playset.sync.store import has_resources
 
 if TYPE_CHECKING:
     from collections.abc import Generator
@@ -69,11 +70,12 @@ class ProcessJobs:
         if job is Job.DRIFT:
             return drift_in(commands.plan())
         if job is Job.CHECK and application.spec["health"] and application.hosts:
-            return commands.play(application.spec["health"], max(_MIN_CHECK_TIMEOUT, playset.progress_deadline))
+            outcome = commands.play(application.spec["health"], max(_MIN_CHECK_TIMEOUT, playset.progress_deadline))
+            return Outcome(hosts=dict.fromkeys(outcome.hosts, "ok"))
         if job is Job.DESTROY:
             if playset.on_delete and member.live and application.hosts:
                 commands.play(playset.on_delete)
-            if self._ledger.scopes(application.name):
+            if has_resources(self._ledger, application.name):
                 return commands.destroy()
         return Outcome()  # to recover, it is enough to have got the lock
 

@@ -29,6 +29,12 @@ def lock_name(playset: str) -> str:
     return f"playset {playset}"
 
 
+def has_resources(ledger: Ledger, stack: str) -> bool:
+    """Whether a stack claims any resource."""
+    entries = (entry for scope in ledger.scopes(stack) for entry in ledger.entries(scope).values())
+    return any(claim.stack == stack for entry in entries for claim in entry.claims)
+
+
 class Store:
     """The rollout of the playset `name`. Several processes may change it at once. Every method raises AuthorError."""
 
@@ -72,7 +78,7 @@ class Store:
         return {
             name: owners.get(name, "a stack outside this playset")
             for name in names
-            if name in owners or (name not in released and self._ledger.scopes(name))
+            if name in owners or (name not in released and has_resources(self._ledger, name))
         }
 
     def adopt(self, name: str) -> None:
@@ -92,7 +98,9 @@ class Store:
             return
         gone = old.members.keys() - new.members.keys()
         released = (
-            name for name in new.released if name not in new.members and (name not in gone or self._ledger.scopes(name))
+            name
+            for name in new.released
+            if name not in new.members and (name not in gone or has_resources(self._ledger, name))
         )
         new = replace(new, released=tuple(released))
         head = {key: value for key, value in _fields(new).items() if key != "members"}
