@@ -222,6 +222,9 @@ class PlannedItem(RecordedItem):
         resources = witness.remembered(self._machine(), claimant, stored(args))
         return () if any(map(forecast.disturbs, resources)) else resources
 
+    def _along(self, paths: list[str]) -> dict[str, Mapping[str, Any] | None]:
+        return self._forecast.along(paths) | self._own.along(paths)
+
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
         if resources := self._remembered(args, how):
             return Finding({"changed": False}, resources)
@@ -234,6 +237,8 @@ class PlannedItem(RecordedItem):
         if reached.keys() - predicted.keys():
             finding = await examine(remote, name, args, Terms(predicted=predicted | reached), **how)
         self._unsure |= finding.unsure
+        if changing := tuple(each for each in finding.resources if each.changes):
+            self._own.add(Effect(task=self._task.label, resources=changing))
         if not traits_of(self._task.resolved_action).name:  # an action plugin's call may build on those before it
             self._unsure |= any(made.changed for made in self._calls)
         return finding

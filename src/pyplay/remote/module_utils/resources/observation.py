@@ -17,7 +17,7 @@ class Observation(Survey):
         observers, targets = self._observers({kind for kind, _ in asked}), []
         for kind, identity in asked:
             try:
-                if kind in observers:
+                if kind in observers and not (kind == "package" and "#" in identity):  # dpkg knows no installroot
                     targets.append(Target.read(kind, identity, observers[kind](identity)))
             except (UnobservableError, ModuleFailed, OSError):
                 continue
