@@ -53,7 +53,13 @@ def visit_hosts(
         return {}
     own = _quiet_session(session)
     names = {_add(own, name, (words or {}).get(name, {})): name for name in visits}
-    task = {"name": "Visit", "ansible.builtin.ping": {}, "tags": "always", "timeout": 0, "debugger": "never"}
+    task: dict[str, Any] = {
+        "name": "Visit",
+        "ansible.builtin.ping": {},
+        "tags": "always",
+        "timeout": 0,
+        "debugger": "never",
+    }
     play = {
         "hosts": [_GROUP, *(name for name in names if name in LOCALHOST_NAMES)],
         "gather_facts": False,

@@ -41,7 +41,9 @@ def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Cla
     declared = declarations.get(claim.action) or declarations.get(name)
     if kind == "path":
         return UndoRule(
-            remove=True, restore=True, data=name == "user" or bool(declared and (declared.undo or {}).get("data"))
+            remove=True,
+            restore=True,
+            data=name == "user" or bool(declared and declared.undo and declared.undo.get("data")),
         )
     if declared is not None:
         return (

@@ -45,7 +45,11 @@ async def remove_resource(
     removal = own_fate(entry, entry.claims, partial(rule_of, ledger, declarations), with_data=False)
     if not removal.changes:
         return Outcome(Status.GONE if removal.fate is Fate.RELEASE else Status.LEFT, removal.reason)
-    return (await TakingBack(ledger, [removal], check=check)(lambda *_, **__: remote))[0]
+
+    def connect(*_: Any, **__: Any) -> Remote:
+        return remote
+
+    return (await TakingBack(ledger, [removal], check=check)(connect))[0]
 
 
 class TakingBack:

@@ -1,0 +1,61 @@
+"""What becomes of resources whose claims end, and what lifecycle rules say to that."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+
+from pyplay.ledger.model import Claim, Entry, Key, Ownership
+from pyplay.plan.model import Call, HostPlan, Plan, Step
+from pyplay.plan.removals.fates import Wanted, decide
+from pyplay.plan.removals.protection import against_removals, against_tasks
+from pyplay.resources.model import Change, Resource, ResourceId
+from pyplay.resources.undo import UndoRule
+
+
+def entry(path: str, stack: str = "s", **lifecycle: Any) -> Entry:
+    claim = Claim(stack=stack, host="h", address=path, lifecycle=lifecycle)
+    return Entry(key=Key("h", "path", path), ownership=Ownership.OWNED, attributes={}, claims=(claim,))
+
+
+def destroyed(*entries: Entry) -> list[Any]:
+    return decide(
+        entries, lambda _, claim: claim.stack == "s", Wanted(), lambda *_: UndoRule(remove=True), with_data=False
+    )
+
+
+PROTECTED = entry("/d/f", prevent_destroy=True, place="site.yml:3:5")
+
+
+@pytest.mark.parametrize(
+    ("inner", "fates"),
+    [
+        pytest.param(entry("/d/f"), ["remove /d/f", "remove /d"], id="children go first"),
+        pytest.param(entry("/d/f", "other"), ["keep /d"], id="another stack needs it"),
+        pytest.param(entry("/d/f", destroy=False), ["forget /d/f", "forget /d"], id="destroy is false"),
+    ],
+)
+def test_fates(inner: Entry, fates: list[str]) -> None:
+    assert [f"{each.fate} {each.key.identity}" for each in destroyed(entry("/d"), inner)] == fates
+
+
+def test_prevent_destroy_names_rule_place_and_command() -> None:
+    (fault,) = against_removals(destroyed(PROTECTED), {PROTECTED.key: PROTECTED}, "destroy")
+    assert fault.message == "path /d/f on h is under prevent_destroy (set at site.yml:3:5), and destroy would remove it"
+
+
+@pytest.mark.parametrize(
+    ("path", "change", "lifecycle", "refused"),
+    [
+        ("/d/f", Change.REMOVE, {}, True),
+        ("/d/f", Change.REPLACE, {}, True),
+        ("/d", Change.REMOVE, {}, True),
+        ("/d/f", Change.UPDATE, {}, False),
+        ("/d/f", Change.REMOVE, {"prevent_destroy": False}, False),
+    ],
+)
+def test_prevent_destroy_and_tasks(path: str, change: Change, lifecycle: dict[str, bool], *, refused: bool) -> None:
+    call = Call(module="file", args={}, resources=(Resource(id=ResourceId("path", path), change=change),))
+    plan = Plan(hosts={"h": HostPlan(steps=(Step(address="a", calls=(call,), lifecycle=lifecycle),))})
+    assert any(against_tasks(plan, lambda _: {PROTECTED.key: PROTECTED}, "s")) == refused

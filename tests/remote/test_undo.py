@@ -1,0 +1,52 @@
+"""The host's side of removals never deletes what pyplay did not put there."""
+
+from __future__ import annotations
+
+import hashlib
+import tempfile
+from pathlib import Path
+
+from hypothesis import given
+from hypothesis import strategies as st
+
+from pyplay.remote.module_utils.module import call
+from pyplay.remote.module_utils.undo import edits, take_back
+
+NAMES = st.lists(st.sampled_from("ab"), min_size=1, max_size=3).map("/".join)
+TEXTS = st.lists(st.sampled_from(["a\n", "b\n", "c\n", "\n"]), max_size=8).map("".join)
+FILE = {"type": "file", "content": hashlib.sha1(b"ours", usedforsecurity=False).hexdigest()}
+
+
+def statuses(items: list[dict], *, check: bool) -> list[str]:
+    result = call(take_back.run, take_back.OPTIONS, {"items": items, "_ansible_check_mode": check})
+    return [answer["status"] for answer in result["answers"]]
+
+
+@given(st.dictionaries(NAMES, st.sampled_from(["nothing", "edit", "add", "link"]), min_size=1))
+def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
+    with tempfile.TemporaryDirectory() as scratch:
+        root = Path(scratch).resolve()
+        for name in meddling:
+            (root / name).mkdir(parents=True, exist_ok=True)
+            (root / name / "f").write_text("ours")
+        ours = {
+            path: FILE if path.is_file() else {"type": "directory"} for path in sorted(root.rglob("*"), reverse=True)
+        }
+        for number, (name, how) in enumerate(sorted(meddling.items(), reverse=True)):
+            if how == "link":
+                (root / name).symlink_to((root / name).rename(root / f"moved{number}"))
+            elif how != "nothing":
+                (root / name / ("f" if how == "edit" else "g")).write_text("theirs")
+        before = set(root.rglob("*"))
+        theirs = {p for p in before if p not in ours or p.is_symlink() or (p.is_file() and p.read_text() == "theirs")}
+        items = [{"kind": "path", "id": str(p), "applied": ours[p], "former": None, "kept": {}} for p in ours]
+
+        predicted = statuses(items, check=True)
+        assert set(root.rglob("*")) == before
+        assert [statuses([item], check=False)[0] for item in items] == predicted
+        assert set(root.rglob("*")) == before & {each for path in theirs for each in (path, *path.parents)}
+
+
+@given(TEXTS, TEXTS)
+def test_an_edit_is_taken_back_exactly(before: str, after: str) -> None:
+    assert edits.take_back(after, edits.between(before, after)) == before

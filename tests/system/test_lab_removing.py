@@ -1,0 +1,40 @@
+"""A role's whole life on a real host: apply, drift, prune, destroy."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+pytestmark = pytest.mark.lab
+STORY = Path(__file__).parents[1] / "cli/planning/removing/story"
+TREES = "find /etc /srv /home /usr/bin /usr/lib/systemd/system /var/spool ! -name '*-' ! -name ld.so.cache"
+STATE = f"""{TREES} ! -name authorized_keys -printf '%p %y %m %u %g %l\\n'
+{TREES} -type f ! -path '/usr/bin/*' -exec md5sum {{}} +
+dpkg-query -W; systemctl is-active cron demo; cat /proc/sys/net/ipv4/ip_default_ttl"""
+
+
+def test_after_apply_and_destroy_the_host_is_as_before(lab) -> None:
+    def pyplay(command: str, *words: str) -> str:
+        run = lab.pyplay(command, "-i", lab.inventory(hosts="h3"), "site.yml", *words)
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    lab("reset", "h3")
+    shutil.copytree(STORY, lab.directory, dirs_exist_ok=True)
+    before = set(lab.exec("h3", STATE).splitlines())
+    pyplay("apply", "--auto-approve")
+    assert "Nothing to do" in pyplay("plan")
+
+    lab.exec("h3", "echo by hand >/etc/issue; echo theirs >/srv/uploads/theirs", check=True)
+    tasks = lab.directory / "roles/app/tasks/main.yml"
+    tasks.write_text(tasks.read_text().partition("- name: Cron")[0])
+    pruned = pyplay("apply", "--prune", "--auto-approve")
+    assert pruned.startswith("Orphans on h3:\n    - cron app#job:backup")
+    assert "drift" in pruned
+    assert "Pruned: 1 removed." in pruned
+
+    assert "it is not empty: theirs" in pyplay("destroy", "--with-data", "--auto-approve")
+    lab.exec("h3", "rm /srv/uploads/theirs && rmdir /srv/uploads", check=True)
+    assert set(lab.exec("h3", STATE).splitlines()) == before
