@@ -82,7 +82,7 @@ OPTIONS = {
     "resource": {"kind": "package", "identity": ["name", "deb"], "survey": "deb.Packages"},
     "undo": {
         "remove": True,
-        "roll_back": {"name": "{name}={version}", "allow_downgrade": True},
+        "roll_back": {"name": "{bare_name}={version}", "allow_downgrade": True},
         "options": ["dpkg_options", "lock_timeout", "policy_rc_d"],
     },
     "platforms": "debian",
