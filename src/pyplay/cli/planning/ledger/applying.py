@@ -30,13 +30,16 @@ if TYPE_CHECKING:
 class EarlyLocks(ExitStack):
     """The locks of a command that plans and applies. They come before the plan, so that it cannot go stale."""
 
-    locks: Locks | None = None
+    def __init__(self, operation: str = "apply") -> None:
+        super().__init__()
+        self._operation = operation
+        self.locks: Locks | None = None
 
     def take(self, session: Session) -> None:
         """Lock the hosts of the session's plays until the `with` block ends. Raises LockedError."""
         if uses_ledger(session):
             ledger = self.enter_context(closing(open_ledger(session)))
-            self.locks = self.enter_context(locks_of(session, ledger, f"apply {stack_of(session)}"))
+            self.locks = self.enter_context(locks_of(session, ledger, f"{self._operation} {stack_of(session)}"))
             self.locks.take([scope_lock(host) for host in hosts_of(session)])
 
 

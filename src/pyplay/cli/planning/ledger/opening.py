@@ -5,8 +5,9 @@ from __future__ import annotations
 import os
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
+from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import OptionsError, PlaybookError
 from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
@@ -14,16 +15,23 @@ from pyplay.ledger.locks import Locks
 from pyplay.ledger.moves import Move, check_order, moves_of
 from pyplay.ledger.store.connect import connect
 from pyplay.ledger.store.moved import MovedLedger
+from pyplay.report.names import Choice
 from pyplay.report.shown import printable
 from pyplay.source.ownership import other_owner
 from pyplay.source.sealing import Key, ensure_key
 
 if TYPE_CHECKING:
-    from pyplay.cli.running.session import Session
+    from collections.abc import Mapping
+
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.store.sql import SqlLedger
 
 DEFAULT = ".pyplay/ledger.db"
+
+
+def quiet_session(params: Mapping[str, Any]) -> Session:
+    """Return the session of a command that runs no playbook: it reports only warnings."""
+    return Session(params, choose_reporters=lambda _: Choice("null"))
 
 
 def uses_ledger(session: Session) -> bool:

@@ -20,7 +20,7 @@ from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.witness import Witness
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Collection, Mapping
 
     from pyplay.cli.running.session import Session
     from pyplay.ledger.base import Ledger
@@ -48,12 +48,13 @@ def plan_with_ledger(session: Session, walk: Callable[[Follower | None, Mapping[
         return replace(plan, ledger=basis, owed=owed, orphans=orphans_of(session, ledger, plan, basis))
 
 
-def settle_intents(session: Session, ledger: Ledger) -> None:
-    """Settle what an apply that was cut off has left open on the hosts of the session's plays."""
+def settle_intents(session: Session, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
+    """Settle what an apply that was cut off has left open on `hosts`, or on those of the session's plays."""
     if ledger.documents(INTENT):
         from pyplay.cli.planning.ledger.recovery import recover  # noqa: PLC0415  # only after a crash
 
-        recover(session, ledger, hosts_of(session) if session.options.limit else None)
+        stack = None if hosts is not None or session.options.limit else stack_of(session)
+        recover(session, ledger, hosts_of(session) if hosts is None else hosts, stack)
 
 
 def hosts_of(session: Session) -> set[str]:

@@ -19,8 +19,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.base import Ledger
 
 
-def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None) -> None:
-    """Settle the open intents of `hosts`, or of all, by looking at their resources.
+def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = None, stack: str | None = None) -> None:
+    """Settle the open intents of `hosts` and of `stack`, or all, by looking at their resources.
 
     Those of an apply that is still running stay open, and so do those on machines that cannot be reached.
     """
@@ -30,7 +30,7 @@ def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = No
     for document in (each for each in documents if scope_lock(each.name) not in busy):
         for intent in intents.read(ledger, document):
             claim = intent.entry.claims[0]
-            if wanted is None or claim.host in wanted or claim.machine in wanted:
+            if wanted is None or claim.host in wanted or claim.machine in wanted or claim.stack == stack:
                 runs[claim.machine][document.name].add(intent.entry.run)
     known = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
     visits = {machine: Survey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}

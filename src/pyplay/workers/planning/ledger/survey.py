@@ -30,13 +30,14 @@ class Surveyed:
     """The answer of a survey.
 
     Attributes:
-        marks: What identifies the machine.
+        machine: Where it was made; `marks` identify that machine.
         found: The attributes of each resource that could be looked at, None for one that does not exist.
         unmet: Those for which the recorded call would change something, although it asks for nothing that moves.
         unprobed: Why the others could not be looked at.
         versions: The version that each entry had.
     """
 
+    machine: str
     marks: Mapping[str, str] = field(default_factory=dict[str, str])
     found: dict[Key, Mapping[str, Any] | None] = field(default_factory=dict["Key", "Mapping[str, Any] | None"])
     unmet: set[Key] = field(default_factory=set["Key"])
@@ -62,7 +63,7 @@ class Survey:
 
     async def __call__(self, connect: Connect) -> Surveyed:
         """Observe all resources of one user by one call, and probe the rest with their recorded arguments."""
-        answer = Surveyed()
+        answer = Surveyed(self.machine)
         by_route: defaultdict[str, dict[Key, Claim]] = defaultdict(dict)
         for entry, claim in self._subjects():
             answer.versions[entry.key] = entry.version
@@ -74,6 +75,8 @@ class Survey:
             try:
                 await self._look(connect(next(iter(claims.values())).route, check_mode=True), claims, answer)
             except BecomeError as error:
+                if not error.no_such_user:
+                    raise
                 answer.unprobed |= dict.fromkeys(claims, str(error))
         return answer
 

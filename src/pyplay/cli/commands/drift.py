@@ -1,0 +1,49 @@
+"""`pyplay drift`: show what is no longer as it was applied."""
+
+from __future__ import annotations
+
+import json
+from contextlib import closing
+from typing import Any
+
+import click
+
+from pyplay.cli import options as o
+from pyplay.cli.planning.ledger.options import LOCK, OF_STACK, WORKSPACE
+
+OWN = (
+    o.option("--json", "as_json", is_flag=True, help="Show the drift as JSON."),
+    o.option("--accept", is_flag=True, help="Record what is found in the ledger. No host is changed."),
+    o.option("--playbook-dir", metavar="DIR", help="Take group_vars, host_vars and modules from this directory."),
+)
+_OF_A_RUN = o.RUN[2:]  # without --check and --diff
+_BECOME_PASSWORDS = o.BECOME[3:]  # as whom each task ran is in the ledger
+
+
+@click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
+@o.shared(OWN, OF_STACK, WORKSPACE, LOCK, o.INVENTORY, _OF_A_RUN, o.CONNECTION, _BECOME_PASSWORDS, o.VAULT, o.COMMON)
+def command(**params: Any) -> int:
+    """Show what is no longer as it was applied. It needs no playbook, and changes no host.
+
+    Exits with 0 without drift, 2 with drift, and 1 if a host could not be looked at.
+    """
+    from pyplay.cli.planning.ledger.drift import find_drift  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.planning.ledger.opening import open_ledger, quiet_session  # noqa: PLC0415
+    from pyplay.report.drift_text import write_drift  # noqa: PLC0415
+    from pyplay.report.masking import masked  # noqa: PLC0415
+
+    session = quiet_session(params)
+    with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
+        session.check_limit()
+        document = find_drift(session, ledger, o.running_program().zygote)
+    for part in document["hosts"].values():
+        part["reason"] = session.secrets.mask(part["reason"])
+        for attribute in (each for resource in part["drifted"] for each in resource["attributes"]):
+            attribute["found"] = masked(attribute["found"], session.secrets.mask)
+    if params["as_json"]:
+        session.screen.output.out(json.dumps(document, indent=2) + "\n")
+    else:
+        write_drift(document, session.screen.output)
+    if not document["complete"]:
+        return 1
+    return 2 if document["has_drift"] else 0

@@ -1,0 +1,220 @@
+"""`pyplay ledger`: look at the record of what was applied, and correct it."""
+
+from __future__ import annotations
+
+import functools
+import gc
+import json
+import shutil
+import sys
+import tempfile
+from contextlib import closing
+from itertools import chain
+from typing import TYPE_CHECKING, Any
+
+import click
+import yaml
+
+from pyplay.cli import options as o
+from pyplay.cli.commands.playbook import TAGS
+from pyplay.cli.planning.ledger import editing
+from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, quiet_session
+from pyplay.cli.planning.ledger.options import LOCK, OF_STACK, STACK, WORKSPACE
+from pyplay.ledger import locks as ledger_locks
+from pyplay.ledger.documents import RUN
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Entry, Ownership
+from pyplay.ledger.moves import move_of
+from pyplay.ledger.shown import details_of, summary_of
+from pyplay.ledger.store import dump
+from pyplay.ledger.store.moved import MovedLedger
+from pyplay.report.drift_text import one_line
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Sequence
+
+    from pyplay.cli.running.session import Session
+    from pyplay.ledger.store.sql import SqlLedger
+
+    Subcommand = Callable[[Session, SqlLedger], None]
+
+_HELP = {"help_option_names": ["-h", "--help"]}
+_JSON = (o.option("--json", "as_json", is_flag=True, help="Write one JSON object per line."),)
+_KEYS = (*OF_STACK, click.argument("keys", nargs=-1, required=True, metavar="KEY..."))
+
+
+@click.group(context_settings=_HELP)
+def command() -> None:
+    """Look at the record of what was applied, and correct it. No host is changed.
+
+    A KEY is SCOPE:KIND:IDENTITY, such as web1:path:/etc/motd; a * in it stands for any text.
+    """
+    gc.enable()  # start-up switches it off; a large ledger is read piece by piece
+
+
+def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:
+    """Return a decorator for a subcommand that is given its session and its ledger."""
+
+    def decorate(function: Subcommand) -> object:
+        @functools.wraps(function)
+        def run(**params: Any) -> None:
+            session = quiet_session(params)
+            with closing(open_ledger(session)) as ledger:
+                function(session, ledger)
+
+        return command.command(name, cls=o.Command, context_settings=_HELP)(o.shared(*options, WORKSPACE, o.VAULT)(run))
+
+    return decorate
+
+
+def _say(line: str) -> None:
+    sys.stdout.write(one_line(line) + "\n")
+
+
+def _say_each(verb: str, entries: Iterable[Entry]) -> None:
+    for entry in entries:
+        _say(f"{verb} {entry.shown}")
+
+
+@_subcommand("list", _JSON, OF_STACK, [click.argument("keys", nargs=-1, metavar="[KEY]...")])
+def list_entries(session: Session, ledger: SqlLedger) -> None:
+    """List resources: whether they are owned, adopted or observed, and which stacks claim them."""
+    words = session.words
+    planned = [
+        summary_of(entry) | {"status": "pending" if entry.pending else "intended"}
+        for entry in editing.unconfirmed(ledger, words.keys, words.stack)
+    ]
+    for row in chain(map(summary_of, editing.chosen(ledger, words.keys, words.stack)), planned):
+        flags = "".join(f" ({flag})" for flag in row["flags"])
+        _say(
+            json.dumps(row)
+            if words.as_json
+            else f"{row['status']:<9} {row['key']}{flags}  [{', '.join(row['stacks'])}]"
+        )
+
+
+@_subcommand("show", _JSON, _KEYS)
+def show(session: Session, ledger: SqlLedger) -> None:
+    """Show resources with their attributes and claims."""
+    entries = list(editing.chosen(ledger, session.words.keys, session.words.stack))
+    editing.check_each_matches(entries, session.words.keys)
+    for entry in entries:
+        line = json.dumps(details_of(ledger, entry))
+        as_yaml = functools.partial(yaml.safe_dump, sort_keys=False, default_flow_style=None, width=120)
+        sys.stdout.write(line + "\n" if session.words.as_json else as_yaml([json.loads(line)]))
+
+
+@_subcommand("runs", _JSON, OF_STACK)
+def runs(session: Session, ledger: SqlLedger) -> None:
+    """List the recorded runs, oldest first."""
+    for run in ledger.documents(RUN):
+        body = run.body
+        if session.words.stack in (None, body["stack"]):
+            outcome = f"{body.get('changed', 0)} changed" if "ended" in body else "not ended"
+            text = f"{run.name}  {body['operation']} {body['stack']}  {body['who']}  {outcome}"
+            _say(json.dumps({"run": run.name, **body}) if session.words.as_json else text)
+
+
+@_subcommand("workspaces")
+def workspaces(_session: Session, ledger: SqlLedger) -> None:
+    """List the workspaces. A workspace comes into being with its first write."""
+    for name in ledger.workspaces():
+        _say(f"{'*' if name == ledger.workspace else ' '} {name}")
+
+
+@_subcommand("mv", LOCK, [click.argument("old"), click.argument("new")])
+def move(session: Session, ledger: SqlLedger) -> None:
+    """Rename a host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY."""
+    old, new = session.words.old, session.words.new
+    moved = MovedLedger(ledger, [move_of(old, new)])
+    with locks_of(session, ledger, "ledger mv") as locks:
+        locks.take([ledger_locks.WORKSPACE] if ledger.lineage() else ())
+        if not moved.make_moves():
+            raise LedgerError.of("no-entry", f"the ledger has no '{old}'", help="`pyplay ledger show` has the names")
+    _say(f"Moved {old} to {new}")
+
+
+@_subcommand("own", LOCK, _KEYS)
+def own(session: Session, ledger: SqlLedger) -> None:
+    """Treat resources as made by pyplay, so that --prune and destroy remove them."""
+
+    def owned(entry: Entry) -> Entry:
+        is_owned = entry.ownership is Ownership.OWNED
+        return entry if is_owned else replace(entry, ownership=Ownership.OWNED, original=None, kept="")
+
+    _say_each("Owned", editing.edit(session, ledger, "own", owned))
+
+
+@_subcommand("untaint", LOCK, _KEYS)
+def untaint(session: Session, ledger: SqlLedger) -> None:
+    """Trust resources again whose last change did not end well."""
+    _say_each("Untainted", editing.edit(session, ledger, "untaint", lambda entry: replace(entry, tainted=False)))
+
+
+@_subcommand("forget", LOCK, _KEYS)
+def forget(session: Session, ledger: SqlLedger) -> None:
+    """Drop resources from the ledger, and leave them on their hosts. With --stack, drop only its claims."""
+    _say_each("Forgot", editing.forget(session, ledger))
+
+
+@_subcommand("pull")
+def pull(_session: Session, ledger: SqlLedger) -> None:
+    """Write the whole workspace to standard output, for a backup or for `push`. Secrets stay sealed."""
+    if not ledger.lineage():
+        message = f"the ledger {ledger.database.shown} has no workspace {ledger.workspace}"
+        raise LedgerError.of("empty-ledger", message, help="check --workspace and the current directory")
+    with tempfile.TemporaryFile("w+") as spool:  # a slow reader must not hold up those who write
+        dump.pull(ledger, spool)
+        spool.seek(0)
+        shutil.copyfileobj(spool, sys.stdout)
+
+
+_FORCE = o.option("--force", is_flag=True, help="Overwrite a newer workspace, or one of another lineage.")
+
+
+@_subcommand("push", LOCK, [_FORCE, click.argument("file", type=click.File("rb"))])
+def push(session: Session, ledger: SqlLedger) -> None:
+    """Replace the workspace by a FILE that `pull` wrote; - is standard input."""
+    with tempfile.TemporaryFile() as spool, locks_of(session, ledger, "ledger push") as locks:
+        shutil.copyfileobj(session.words.file, spool)
+        spool.seek(0)
+        locks.take([ledger_locks.WORKSPACE])
+        dump.push(ledger, spool, force=session.words.force)
+    _say(f"Pushed into the workspace {ledger.workspace} of {ledger.database.shown}")
+
+
+@_subcommand("unlock", [click.argument("holder", required=False, metavar="[ID]")])
+def unlock(session: Session, ledger: SqlLedger) -> None:
+    """Take the locks away from a process that is gone. Without an ID, list who holds locks."""
+    locks, wanted = ledger.locks(), session.words.holder
+    holders = sorted({holder.id for holder in locks.values()})
+    if wanted is None:
+        for each in holders:
+            _say(f"{each}  {ledger_locks.describe({name: by for name, by in locks.items() if by.id == each})}")
+    elif wanted in holders:
+        ledger.unlock(wanted)
+        _say(f"Unlocked {wanted}")
+    else:
+        raise LedgerError.of("no-lock", f"'{wanted}' holds no lock", help="`pyplay ledger unlock` lists the holders")
+
+
+@command.command("import", cls=o.Command, context_settings=_HELP)
+@o.option("--only", multiple=True, metavar="KEY", help="Import only these resources.")
+@o.option("--own", is_flag=True, help="Treat them as made by pyplay, so that --prune and destroy remove them.")
+@o.shared(STACK, WORKSPACE, LOCK, o.INVENTORY, TAGS, o.RUN[2:], o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
+@click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
+def import_resources(**params: Any) -> int:
+    """Probe the tasks of playbooks, and record the resources that exist as they are."""
+    from pyplay.cli.planning.flow import propose  # noqa: PLC0415  # the other subcommands run no task
+    from pyplay.cli.planning.ledger.applying import EarlyLocks  # noqa: PLC0415
+    from pyplay.cli.planning.ledger.importing import import_found, left_out  # noqa: PLC0415
+
+    with EarlyLocks("ledger import") as held:
+        proposal, session = propose(params, held=held)
+        with closing(open_ledger(session)) as ledger:
+            plan = proposal.plan
+            entries = import_found(session, ledger, plan, plan.ledger, held.locks) if plan.ledger and held.locks else []
+    _say_each("Imported", entries)
+    _say(f"{len(entries)} imported.{left_out(plan)}")
+    return 0 if plan.is_complete else 1

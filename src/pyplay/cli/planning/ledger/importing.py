@@ -1,0 +1,73 @@
+"""Recording what is on the hosts already, as the probes of a plan find it."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.cli.planning.ledger.editing import check_each_matches, matches
+from pyplay.cli.planning.ledger.recording import Recording
+from pyplay.ledger import machines
+from pyplay.ledger.documents import update
+from pyplay.ledger.locks import Locks, scope_lock
+from pyplay.ledger.model import Entry, Ownership
+from pyplay.ledger.writer import Writer
+from pyplay.plan.basis import planned_hosts
+from pyplay.plan.model import Verdict
+from pyplay.plan.reports import reports_of
+from pyplay.report.plan_text import counted
+from pyplay.resources.model import Change
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from pyplay.cli.running.session import Session
+    from pyplay.ledger.base import Ledger
+    from pyplay.ledger.claims import Report
+    from pyplay.plan.model import Basis, Plan
+
+
+def import_found(session: Session, ledger: Ledger, plan: Plan, basis: Basis, locks: Locks) -> list[Entry]:
+    """Record the resources of `plan` that exist and that its stack does not claim yet; return their entries."""
+    patterns = session.words.only or ()
+    found = [each for each in _existing(ledger, plan, basis.stack) if matches(Entry(key=each.key), patterns)]
+    check_each_matches([Entry(key=each.key) for each in found], patterns)
+    scopes = {report.key.scope for report in found}
+    locks.take(set(map(scope_lock, scopes)))
+    recording = Recording(session, ledger, basis.stack, "import")
+    update(ledger, lambda: machines.recorded(ledger, basis.machines))
+    claimed = {
+        key for scope in scopes for key, entry in ledger.entries(scope).items() if matches(entry, (), basis.stack)
+    }
+    new = [report for report in found if report.key not in claimed]
+    differing = {report.key for report in new if report.resource.changes}
+    batch = Writer(ledger, recording.run).batch(list(map(_as_found, new)))
+    entries = [replace(each, accepted=each.key in differing) for each in batch.put if isinstance(each, Entry)]
+    if session.words.own:
+        entries = [replace(each, ownership=Ownership.OWNED, original=None) for each in entries]
+    ledger.write(replace(batch, put=entries, durable=True))
+    recording.end()
+    return entries
+
+
+def left_out(plan: Plan) -> str:
+    """Say what `plan` could not probe; empty if it saw everything."""
+    planned = dict(planned_hosts(plan))
+    undecided = sum(
+        step.verdict is Verdict.UNDECIDED and step.is_work for host in planned.values() for step in host.steps
+    )
+    counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "undecided task": undecided}
+    listed = ", ".join(counted(count, noun) for noun, count in counts.items() if count)
+    return listed and f" Left out: {listed}; `pyplay plan` says why."
+
+
+def _existing(ledger: Ledger, plan: Plan, stack: str) -> Iterator[Report]:
+    for name, host in planned_hosts(plan):
+        for report in (each for step in host.steps for each in reports_of(stack, name, step, ledger.codec)):
+            if report.resource.before is not None and report.claim.present and not report.claim.implied:
+                yield report
+
+
+def _as_found(report: Report) -> Report:
+    resource = replace(report.resource, change=Change.NONE, after=report.resource.before, kept={})
+    return replace(report, resource=resource, tainted=False)

@@ -1,0 +1,63 @@
+"""Entries as people and programs are shown them: JSON data without secrets."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.resources.model import DIGESTS
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.ledger.model import Claim, Entry
+    from pyplay.ledger.store.sql import SqlLedger
+
+SEALED = "(sealed)"
+
+
+def attributes_of(entry: Entry, attributes: Mapping[str, Any] | None) -> dict[str, Any] | None:
+    """Return `attributes` of `entry` without the sealed ones, and without digests: short secrets could be guessed."""
+    hidden = {*entry.secret, *DIGESTS}
+    if attributes is None:
+        return None
+    return {name: "(not shown)" if name in hidden else value for name, value in attributes.items()}
+
+
+def summary_of(entry: Entry) -> dict[str, Any]:
+    """Return what a list says about an entry."""
+    flags = {"absent": entry.attributes is None, "tainted": entry.tainted, "accepted": entry.accepted}
+    return {
+        "key": str(entry.shown),
+        "status": entry.ownership.value,
+        "flags": [name for name, holds in flags.items() if holds],
+        "stacks": sorted({claim.stack for claim in entry.claims}),
+    }
+
+
+def details_of(ledger: SqlLedger, entry: Entry) -> dict[str, Any]:
+    """Return all that may be shown of an entry."""
+    return {
+        **summary_of(entry),
+        "version": entry.version,
+        "changed_by": entry.run,
+        "attributes": attributes_of(entry, entry.attributes),
+        "original": attributes_of(entry, entry.original),
+        "needs": [] if entry.is_hidden else [":".join(need) for need in entry.needs],
+        "claims": [_claim(ledger, claim) for claim in entry.claims],
+    }
+
+
+def _claim(ledger: SqlLedger, claim: Claim) -> dict[str, Any]:
+    arguments, secret = ledger.codec.read_arguments(ledger.blob(claim.arguments) or b"[{},[]]")
+    return {
+        "address": claim.shown,
+        "stack": claim.stack,
+        "host": claim.host,
+        "module": claim.action,
+        "wants": "implied" if claim.implied else "present" if claim.present else "absent",
+        "watches": list(claim.watched),
+        "arguments": {name: SEALED if name in secret else each for name, each in arguments.items() if name[:1] != "_"},
+        "route": SEALED if claim.secret else dict(claim.route),
+        "lifecycle": SEALED if claim.secret else dict(claim.lifecycle),
+        "run": claim.run,
+    }

@@ -1,0 +1,107 @@
+"""A whole workspace as lines of JSON: a header, one line for each row, and the count. Secrets stay sealed."""
+
+# ruff: noqa: S608  # only constants are formatted into statements
+from __future__ import annotations
+
+import base64
+import json
+from itertools import groupby, islice
+from typing import IO, TYPE_CHECKING, Any
+
+from pyplay.ledger.codec import dumps
+from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.model import Key
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from pyplay.ledger.store.sql import SqlLedger
+
+FORMAT = 1
+
+_TABLES = {  # rows are read for one value of the first column at a time
+    "entries": ("scope", "kind", "name", "version", "body"),
+    "stacks": ("stack", "scope"),
+    "documents": ("kind", "name", "version", "body"),
+    "changes": ("run", "serial", "position", "body"),
+    "blobs": ("digest", "data"),
+}
+_AT_ONCE = 500  # rows
+
+
+def pull(ledger: SqlLedger, file: IO[str]) -> None:
+    """Write the workspace as it is at one moment. Raises LedgerError."""
+    count = 0
+    with ledger.database.transaction():
+        file.write(dumps({"pyplay_ledger": FORMAT, "lineage": ledger.lineage(), "serial": ledger.serial()}) + "\n")
+        for table, columns in _TABLES.items():
+            for row in _rows(ledger, table):
+                line = {name: _written(name, value) for name, value in zip(columns, row, strict=True)}
+                file.write(dumps({"table": table, **line}) + "\n")
+                count += 1
+    file.write(dumps({"rows": count}) + "\n")
+
+
+def _rows(ledger: SqlLedger, table: str) -> Iterator[tuple[Any, ...]]:
+    columns, query, source = _TABLES[table], ledger.database.query, f"FROM pyplay_{table} WHERE workspace = ?"
+    for (value,) in sorted(query(f"SELECT DISTINCT {columns[0]} {source}", ledger.workspace)):
+        yield from sorted(query(f"SELECT {', '.join(columns)} {source} AND {columns[0]} = ?", ledger.workspace, value))
+
+
+def _written(column: str, value: Any) -> Any:
+    return json.loads(value) if column == "body" else base64.b64encode(value).decode() if column == "data" else value
+
+
+def _stored(column: str, value: Any) -> Any:
+    return dumps(value) if column == "body" else base64.b64decode(value) if column == "data" else value
+
+
+def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False) -> None:
+    """Replace the workspace by what `pull` wrote, wholly or not at all.
+
+    Raises LedgerError for a damaged file; without `force`, also for another lineage or an older serial.
+    """
+    database, rows = ledger.database, map(json.loads, lines)
+    try:
+        header = next(rows)
+        with database.transaction(durable=True):
+            _check(ledger, header, force=force)
+            serial = max(header["serial"], ledger.serial() + 1)
+            for table in (*_TABLES, "workspaces"):
+                database.execute(f"DELETE FROM pyplay_{table} WHERE workspace = ?", ledger.workspace)
+            database.execute(
+                "INSERT INTO pyplay_workspaces VALUES (?, ?, ?)", ledger.workspace, header["lineage"], serial
+            )
+            for table, group in groupby(_checked(ledger, rows), lambda row: row["table"]):
+                _insert(ledger, table, group)
+    except (ValueError, LookupError, TypeError, AttributeError, StopIteration) as error:
+        message = "this is not the whole output of `pyplay ledger pull`; nothing was written"
+        raise LedgerError.of("bad-ledger-file", message, help="pull it again") from error
+
+
+def _check(ledger: SqlLedger, header: Any, *, force: bool) -> None:
+    if header["pyplay_ledger"] != FORMAT:
+        raise LedgerError.of("bad-ledger-file", "the file has a format that this pyplay lacks", help="upgrade pyplay")
+    mend = "push into another --workspace, or overwrite this one with --force"
+    if not force and ledger.lineage() not in ("", header["lineage"]):
+        raise LedgerError.of("ledger-lineage", "the file is from another ledger: their lineages differ", help=mend)
+    if not force and header["serial"] < ledger.serial():
+        raise LedgerError.of("ledger-older", "the ledger was written after the file was pulled", help=mend)
+
+
+def _checked(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:
+    """Yield the rows up to the count. Raises what reading an entry does, and ValueError if some are missing."""
+    for count, row in enumerate(rows):
+        if row == {"rows": count}:
+            return
+        if row["table"] == "entries":
+            ledger.codec.read_entry(Key(row["scope"], row["kind"], row["name"]), row["body"])
+        yield row
+    raise ValueError("the count is missing")
+
+
+def _insert(ledger: SqlLedger, table: str, rows: Iterator[Any]) -> None:
+    columns = _TABLES[table]
+    while some := list(islice(rows, _AT_ONCE)):
+        values = [(ledger.workspace, *(_stored(name, row[name]) for name in columns)) for row in some]
+        ledger.database.execute_many(f"INSERT INTO pyplay_{table} VALUES (?{', ?' * len(columns)})", values)

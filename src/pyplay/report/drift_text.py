@@ -1,0 +1,80 @@
+"""The text of `pyplay drift`, made from its document."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from typing import TYPE_CHECKING, Any
+
+from pyplay.report.plan_text import counted
+from pyplay.report.shown import printable
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping, Sequence
+
+    from pyplay.report.output import Output
+
+_SIGNS = {"changed": ("~", "changed", ""), "gone": ("-", "diff-", " is gone"), "appeared": ("+", "diff+", " is back")}
+_NAMED_HOSTS = 6
+
+
+def write_drift(document: Mapping[str, Any], output: Output) -> None:
+    """Write a block for each set of hosts with the same drift, then the totals."""
+    blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}
+    for host, part in document["hosts"].items():
+        blocks.setdefault(tuple(_lines(host, part)), []).append(host)
+    for lines, hosts in blocks.items():
+        for text, colour in ((_listed(hosts, output) + ":", "highlight"), *lines, ("", "")) if lines else ():
+            output.line(one_line(text), colour)
+    if document["not_in_inventory"]:
+        output.line(
+            one_line(f"In the ledger, but not in the inventory: {_listed(document['not_in_inventory'], output)}")
+        )
+    output.line(_summary(document))
+
+
+def one_line(text: str) -> str:
+    """Return text that may come from a host so that it cannot pass for further lines."""
+    return printable(text.replace("\n", "\\n").replace("\r", "\\r"))
+
+
+def _listed(hosts: Sequence[str], output: Output) -> str:
+    if len(hosts) <= _NAMED_HOSTS or output.verbosity:
+        return ", ".join(hosts)
+    return f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts"
+
+
+def _lines(host: str, part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+    if part["status"] != "probed":
+        yield f"    x {part['status']}: {part['reason']}", "error"
+    for resource in part["drifted"]:
+        sign, colour, words = _SIGNS[resource["drift"]]
+        yield f"    {sign} {_name(host, resource)}{words}  [{', '.join(resource['tasks'])}]", colour
+        for each in resource["attributes"]:
+            change = (
+                "differs"
+                if each["applied"] == each["found"]
+                else f"{_value(each['applied'])} -> {_value(each['found'])}"
+            )
+            yield f"        {each['name']}: {change}", ""
+    for resource in part["not_probed"]:
+        yield f"    ? {_name(host, resource)}: not probed ({resource['reason']})", "warn"
+
+
+def _name(host: str, resource: Mapping[str, Any]) -> str:
+    return f"{resource['kind']} {resource['id']}" + ("" if resource["scope"] == host else f" at {resource['scope']}")
+
+
+def _value(value: Any) -> str:
+    return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
+
+
+def _summary(document: Mapping[str, Any]) -> str:
+    totals, parts = document["totals"], document["hosts"].values()
+    statuses = Counter(part["status"] for part in parts)
+    probed = counted(statuses.pop("probed", 0), "host")
+    counts = ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count) or "nothing seen"
+    others = ", ".join(f"{counted(count, 'host')} {status}" for status, count in statuses.items())
+    start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else "No drift on"
+    accepted = " Accepted: the ledger now holds what was found." if totals["drifted"] and document["accepted"] else ""
+    return f"{start} {probed}: {counts}.{others and f' Not compared: {others}.'}{accepted}"
