@@ -33,6 +33,8 @@ def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: 
     keeps = module == "copy" and str(args.get("force")).lower() in ("false", "no")
     if kind == "path" and (edits or keeps or module == "file"):
         unasked.add("content")
+    if kind == "part" and resource.id.identity.partition("#")[2].startswith("edit:"):
+        unasked.add("content")  # that of the whole file: only a probe tells whether the edit still holds
     pinned = args.get("state") == "latest" or "version" in args or any("=" in str(each) for each in args.values())
     if not pinned:
         unasked.add("version")
@@ -58,5 +60,6 @@ def cause_of(entry: Entry | None, resource: Resource, *, same_arguments: bool) -
     changing = {EXISTS, *resource.unknown, *(name for name in after if before.get(name) != after[name])}
     if changing.intersection(drifted(entry, resource.before)):
         return "drift" if same_arguments else "both"
-    unseen = changing <= {EXISTS, WHOLE_FILE} and same_arguments and not entry.accepted and not entry.attributes
-    return "drift" if unseen else "wanted"
+    # Where no attribute is watched, a call that held when it was applied and no longer does has met drift.
+    unwatched = not any(claim.watched for claim in entry.claims) and len(entry.claims) == 1
+    return "drift" if unwatched and same_arguments and not (entry.accepted or resource.moving) else "wanted"

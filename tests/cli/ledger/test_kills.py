@@ -1,0 +1,23 @@
+"""After `kill -9` the ledger claims nothing false, owns what was made, and the next plan finds the rest."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+from typing import Any
+
+import killed_applies
+import pytest
+
+
+@pytest.mark.skipif(not Path("/proc/thread-self/children").exists(), reason="needs Linux's list of child processes")
+@pytest.mark.parametrize("rounds", [4, pytest.param(200, marks=pytest.mark.slow)])
+def test_kills_at_random_moments(pyplay: Any, rounds: int) -> None:
+    argv = [sys.executable, killed_applies.__file__, str(rounds)]
+    done = subprocess.run(
+        argv, cwd=pyplay.root, env=pyplay.environ, capture_output=True, text=True, check=False, timeout=60 * rounds
+    )
+    assert done.returncode == 0, done.stderr
+    assert not all(outcome.endswith("untouched") for outcome in json.loads(done.stdout))

@@ -1,0 +1,30 @@
+"""Every test that takes `ledger` runs on SQLite and on PostgreSQL."""
+
+from __future__ import annotations
+
+import os
+from contextlib import closing
+from typing import TYPE_CHECKING
+
+import pytest
+from ledger_rows import ledger_at
+from postgres import server
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+    from pyplay.ledger.store.sql import SqlLedger
+
+
+@pytest.fixture(scope="session")
+def postgres() -> Iterator[str]:
+    with server() as url:
+        yield url
+
+
+@pytest.fixture(params=["sqlite", "postgres"])
+def ledger(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[SqlLedger]:
+    location = tmp_path / "state" / "ledger.db" if request.param == "sqlite" else request.getfixturevalue("postgres")
+    with closing(ledger_at(location, os.urandom(6).hex())) as opened:
+        yield opened

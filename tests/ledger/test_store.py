@@ -1,0 +1,189 @@
+"""What every ledger must do."""
+
+from __future__ import annotations
+
+import io
+import pickle
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import pytest
+from ledger_rows import FILE, ledger_at, report
+
+from pyplay.ledger.base import Batch
+from pyplay.ledger.errors import ConflictError, LedgerError, LockedError
+from pyplay.ledger.locks import WORKSPACE, Locks
+from pyplay.ledger.model import IDENTITY, Claim, Document, Entry, Ownership, Unreadable
+from pyplay.ledger.store import dump
+from pyplay.ledger.store.schema import MIGRATIONS, migrate
+from pyplay.ledger.store.sqlite import check_local
+from pyplay.ledger.writer import Writer
+
+if TYPE_CHECKING:
+    from pyplay.ledger.store.sql import SqlLedger
+
+CLAIM = Claim(stack="site.yml", host="web1", address="a > b", watched=("mode",), lifecycle={"prevent_destroy": True})
+ENTRY = Entry(key=FILE, ownership=Ownership.OWNED, attributes={"mode": "0644"}, needs=(FILE.id,), claims=(CLAIM,))
+
+
+def pulled(ledger: SqlLedger) -> list[str]:
+    dump.pull(ledger, file := io.StringIO())
+    return file.getvalue().splitlines()
+
+
+def test_entries_come_back_whatever_a_host_calls_them(ledger: SqlLedger) -> None:
+    names = [
+        "/a",
+        "/ü'; --",
+        "/%s?",
+        "/new\nline",
+        "/\udcff",
+        "#x",
+        "".join(map(str, range(2000))),
+        *map(str, range(400)),
+    ]
+    entries = {key: replace(ENTRY, key=key) for key in (FILE._replace(identity=name) for name in names)}
+    ledger.write(Batch(put=list(entries.values())))
+    assert ledger.entries("web1") == ledger.find(entries) == {key: replace(e, version=1) for key, e in entries.items()}
+    assert (ledger.scopes(), ledger.scopes("site.yml"), ledger.scopes("other")) == (["web1"], ["web1"], [])
+    ledger.write(Batch(remove=list(ledger.entries("web1").values())))
+    assert ledger.scopes() == []
+
+
+@pytest.mark.parametrize("version", [0, 2])
+def test_a_batch_with_a_wrong_version_writes_nothing(ledger: SqlLedger, version: int) -> None:
+    ledger.write(Batch(put=[Document("set", "a/1", 1), Document("set", "b", 2)]))
+    with pytest.raises(ConflictError):
+        ledger.write(Batch(put=[ENTRY, Document("set", "a/1", 3, version)]))
+    assert (ledger.entries("web1"), ledger.documents("set", "a/")) == ({}, [Document("set", "a/1", 1, 1)])
+
+
+def test_writers_without_locks_lose_no_claim(ledger: SqlLedger) -> None:
+    def write(writer: int) -> None:
+        with closing(pickle.loads(pickle.dumps(ledger))) as own:
+            for task in range(8):
+                Writer(own, "run").write([report(f"{writer} {task}", {}, {})])
+
+    with ThreadPoolExecutor(3) as pool:
+        list(pool.map(write, range(3)))
+    assert len(ledger.entries("web1")[FILE].claims) == 24
+
+
+def test_workspaces_share_nothing(ledger: SqlLedger) -> None:
+    ledger.write(Batch(put=[ENTRY]))
+    with closing(ledger_at(ledger.database.location, "x" + ledger.workspace)) as other:
+        assert (other.lineage(), other.entries("web1")) == ("", {})
+        other.write(Batch(put=[ENTRY]))
+        assert other.lineage() not in ("", ledger.lineage())
+        with Locks(ledger, "a") as first, Locks(other, "b") as second:
+            first.take([WORKSPACE])
+            second.take([WORKSPACE])
+
+
+def test_another_key_reads_all_but_the_secrets_and_keeps_them(ledger: SqlLedger) -> None:
+    claim = replace(CLAIM, item="[hunter2]", secret=True)
+    key, attributes = FILE._replace(identity="/hunter2"), {"mode": "0600", "value": "hunter2"}
+    entry = replace(ENTRY, key=key, attributes=attributes, claims=(claim,), secret=(IDENTITY, "value"))
+    arguments, content = ledger.codec.arguments({"a": 1, "b": "hunter2"}, ["b"]), ledger.codec.content(b"hunter2")
+    ledger.write(Batch(put=[entry], blobs=dict([arguments, content])))
+    assert "hunter2" not in str((pulled(ledger), arguments, content))
+    with closing(ledger_at(ledger.database.location, ledger.workspace, "another key")) as blind:
+        [seen] = blind.entries("web1").values()
+        assert (seen.ownership, seen.attributes["mode"], type(seen.attributes["value"])) == (
+            "owned",
+            "0600",
+            Unreadable,
+        )
+        assert (blind.arguments(arguments[0]), blind.content(content[0])) == (None, None)
+        blind.write(Batch(put=[seen]))
+    assert replace(ledger.entries("web1")[key], version=0, alias="") == entry
+    assert (ledger.arguments(arguments[0]), ledger.content(content[0])) == ({"a": 1, "b": "hunter2"}, b"hunter2")
+
+
+@pytest.mark.parametrize(("held", "wanted"), [(["a"], ["a", "b"]), ([WORKSPACE], ["b"]), (["a"], [WORKSPACE])])
+def test_locks_are_taken_all_or_none(ledger: SqlLedger, held: list[str], wanted: list[str]) -> None:
+    with Locks(ledger, "apply site.yml") as first, Locks(ledger, "destroy") as second:
+        first.take(held)
+        with pytest.raises(LockedError, match=r"@.* \(process \d+\) has locked .* for `apply site.yml` since 2"):
+            second.take(wanted)
+        assert list(ledger.locks()) == held
+    assert not ledger.locks()
+
+
+@pytest.mark.parametrize(
+    ("elsewhere", "lease", "waits"),
+    [
+        pytest.param(False, 100, False, id="a dead process here is taken over"),
+        pytest.param(True, -1, False, id="a lease runs out"),
+        pytest.param(True, 100, True, id="a process elsewhere is waited for"),
+    ],
+)
+def test_whom_a_lock_waits_for(ledger: SqlLedger, *, elsewhere: bool, lease: float, waits: bool) -> None:
+    with subprocess.Popen(["true"]) as ended:
+        holder = replace(Locks(ledger, "apply").holder, pid=ended.pid)
+    ledger.lock(["a"], replace(holder, space="elsewhere") if elsewhere else holder, lease)
+    told: list[str] = []
+    with Locks(
+        ledger, "apply", timeout=30, on_wait=lambda text: (told.append(text), ledger.unlock(holder.id))
+    ) as locks:
+        locks.take(["a"])
+        assert (bool(told), ledger.renew(holder.id, 9), ledger.renew(locks.holder.id, 9)) == (waits, False, True)
+
+
+def test_push_takes_only_a_whole_and_current_pull(ledger: SqlLedger, tmp_path: Path) -> None:
+    with closing(ledger_at(tmp_path / "source.db")) as source, closing(ledger_at(tmp_path / "foreign.db")) as foreign:
+        Writer(source, "run").write([report("task", {"mode": "1"}, {"mode": "2"}, kept={"content": "old"})])
+        foreign.write(Batch(put=[ENTRY]))
+        lines, others = pulled(source), pulled(foreign)
+    dump.push(ledger, lines)
+    assert pulled(ledger) == lines
+    ledger.write(Batch(put=[Document("set", "later", 1)]))
+    before = pulled(ledger)
+    refused = [(lines, False, "written after"), (others, False, "lineages"), (lines[:-1], True, "whole")]
+    for file, force, words in [*refused, ([], True, "whole"), (["[]"], True, "whole"), ([b"\xff"], True, "whole")]:
+        with pytest.raises(LedgerError, match=words):
+            dump.push(ledger, file, force=force)
+    assert pulled(ledger) == before
+    dump.push(ledger, others, force=True)
+    assert pulled(ledger)[1:] == others[1:]
+
+
+def test_a_migration_is_whole_and_an_older_pyplay_stays_out(ledger: SqlLedger) -> None:
+    ledger.write(Batch(put=[ENTRY]))
+    database, step = ledger.database, "CREATE TABLE later (data {bytes})"
+    with pytest.raises(LedgerError):
+        migrate(database, [*MIGRATIONS, [step, "no statement"]])
+    migrate(database, [*MIGRATIONS, [step]])
+    try:
+        assert list(ledger.entries("web1")) == [FILE]
+        with pytest.raises(LedgerError, match="this pyplay knows up to"):
+            ledger_at(database.location).lineage()
+    finally:
+        database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))
+
+
+def test_the_file_is_private_and_made_by_the_first_write(tmp_path: Path) -> None:
+    with closing(ledger_at(tmp_path / "new" / "ledger.db")) as ledger:
+        assert (ledger.entries("web1"), ledger.locks(), list(tmp_path.iterdir())) == ({}, {}, [])
+        ledger.write(Batch(put=[ENTRY]))
+        assert {path.stat().st_mode & 0o777 for path in (tmp_path / "new").glob("ledger.db*")} == {0o600}
+
+
+def test_a_network_file_system_is_refused() -> None:
+    mounts = "/dev/a / ext4 rw 0 0\nnas:/ /my\\040home nfs4 rw 0 0\ntmpfs /my\\040home/run tmpfs rw 0 0\n"
+    check_local(Path("/my home/run/ledger.db"), mounts)
+    with pytest.raises(LedgerError, match=r"network file system \(nfs4\)"):
+        check_local(Path("/my home/ledger.db"), mounts)
+
+
+@pytest.mark.parametrize(
+    "location", [__file__, "s3://u:hunter2@b", "postgresql://u:hunter2@127.0.0.1:1/d", "postgresql://u:hunter2%@[/d"]
+)
+def test_a_bad_location_is_explained_without_its_password(location: str) -> None:
+    with pytest.raises(LedgerError) as raised:
+        ledger_at(location).lineage()
+    assert "hunter2" not in str(raised.value)

@@ -1,0 +1,35 @@
+"""Ledgers and reports for tests."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.ledger.claims import Report
+from pyplay.ledger.key import LedgerKey
+from pyplay.ledger.model import Claim, Key
+from pyplay.ledger.store.connect import connect
+from pyplay.resources.model import Change, Resource
+from pyplay.source import sealing
+
+if TYPE_CHECKING:
+    from pyplay.ledger.store.sql import SqlLedger
+
+KEY = "a key for tests, long enough to be taken"
+FILE = Key("web1", "path", "/etc/app.conf")
+
+
+def ledger_at(location: object, workspace: str = "default", key: str = KEY) -> SqlLedger:
+    """Return a ledger whose secrets a command with `PYPLAY_KEY=key` can read."""
+    return connect(str(location), workspace, LedgerKey(partial(sealing.Key, key.encode())))
+
+
+def report(
+    task: str, before: Any, after: Any, key: Key = FILE, *, stack: str = "site.yml", host: str = "", **more: Any
+) -> Report:
+    """Return the report of a task that asks for all attributes of `after`."""
+    change = "none" if before == after else "create" if before is None else "remove" if after is None else "update"
+    wish = {"present": after is not None, "watched": tuple(after or ())}
+    claim = Claim(stack=stack, host=host or key.scope, address=task, machine=key.scope, **wish)
+    resource = Resource(id=key.id, change=Change(change), before=before, after=after, **more)
+    return Report(key=key, claim=claim, resource=resource)

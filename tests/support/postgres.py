@@ -1,0 +1,40 @@
+"""A real PostgreSQL server for tests, on a socket of its own."""
+
+from __future__ import annotations
+
+import os
+import shutil
+import subprocess
+import tempfile
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import pytest
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+
+@contextmanager
+def server() -> Generator[str]:
+    """Yield the URL of an empty database. Skips the test where there is no server or no psycopg."""
+    pytest.importorskip("psycopg", reason="the extra `postgres` is not installed")
+    initdb = shutil.which("initdb") or max(Path("/usr/lib/postgresql").glob("*/bin/initdb"), default=None)
+    if initdb is None:
+        pytest.skip("PostgreSQL is not installed")
+    user = "nobody" if os.geteuid() == 0 else None  # it refuses to run as root
+    with tempfile.TemporaryDirectory(prefix="pyplay-pg-") as top:
+
+        def run(program: str, *words: str) -> None:
+            argv = [Path(initdb).with_name(program), "-D", f"{top}/data", *words]
+            subprocess.run(argv, user=user, cwd=top, check=True, stdout=subprocess.DEVNULL, timeout=120)
+
+        if user:
+            shutil.chown(top, user)
+        run("initdb", "-U", "test", "-A", "trust", "-E", "UTF8", "--no-locale", "--no-sync")
+        run("pg_ctl", "-l", f"{top}/log", "-o", f"-k {top} -h '' -F", "-w", "start")
+        try:
+            yield f"postgresql://test@/postgres?host={top}"
+        finally:
+            run("pg_ctl", "-m", "immediate", "-w", "stop")
