@@ -35,6 +35,7 @@ def every_event(text: str) -> dict[str, Any]:
     announcer.no_hosts_matched()
     announcer.task_started(7, name=text, args=values)
     announcer.host_started("h", 7)
+    announcer.tasks_running([text])
     announcer.item_ended(ItemResult(host="h", task_id=7, result=values, label=text), action="ping")
     announcer.job_asked(JobReport(host="h", task_id=7, state=JobState.OK, job=text))
     announcer.host_ended(result, action="ping")

@@ -120,6 +120,11 @@ class OptionTables:
             self._tables[key] = self._found(module_name(task), task, homes)
         return self._tables[key]
 
+    def finishes(self, task: Task) -> bool:
+        """Whether the module of `task` is marked `finish`."""
+        table = self.of(task)
+        return table is not None and bool(table.spec.get("finish"))
+
     def _found(self, name: str, task: Task, homes: Sequence[str]) -> OptionTable | None:
         if task.resolved_action.startswith(OVERRIDE_PREFIX) or self._search.action_plugin(task):
             return None  # the plugin decides which options there are

@@ -27,6 +27,7 @@ _TABLE = (  # the command, the program of Ansible's that it stands for, whether 
     ("doc", "ansible-doc", False),
     ("drift", None, True),
     ("galaxy", "ansible-galaxy", False),
+    ("graph", None, False),
     ("help", None, False),
     ("install", None, False),
     ("inventory", "ansible-inventory", False),

@@ -184,10 +184,7 @@ BECOME = (
         help="File (or script) with the password that becoming needs.",
     ),
 )
-RUN = (
-    option("-C", "--check", is_flag=True, help="Change nothing; predict what would change."),
-    option("-D", "--diff", is_flag=True, help="Show how files change."),
-    option("-f", "--forks", type=Whole(), metavar="N", help="At most so many hosts at a time."),
+PROJECT = (
     option(
         "-e",
         "--extra-vars",
@@ -196,6 +193,12 @@ RUN = (
         help="Variables: key=value words, JSON or YAML, or @FILE. They win over all others.",
     ),
     option("-M", "--module-path", multiple=True, metavar="PATH", help="More directories to find modules in."),
+)
+RUN = (
+    option("-C", "--check", is_flag=True, help="Change nothing; predict what would change."),
+    option("-D", "--diff", is_flag=True, help="Show how files change."),
+    option("-f", "--forks", type=Whole(), metavar="N", help="At most so many hosts at a time."),
+    *PROJECT,
 )
 VAULT = (
     option(

@@ -21,6 +21,7 @@ from pyplay.report.events import (
     PlayStart,
     Reporter,
     RunEnd,
+    Running,
     RunStart,
     Subject,
     TaskStart,
@@ -69,6 +70,10 @@ class Announcer:
     def host_started(self, host: str, task_id: int = 0) -> None:
         """Announce that a host has begun a task."""
         self._reporter.host_started(HostStart(time=time(), subject=self._about(task_id), host=host))
+
+    def tasks_running(self, names: Sequence[str]) -> None:
+        """Announce which tasks run side by side."""
+        self._reporter.tasks_running(Running(time=time(), subject=self._task, names=tuple(names)))
 
     def item_ended(self, item: ItemResult, *, action: str) -> None:
         """Announce the result of a loop item or of an `until` attempt."""

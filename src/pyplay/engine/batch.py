@@ -52,8 +52,10 @@ class Batch:
         self._forgiven: set[str] = set()  # those of them whose errors were cleared
 
     def wanted(self, task: Task) -> bool:
-        """Whether --tags and --skip-tags select `task`."""
-        options = self.context.options
+        """Whether --tags, --skip-tags and --target select `task`."""
+        options, targeted = self.context.options, self.context.targeted
+        if targeted is not None and not targeted(task):
+            return False
         if options.tags == ("all",) and not options.skip_tags and not task.tags:
             return True
         return matches(self.renderer.tags(task), options.tags, options.skip_tags)

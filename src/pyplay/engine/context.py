@@ -109,6 +109,11 @@ class Observer:
     def meeting(self, iterator: PlayIterator, task: Task, hosts: Sequence[str], handlers: Sequence[object]) -> None:
         """Take note that `hosts` come to a meta task or a flush point of a play with these `handlers`."""
 
+    def expects_failure(self, task: Task) -> bool:
+        """Whether a plan saw `task` fail, and so left out what follows it."""
+        del task
+        return False
+
     def rounds(self, iterator: PlayIterator, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
         """Return what workers are sent in place of `rounds`."""
         del iterator, task
@@ -147,6 +152,8 @@ class RunContext:
     read_file: Callable[[str], Any]
     playbook_ended: Callable[[str, Sequence[str]], object]
     is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `lookahead` alone
+    finishes: Callable[[Task], bool] = lambda _: False  # whether its module is marked `finish`; for `graph` alone
+    targeted: Callable[[Task], bool] | None = None  # whether --target selects it
     beat: float | None = None
     observer: Observer = field(default_factory=Observer)
     failed_hosts: FailedHosts = field(default_factory=FailedHosts)

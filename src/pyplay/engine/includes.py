@@ -19,7 +19,7 @@ from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Hashable, Mapping, Sequence
+    from collections.abc import Callable, Hashable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Diagnostic, Origin
     from pyplay.engine.batch import Batch
@@ -64,6 +64,7 @@ class Includes:
     def __init__(self, batch: Batch, results: Results) -> None:
         self._batch, self._results = batch, results
         self._shared: dict[tuple[int, Hashable], _Group] = {}
+        self.on_load: Callable[[Task, Sequence[Block], Sequence[str]], None] | None = None  # include, blocks, hosts
 
     def expand(self, task: Task, calls: Mapping[str, Sequence[IncludeCall]], *, keep: bool = False) -> None:
         """Load what `calls` ask for and let each host walk its own, in the order of hosts, then of items.
@@ -130,6 +131,8 @@ class Includes:
             for role in self._batch.play.roles[known:]:  # included, or imported by what was
                 self._take_handlers(role)
             in_handlers = self._batch.iterator.state(group.hosts[0]).in_handlers
+            if self.on_load is not None and not in_handlers:
+                self.on_load(task, blocks, group.hosts)
             chosen = blocks if in_handlers else select(blocks, self._batch.wanted)
             self._batch.define(chosen)
             group.block = Block(tasks=list(chosen))

@@ -102,6 +102,10 @@ class PlayIterator:
                 on_task[host] = after
         return Lockstep(task, on_task, ended)
 
+    def move_cursor(self, host: str) -> None:
+        """Put the cursor where `host` stands."""
+        self._cursor = self._states[host]
+
     def _advance_cursor(self, peeks: Sequence[tuple[HostState, Task]]) -> Task:
         """Move the cursor to the nearest of these places and return the task there."""
         at, places = self._cursor.position, [(after.position, number) for number, (after, _) in enumerate(peeks)]

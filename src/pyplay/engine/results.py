@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.engine.outcome import author_failure, failure
+from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.outcome import public
@@ -77,7 +77,7 @@ class Results:
 
     def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:
         """Take that the worker of `host` died while it ran `task`."""
-        self.take(task, failure(task, host, f"the worker process of this host died: {lost.reason}"), sharers)
+        self.take(task, worker_failure(task, host, lost), sharers)
 
     def _count(self, task: Task, result: TaskResult, hosts: Sequence[str], *, counts: bool) -> None:
         stats, host = self._context.stats, result.host
@@ -100,13 +100,18 @@ class Results:
         if result.halts:
             self._batch.halt(host)
             self._context.stats.failed(host)
-        elif self._batch.fail(host):
+        elif self.fail_host(task, host):
             (self._context.stats.failed if counts else self._context.stats.rescued)(host)
             values = {"ansible_failed_task": described(task, result), "ansible_failed_result": public(result.result)}
             self._context.recorder.write_all(hosts, "set_facts", values)
         else:
             self._context.stats.failed(host)
         self._mark_fatal(task, result)
+
+    def fail_host(self, task: Task, host: str) -> bool:
+        """Move `host` to where the failure of `task` leads; return whether that is a rescue."""
+        del task
+        return self._batch.fail(host)
 
     def _mark_fatal(self, task: Task, result: TaskResult) -> None:
         raw = task.any_errors_fatal

@@ -62,6 +62,11 @@ class Analysis:
         self.ordered = self._ordered([*self._named, *(each for each in forward if not unseen(each.detail))])
         """The units in an order in which they can run one at a time: `items` itself, unless a task had to move."""
 
+    @property
+    def rescued(self) -> set[Task]:
+        """The tasks whose failure a block among `items` rescues."""
+        return {task for body in _rescued_bodies(self.items) for task in body}
+
     def groups(self) -> Iterator[HostGroup]:
         """Yield the groups of equal hosts."""
         first, *others = self.profiles.variables.equal_hosts(self._first.preview.consulted)
@@ -103,7 +108,7 @@ class Analysis:
 
     def _bodies(self, items: Sequence[Unit]) -> list[list[Task]]:
         """Return the lists of tasks whose failure a `rescue` takes."""
-        bodies = [tasks_of(each.tasks) for each in members_of(items) if isinstance(each, Block) and each.rescue]
+        bodies = _rescued_bodies(items)
         return [tasks_of(items), *bodies] if self._guarded else bodies
 
 
@@ -119,6 +124,10 @@ def direct_dependencies(play: Play, templars: Templars, host: str | None = None)
     for dependency in analysis.dependencies():
         by_task[dependency.task].append(dependency)
     return by_task
+
+
+def _rescued_bodies(items: Sequence[Unit]) -> list[list[Task]]:
+    return [tasks_of(each.tasks) for each in members_of(items) if isinstance(each, Block) and each.rescue]
 
 
 def _forward(tasks: Sequence[Task], dependencies: Iterable[Dependency]) -> list[Dependency]:

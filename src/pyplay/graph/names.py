@@ -39,6 +39,13 @@ class TaskNames:
                 for name in names_of(member):
                     self._tasks[name][member] = None
 
+    def __iter__(self) -> Iterator[str]:
+        return iter(self._tasks)
+
+    def called(self, name: str) -> list[Task]:
+        """Return all tasks that `name` may mean."""
+        return list(self._tasks.get(name, ()))
+
     def is_before(self, task: Task, other: Task) -> bool:
         """Whether `task` is written before `other`."""
         return self.position(task) < self.position(other)

@@ -105,6 +105,15 @@ class Preview:
             return MISSING
 
 
+def texts_on_any_host(variables: PlayVariables, changing: Collection[str], raw: Any, task: Task) -> list[str]:
+    """Return all texts that an option of `task` stands for on any host."""
+    first = Preview(variables, variables.hosts[0], changing)
+    texts = first.texts(raw, task)
+    for hosts in variables.equal_hosts(first.consulted)[1:]:
+        texts += Preview(variables, hosts[0], changing).texts(raw, task)
+    return list(dict.fromkeys(texts))
+
+
 def loop_variables(task: Task) -> set[str]:
     """Return the variables that the loop of `task` sets."""
     if task.loop is None:

@@ -13,7 +13,8 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from pyplay.diagnostics.model import Origin
 from pyplay.graph.expressions import PURE_LOOKUPS
 from pyplay.graph.kinds import kind_of
-from pyplay.graph.preview import UNKNOWN, Preview, loop_variables
+from pyplay.graph.preview import UNKNOWN, loop_variables, texts_on_any_host
+from pyplay.graph.units import is_include
 from pyplay.graph.variables import PlayVariables, Reads, templates_in
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.arguments import RAW, VARIABLE
@@ -107,11 +108,7 @@ class Profiles(dict[Task, Profile]):
         """Return the template files that `task` renders on any host."""
         if any(option.endswith("_string") for option in task.args):  # its own delimiters
             return [UNKNOWN]
-        first, source = Preview(self.variables, self.variables.hosts[0], self.changing), task.args.get("src")
-        names = first.texts(source, task)
-        for hosts in self.variables.equal_hosts(first.consulted)[1:]:
-            names += Preview(self.variables, hosts[0], self.changing).texts(source, task)
-        return names
+        return texts_on_any_host(self.variables, self.changing, task.args.get("src"), task)
 
     def _read_files(self, task: Task, reads: Reads) -> None:
         if not reads.files:
@@ -143,6 +140,11 @@ def loads_variables(task: Task) -> bool:
     if traits_of(task.resolved_action).name in _LOADERS or task.resolved_action.endswith("_facts"):
         return True
     return any(name in (RAW, VARIABLE) or has_template(name) for name in names_set_by(task))
+
+
+def sets_any_name(task: Task) -> bool:
+    """Whether a variable of any name may be defined after `task`."""
+    return is_include(task) or (loads_variables(task) and traits_of(task.resolved_action).shown != "facts")
 
 
 def fence_of(task: Task) -> str:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.graph.model import Dependency, Reason
-from pyplay.graph.profiles import Profiles, loads_variables
+from pyplay.graph.profiles import Profiles, sets_any_name
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.source.text import origin_of
 from pyplay.templating.syntax import is_template
@@ -87,7 +87,7 @@ def forward_references(tasks: Sequence[Task], profiles: Profiles, rescued: Colle
     for task in tasks:
         profile = profiles[task]
         if profile.fence:
-            if task.kind in (TaskKind.INCLUDE_ROLE, TaskKind.INCLUDE_TASKS) or _loads_any_name(task):
+            if sets_any_name(task):
                 return
             waiting.clear()
         for name in profile.sets:
@@ -97,7 +97,3 @@ def forward_references(tasks: Sequence[Task], profiles: Profiles, rescued: Colle
         defined.update(profile.sets)
         for name in () if profile.fence or task in rescued else profile.required - defined:
             waiting[name].append(task)
-
-
-def _loads_any_name(task: Task) -> bool:
-    return loads_variables(task) and not task.resolved_action.endswith((".setup", ".gather_facts"))

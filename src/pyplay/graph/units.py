@@ -7,10 +7,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, TypeAlias
 
-from pyplay.playbook.model import Block, Task
+from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
 Unit: TypeAlias = Task | Block
 
@@ -36,6 +37,23 @@ def members_of(items: Iterable[Unit]) -> Iterator[Unit]:
 def tasks_of(items: Iterable[Unit]) -> list[Task]:
     """Return all tasks, however deep, in the order in which they are written."""
     return [member for member in members_of(items) if isinstance(member, Task)]
+
+
+def is_include(task: Task) -> bool:
+    """Whether `task` brings other tasks while the play runs."""
+    return task.kind in (TaskKind.INCLUDE_ROLE, TaskKind.INCLUDE_TASKS)
+
+
+def rewritten(items: Iterable[Unit], rewrite: Callable[[Task], Iterable[Unit]]) -> list[Unit]:
+    """Return a copy of the units of `items` with what `rewrite` makes of each task in its place."""
+    units: list[Unit] = []
+    for unit in units_of(items):
+        if isinstance(unit, Block):
+            tasks, rescue, always = (rewritten(each, rewrite) for each in (unit.tasks, unit.rescue, unit.always))
+            units.append(replace(unit, tasks=tasks, rescue=rescue, always=always))
+        else:
+            units += rewrite(unit)
+    return units
 
 
 def label_of(unit: Unit) -> str:

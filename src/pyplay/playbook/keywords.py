@@ -222,7 +222,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("serial", Takes.LIST, PLAYS, When.PLAY,
             doc="How many hosts (numbers, percentages) go through the play at a time."),
     Keyword("strategy", Takes.TEXT, PLAYS, When.PLAY,
-            doc="How hosts go through the tasks: linear, free, host_pinned, debug."),
+            doc="How hosts go through the tasks: linear, free, host_pinned, graph, debug."),
     Keyword("tags", Takes.TAGS, COMMON, When.PARSE, inherited=True, adds=True, on_include=True, allows=_ALL,
             doc="Words by which tasks are chosen with --tags and --skip-tags."),
     Keyword("tasks", Takes.TASKS, PLAYS, When.NEVER, doc="The tasks of the play."),

@@ -104,6 +104,13 @@ class HostStart(Event):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class Running(Event):
+    """The names of the tasks that the graph strategy runs at this moment. It is sent only with a progress line."""
+
+    names: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class ItemEnd(Event):
     """A loop item or an `until` attempt has ended. `action` is the full name of what ran."""
 
@@ -195,6 +202,9 @@ class Reporter(Protocol):
 
     def host_started(self, event: HostStart) -> None:
         """Report that a host has begun a task."""
+
+    def tasks_running(self, event: Running) -> None:
+        """Report which tasks run side by side."""
 
     def item_ended(self, event: ItemEnd) -> None:
         """Report the result of a loop item or of an `until` attempt."""

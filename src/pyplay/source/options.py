@@ -19,6 +19,8 @@ class RunOptions:
     planning: bool = False  # values may be unknown
     diff: bool = False
     forks: int = 50
+    parallelism: int | None = None  # tasks at a time under the graph strategy
+    targets: tuple[str, ...] = ()
     limit: str | None = None
     tags: tuple[str, ...] = ("all",)
     skip_tags: tuple[str, ...] = ()

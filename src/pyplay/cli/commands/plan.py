@@ -22,7 +22,12 @@ LEDGER = (
     *WORKSPACE,
     o.option("--no-refresh", is_flag=True, help="Do not probe what the ledger, or the plan, has as unchanged."),
 )
-OF_A_RUN = (LEDGER, PRUNE, o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
+TARGET = (
+    o.option(
+        "--target", multiple=True, metavar="ADDRESS", help="Only this task, block or role:NAME, and what it needs."
+    ),
+)
+OF_A_RUN = (LEDGER, PRUNE, o.INVENTORY, TAGS, TARGET, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 OWN = (
     o.option("-o", "--out", metavar="FILE", help="Save the plan, for `pyplay show` and `pyplay apply`."),
     o.option("--json", "as_json", is_flag=True, help="Show the plan as JSON."),

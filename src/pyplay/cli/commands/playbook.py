@@ -21,6 +21,9 @@ TAGS = (
 )
 PLAYBOOK = (
     o.option("--force-handlers", is_flag=True, help="Run handlers of hosts that failed, too."),
+    o.option(
+        "--parallelism", type=o.Whole(), metavar="N", help="Under strategy graph, at most so many tasks at a time."
+    ),
     o.option("--start-at-task", metavar="NAME", help="Begin with the task of this name."),
     o.option("--step", is_flag=True, help="Ask before each task."),
 )

@@ -45,12 +45,23 @@ def check_plays(session: Session, plays: Sequence[Play], variables: Variables, *
         for warning in unused_plugins(dict.fromkeys(places)):
             session.warn(warning)
     faults = _faults(session, plays, variables, run=run)
+    if _may_have_dependencies(session, plays):
+        from pyplay.cli.running.dependencies import dependency_faults  # noqa: PLC0415  # the package `graph`
+
+        faults += dependency_faults(session, plays, variables)
     errors = [fault for fault in faults if fault.severity is Severity.ERROR]
     for fault in faults:
         if fault.severity is not Severity.ERROR:
             session.warn(fault)
     if errors:
         raise PlaybookError(errors)
+
+
+def _may_have_dependencies(session: Session, plays: Sequence[Play]) -> bool:
+    strategies = [str(play.strategy or session.settings.strategy) for play in plays]
+    if session.options.parallelism or any("graph" in name for name in strategies):
+        return True
+    return any(task.depends_on for task in session.loader.tasks.values())
 
 
 def with_later_faults(session: Session, error: PlaybookError, *, run: bool) -> PlaybookError:

@@ -15,7 +15,7 @@ from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.zygote import collect_seldom
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from pyplay.cli.running.session import Session
     from pyplay.engine.context import Observer
@@ -95,7 +95,8 @@ def _walked(
 
     What that needs here is loaded beside what the zygote loads for the workers.
     """
-    from pyplay.cli.running.checks import check_plays  # noqa: PLC0415  # as said above
+    from pyplay.actions.tables import OptionTables  # noqa: PLC0415  # as said above
+    from pyplay.cli.running.checks import check_plays  # noqa: PLC0415
     from pyplay.cli.running.retry_files import RetryFiles  # noqa: PLC0415
     from pyplay.cli.running.signals import reporting_before_the_end  # noqa: PLC0415
     from pyplay.engine.announcer import Announcer  # noqa: PLC0415
@@ -128,6 +129,8 @@ def _walked(
         reload_inventory=session.load_inventory,
         encrypt=hash_answer,
         read_file=loader.read_file,
+        finishes=OptionTables(session.search).finishes,
+        targeted=_targeted(session),
         beat=session.screen.beat,
         observer=observer or Observer(),
         playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).keep,
@@ -137,6 +140,14 @@ def _walked(
             return PlaybookRun(context).run(playbooks)
         with follower.following(context.observer) as both:
             return PlaybookRun(replace(context, observer=both)).run(playbooks)
+
+
+def _targeted(session: Session) -> Callable[[Task], bool] | None:
+    if not session.options.targets:
+        return None
+    from pyplay.cli.running.dependencies import target_selector  # noqa: PLC0415  # only with --target
+
+    return target_selector(session)
 
 
 def _shows_templates(tasks: Iterable[Task]) -> bool:

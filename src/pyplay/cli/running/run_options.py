@@ -48,6 +48,8 @@ def run_options(
         planning=bool(words.planning),
         diff=bool(words.diff or settings.diff_always),
         forks=words.forks or settings.forks,
+        parallelism=words.parallelism,
+        targets=tuple(words.target or ()),
         limit=words.limit,
         tags=tags or (("all", "never") if words.list_tags and not skip_tags else ("all",)),
         skip_tags=skip_tags,

@@ -158,6 +158,10 @@ class Session:
     @cached_property
     def loader(self) -> PlaybookLoader:
         """The playbook loader."""
+        return self.new_loader()
+
+    def new_loader(self) -> PlaybookLoader:
+        """Return a loader that has read nothing yet."""
         return PlaybookLoader(self.settings, self.services, extra_vars=self.extra_vars, vault=self.vault)
 
     @cached_property
@@ -217,7 +221,7 @@ class Session:
         named = self.words.playbook_dir or self.settings.playbook_dir or ""
         return outside.abspath(outside.expanduser(named))
 
-    def load_plays(self) -> list[tuple[str, list[Play]]]:
+    def load_plays(self, loader: PlaybookLoader | None = None) -> list[tuple[str, list[Play]]]:
         """Return the plays of each playbook that the command names, in that order.
 
         Raises AuthorError with the faults of all of them.
@@ -230,7 +234,7 @@ class Session:
         plays: list[tuple[str, list[Play]]] = []
         for path in self.words.playbooks:
             try:
-                plays.append((path, self.loader.load_playbook(paths[path])))
+                plays.append((path, (loader or self.loader).load_playbook(paths[path])))
             except PlaybookError as error:
                 faults += error.diagnostics
         if faults:

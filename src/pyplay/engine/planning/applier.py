@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from functools import cached_property
 from typing import TYPE_CHECKING
 
 from pyplay.engine.context import Observer
@@ -36,6 +37,15 @@ class Applier(Observer):
             self.changes.update(resource.change for resource in step.resources if resource.changes)
             self.actions += step.verdict is Verdict.ACTION
             self._done[result.host][lasting(task.address)] += step.verdict is not Verdict.FAILURE
+
+    def expects_failure(self, task: Task) -> bool:
+        """Whether the plan saw `task` fail, without `ignore_errors`, on a host that is applied."""
+        return task.ignore_errors is not True and lasting(task.address) in self._failures
+
+    @cached_property
+    def _failures(self) -> set[str]:
+        hosts = (host for host in self.plan.hosts.values() if host.status is HostStatus.PLANNED)
+        return {lasting(step.address) for host in hosts for step in host.steps if step.verdict is Verdict.FAILURE}
 
     def not_applied(self, host: str) -> list[Step]:
         """Return the planned changes and actions that `host` did not come to."""

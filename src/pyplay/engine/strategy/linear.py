@@ -11,9 +11,10 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from pyplay.engine.batch import Batch
+    from pyplay.engine.state import HostState
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.executor import WorkerLost
     from pyplay.workers.contract.messages import TaskResult
@@ -40,10 +41,14 @@ class Linear(Walk):
             if step.ended:
                 batch.end(step.ended)
             if step.task is not None:
-                task = batch.handlers.newest(step.task)
-                self._round(task, self.commit(step.task, step.hosts))
-                self.expand_includes(task)
+                self.advance(step.task, step.hosts)
             self._barrier()
+
+    def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
+        """Run `task` on the hosts that have come to it; `states` are theirs once they are given it."""
+        newest = self.batch.handlers.newest(task)
+        self._round(newest, self.commit(task, states))
+        self.expand_includes(newest)
 
     def _round(self, task: Task, hosts: Sequence[str]) -> None:
         if task.kind is TaskKind.META:

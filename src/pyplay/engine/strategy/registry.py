@@ -11,8 +11,8 @@ from pyplay.engine.strategy.linear import Linear
 from pyplay.source.prefixes import short_name
 from pyplay.startup.late_modules import late_modules
 
-with late_modules("pyplay.engine.strategy.debug", "pyplay.engine.strategy.free"):
-    from pyplay.engine.strategy import debug, free
+with late_modules("pyplay.engine.strategy.debug", "pyplay.engine.strategy.free", "pyplay.engine.strategy.graph"):
+    from pyplay.engine.strategy import debug, free, graph
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -32,6 +32,7 @@ STRATEGIES: Mapping[str, Callable[[Batch], Strategy]] = {
     "linear": Linear,
     "free": lambda batch: free.Free(batch),  # noqa: PLW0108  # loads it
     "host_pinned": lambda batch: free.HostPinned(batch),  # noqa: PLW0108  # loads it
+    "graph": lambda batch: graph.Graph(batch),  # noqa: PLW0108  # loads it
     "debug": lambda batch: debug.Debug(batch),  # noqa: PLW0108  # loads it
 }
 """The strategies, by the name that `strategy` gives, bare or as `ansible.builtin.X`."""

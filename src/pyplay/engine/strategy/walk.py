@@ -87,11 +87,11 @@ class Walk:
         stepper = self.context.stepper
         return not stepper.active or stepper.wanted(self.batch.renderer.name(task, host))
 
-    def announce(self, task: Task, host: str) -> None:
-        """Tell the reporter that `task` begins; names are rendered with the values of `host`."""
+    def announce(self, task: Task, host: str, name: str | None = None) -> None:
+        """Tell the reporter that `task` begins. Without a `name`, it is rendered with the values of `host`."""
         self.context.reporter.task_started(
             task.id,
-            name=self.batch.renderer.name(task, host),
+            name=name or self.batch.renderer.name(task, host),
             action=task.action,
             role=task.role.fqcn if task.role else "",
             handler=task.kind is TaskKind.HANDLER or self.batch.iterator.state(host).in_handlers,

@@ -15,7 +15,7 @@ from pyplay.report.shown import printable
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Sequence
 
-    from pyplay.report.events import PlayStart, TaskStart
+    from pyplay.report.events import PlayStart, Running, TaskStart
 
 BEAT = 1.0
 """Seconds between two drawings while nothing happens: the time goes on."""
@@ -50,6 +50,7 @@ class LiveLine(Reporter):
         self._out: set[str] = set()
         self._running: dict[str, None] = {}
         self._done = 0
+        self._several = ""  # the tasks that run side by side
 
     def write(self, text: str) -> None:
         """Print `text` (its newline included) above the line, which is drawn again before anything is waited for."""
@@ -95,6 +96,11 @@ class LiveLine(Reporter):
         """Count the host among those waited for."""
         self._running[event.host] = None
 
+    def tasks_running(self, event: Running) -> None:
+        """Name all tasks that run, in place of the one whose results are shown."""
+        names = printable(", ".join(event.names)).replace("\n", " ")
+        self._several = names and f"{len(event.names)} running: {names}"
+
     def host_ended(self, event: HostEnd) -> None:
         """Count the host as done."""
         result = event.result
@@ -108,7 +114,7 @@ class LiveLine(Reporter):
         if not self._active:
             self._stream.flush()
             return
-        text = self._text(max(1, self._columns() - 1)) if self._task else ""
+        text = self._text(max(1, self._columns() - 1)) if self._task or self._several else ""
         if text != self._drawn:
             self._erase()
             self._stream.write(f"{_DIM}{text}{_PLAIN}" if self._coloured else text)
@@ -136,7 +142,7 @@ class LiveLine(Reporter):
         if room < _LEAST:
             return counts[:columns]
         names = _cut(_waited_for(waiting), room - _LEAST - 2) if waiting else ""
-        name = _cut(self._task, room - (_width(names) + 2 if names else 0))
+        name = _cut(self._several or self._task, room - (_width(names) + 2 if names else 0))
         return "  ".join(filter(None, (counts, name, names)))
 
     @staticmethod

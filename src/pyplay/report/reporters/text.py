@@ -195,7 +195,8 @@ class TextReporter(Reporter):
         elif result.skipped:
             if self._look.skipped:
                 rest = {key: value for key, value in shown.items() if key != "results"} if result.looped else shown
-                self._line(f"skipping: [{host}]{self._dumped(rest, action, always=False)}", "skip")
+                why = result.upstream and f" (upstream failed: {self._output.safe(result.upstream)})"
+                self._line(f"skipping: [{host}]{why or self._dumped(rest, action, always=False)}", "skip")
         elif not items_said_it and not result.includes:
             self._ok(host, result, shown, action)
         if result.ignored:

@@ -115,6 +115,7 @@ class TaskResult:
     label: Any = None
     diff: bool = False  # show result's diff
     action: str = ""  # full name of the module that ran; empty: the task's
+    upstream: str = ""  # the name of the task whose failure skipped this one, under the graph strategy
     halts: bool = False  # the failure ends the host's run: no rescue, always or handler follows
     steps: tuple[Step, ...] = ()  # what was planned or applied; a plain run has none
     notes: Notes | None = None  # for the ledger

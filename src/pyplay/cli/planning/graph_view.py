@@ -1,0 +1,88 @@
+"""Making and writing what `pyplay graph` shows."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import shutil
+import subprocess
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.commands.playbook import load_together
+from pyplay.cli.running.dependencies import survey_of
+from pyplay.cli.running.session import Session
+from pyplay.diagnostics.errors import OptionsError
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.engine.graph.pictures import pictures
+from pyplay.graph.document import document_of
+from pyplay.graph.formats import audit_lines, dot_lines, mermaid_lines
+from pyplay.report.names import Choice
+from pyplay.report.shown import printable
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.plan.model import Plan
+
+_FROM_THE_PLAN = ("inventory", "limit", "flush_cache", "tags", "skip_tags", "extra_vars", "module_path", "playbooks")
+
+
+def show_graphs(params: Mapping[str, Any]) -> int:
+    """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
+    if not params["plan"]:
+        return _show(params, None)
+    from pyplay.cli.planning import flow  # noqa: PLC0415  # all that planning needs
+
+    proposal = flow.restore(params["plan"])
+    for name in _FROM_THE_PLAN:
+        if params[name] and params[name] != proposal.options.get(name):
+            word = "the playbook" if name == "playbooks" else "--" + name.replace("_", "-")
+            raise OptionsError.of(
+                "plan-option", f"{word} is not that of the plan", help="leave it out: the plan has it"
+            )
+    no_login = dict.fromkeys(("ask_pass", "ask_become_pass", "connection_password_file", "become_password_file"))
+    given = {name: value for name, value in params.items() if value}
+    with contextlib.chdir(proposal.directory):
+        return _show({**proposal.options, **no_login, "verbose": 0, **given}, proposal.plan)
+
+
+def _show(params: Mapping[str, Any], plan: Plan | None) -> int:
+    session = Session(params, choose_reporters=lambda _: Choice("null"))
+    words = session.words
+    with session.screen.keeping_faults():
+        survey = survey_of(session, [play for _, plays in load_together(session, run=False) for play in plays])
+        session.check_limit()
+        hosts = {host for play in survey.plays for host in survey.hosts(play)}.union(plan.hosts if plan else ())
+        if words.host and words.host not in hosts:
+            mend = did_you_mean(words.host, hosts) or "name its inventory with -i"
+            raise OptionsError.of("unknown-host", f"no play has the host '{words.host}'", help=mend)
+        drawn = pictures(survey, plan, words.host, audited=bool(words.audit))
+        document = document_of(
+            drawn, lambda text: printable(session.secrets.mask(text)), str(Path.cwd()), reduced=not words.all_edges
+        )
+        session.screen.output.out(_text(document, words.format or ("audit" if words.audit else "dot")))
+    return 2 if any(picture.findings for picture in drawn) else 0
+
+
+def _text(document: Mapping[str, Any], form: str) -> str:
+    if form == "json":
+        return json.dumps(document, indent=2) + "\n"
+    lines = {"audit": audit_lines, "mermaid": mermaid_lines}.get(form, dot_lines)
+    text = "".join(f"{line}\n" for line in lines(document))
+    return _svg(text) if form == "svg" else text
+
+
+def _svg(dot: str) -> str:
+    """Return the picture that Graphviz draws of `dot`. Raises OptionsError."""
+    program = shutil.which("dot")
+    if program is None:
+        mend = "install the package graphviz, or use --format mermaid"
+        raise OptionsError.of("no-graphviz", "--format svg needs the program 'dot'", help=mend)
+    done = subprocess.run(
+        [program, "-Tsvg"], input=dot, capture_output=True, encoding="utf-8", check=False
+    )  # fixed words
+    if done.returncode:
+        mend = "--format dot shows its input"
+        raise OptionsError.of("no-graphviz", f"dot failed: {done.stderr.strip()}", help=mend)
+    return done.stdout

@@ -1,0 +1,1 @@
+"""The parts of the graph strategy, and graphs of whole plays. Plain runs do not load this package."""

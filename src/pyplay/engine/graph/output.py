@@ -1,0 +1,43 @@
+"""Reporting tasks that run side by side in the playbook's order."""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from pyplay.playbook.model import Task
+
+
+class OrderedOutput:
+    """Reports the first unfinished task as things happen, and holds back what is known of later ones."""
+
+    def __init__(self, tasks: Sequence[Task], hosts: int) -> None:
+        self._queue = deque(tasks)
+        self._open = dict.fromkeys(tasks, hosts)
+        self._held: dict[Task, list[Callable[[], None]]] = {}
+
+    def add(self, task: Task, report: Callable[[], None]) -> None:
+        """Call `report` when it is the turn of `task`."""
+        if task is self._queue[0]:
+            report()
+        else:
+            self._held.setdefault(task, []).append(report)
+
+    def end(self, task: Task) -> None:
+        """Take note that one more host is done with `task`."""
+        self._open[task] -= 1
+        while self._queue and not self._open[self._queue[0]]:
+            self._advance()
+
+    def flush(self) -> None:
+        """Report all that is held back: the run was interrupted."""
+        while self._queue:
+            self._advance()
+
+    def _advance(self) -> None:
+        self._queue.popleft()
+        for report in self._held.pop(self._queue[0], ()) if self._queue else ():
+            report()

@@ -1,0 +1,103 @@
+"""The graphs that `pyplay graph` shows: one for each play and group of hosts with equal graphs."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.engine.render import flattened
+from pyplay.graph.audit import audit
+from pyplay.graph.build import Draft, Orphan, build
+from pyplay.graph.document import Picture
+from pyplay.graph.model import Dependency, Reason
+from pyplay.graph.planned import items_of, orphans_of, steps_by_task
+from pyplay.graph.units import Unit, rewritten, tasks_of
+from pyplay.plan.model import HostPlan, Plan
+from pyplay.playbook.arguments import RAW
+from pyplay.playbook.model import Play, Task, TaskKind
+from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import replace
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Hashable, Iterator, Sequence
+
+    from pyplay.engine.graph.survey import Survey
+    from pyplay.engine.handlers import Handlers
+    from pyplay.graph.analysis import Analysis, HostGroup
+
+
+def pictures(
+    survey: Survey, plan: Plan | None = None, only: str | None = None, *, audited: bool = False
+) -> list[Picture]:
+    """Return the graphs of all plays, and of the orphans of `plan`; with `only`, those of that host."""
+    drawn = [each for play in survey.plays for each in _of_play(survey, play, plan, only, audited=audited)]
+    owners: defaultdict[Sequence[Orphan], list[str]] = defaultdict(list)
+    for host, planned in plan.hosts.items() if plan else ():
+        if only in (None, host) and (orphans := orphans_of(planned)):
+            owners[orphans].append(host)
+    return drawn + [Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in owners.items()]
+
+
+def _of_play(survey: Survey, play: Play, plan: Plan | None, only: str | None, *, audited: bool) -> list[Picture]:
+    flushes = _Flushes(survey.handlers(play))
+    analysis = survey.analysis(play, _trimmed(rewritten(survey.blocks(play), flushes.rewrite)))
+    title = str(play.name or ",".join(map(str, flattened(play.hosts))))
+    folded: dict[Hashable, Picture] = {}
+    for group, planned, hosts in _variants(analysis, plan, only):
+        dependencies = [*flushes.notifications, *analysis.dependencies(group)]
+        steps = steps_by_task(analysis.tasks, planned)
+        items = {task: items_of(task, each) for task, each in steps.items()}
+        draft = Draft(analysis.items, dependencies, items)
+        graph = build(draft)
+        findings = audit(draft, group, steps) if audited else []
+        key = tuple(graph.nodes), tuple(each[:3] for each in dependencies), tuple(each[:2] for each in findings)
+        folded.setdefault(key, Picture(title, [], graph, findings)).hosts.extend(hosts)
+    return list(folded.values())
+
+
+def _variants(
+    analysis: Analysis, plan: Plan | None, only: str | None
+) -> Iterator[tuple[HostGroup, HostPlan, list[str]]]:
+    """Yield the hosts that have equal variables and share their planned steps."""
+    for group in analysis.groups():
+        variants: dict[Hashable, tuple[HostGroup, HostPlan, list[str]]] = {}
+        for host in (host for host in group.hosts if only in (None, host)):
+            planned = plan.hosts.get(host or "", HostPlan()) if plan else HostPlan()
+            hosts = variants.setdefault(tuple(map(id, planned.steps)), (group, planned, []))[2]
+            hosts += [host] if host else []
+        yield from variants.values()
+
+
+class _Flushes:
+    """Puts the handlers that may have been notified behind each flush."""
+
+    def __init__(self, handlers: Handlers) -> None:
+        self._handlers = handlers
+        self._owed: defaultdict[Task, list[tuple[Task, str]]] = defaultdict(list)
+        self.notifications: list[Dependency] = []
+
+    def rewrite(self, task: Task) -> list[Task]:
+        self._notify(task)
+        if task.kind is not TaskKind.META or task.args.get(RAW) != "flush_handlers":
+            return [task]
+        handlers = [self._run(each) for each in tasks_of([self._handlers.block]) if each in self._owed]
+        return handlers if handlers and task.implicit else [task, *handlers]
+
+    def _run(self, handler: Task) -> Task:
+        node = replace(handler, kind=TaskKind.HANDLER)  # a copy: it may run at several flushes
+        for task, name in self._owed.pop(handler):
+            self.notifications.append(Dependency(node, task, Reason.NOTIFY, origin_of(name) or task.origin))
+        self._notify(node)
+        return node
+
+    def _notify(self, task: Task) -> None:
+        for name in task.notify:
+            for handler in tasks_of([self._handlers.block]) if is_template(name) else self._handlers.find(name):
+                self._owed[handler].append((task, name))
+
+
+def _trimmed(units: list[Unit]) -> list[Unit]:
+    """Return `units` without the flushes at both ends, which have no handlers and order nothing."""
+    written = [number for number, unit in enumerate(units) if not (isinstance(unit, Task) and unit.implicit)]
+    return units[written[0] : written[-1] + 1] if written else []

@@ -1,0 +1,200 @@
+"""Walking the graph of one stage on all its hosts."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import partial
+from typing import TYPE_CHECKING, NamedTuple
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.engine.graph.left_out import report_skipped
+from pyplay.engine.graph.locks import Locks
+from pyplay.engine.graph.output import OrderedOutput
+from pyplay.engine.outcome import author_failure, worker_failure
+from pyplay.engine.results import Results
+from pyplay.graph.build import Draft, build
+from pyplay.graph.slots import PER_HOST, Claim, Job, Slots
+from pyplay.graph.walk import FINE, UNUSED, Due, HostWalk, Route
+from pyplay.workers.contract.executor import Notice, Progress, WorkerLost
+from pyplay.workers.contract.messages import ItemResult, JobReport, Round, TaskResult
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Sequence
+
+    from pyplay.engine.strategy.walk import Walk
+    from pyplay.graph.analysis import Analysis, HostGroup
+    from pyplay.playbook.model import Task
+
+
+class _Host(NamedTuple):
+    name: str
+    number: int
+    group: HostGroup
+    walk: HostWalk
+
+
+class _StageResults(Results):
+    """Results whose failures leave the host where it stands: it goes on with what does not depend on them."""
+
+    def __init__(self, walk: Walk, rescued: set[Task]) -> None:
+        super().__init__(walk.batch)
+        self._rescued = rescued
+
+    def fail_host(self, task: Task, host: str) -> bool:
+        return task in self._rescued or self._batch.iterator.state(host).guarded
+
+
+class StageRun:
+    """Runs the tasks of `analysis` on `hosts`.
+
+    Afterwards, `failed` holds for a host the name of a task whose failure no block of the stage rescued, and `lost`
+    the task at which it could not be reached.
+    """
+
+    def __init__(self, walk: Walk, analysis: Analysis, hosts: Sequence[str]) -> None:
+        self._walk, self._batch, self._context = walk, walk.batch, walk.context
+        self.failed: dict[str, str] = {}
+        self.lost: dict[str, Task] = {}
+        self._rescued = analysis.rescued
+        self._results = _StageResults(walk, self._rescued)
+        self._output = OrderedOutput(analysis.tasks, len(hosts))
+        self._parallelism = walk.context.options.parallelism or walk.forks
+        self._slots = Slots(self._parallelism)
+        self._locks = Locks(analysis.profiles.variables, analysis.profiles.changing, walk.context.finishes)
+        self._hosts = _hosts_of(analysis, hosts)
+        nodes = self._hosts[0].walk.route.graph.nodes  # hosts differ only in their edges
+        self._tasks = {number: node.task for number, node in enumerate(nodes) if node.task is not None}
+        self._names: dict[Task, str] = {}  # as they were rendered when the task began
+        self._running: dict[tuple[str, int], Job] = {}
+
+    def run(self) -> None:
+        """Walk until every node has a result on every host."""
+        try:
+            for host in self._hosts:
+                self._queue(host, host.walk.begin())
+            self._start()
+            while self._running:
+                self._receive()
+                self._start()
+        finally:
+            self._output.flush()
+            self._show_running(())
+        self._results.settle()
+
+    def _queue(self, host: _Host, nodes: list[Due]) -> None:
+        while nodes:
+            node, cause = nodes.pop()
+            task = self._tasks[node]
+            if cause != FINE:
+                self._skip(host, task, cause)
+                continue
+            try:
+                self._slots.add(self._job(host, node))
+            except AuthorError as error:  # of its throttle
+                result = author_failure(task, host.name, error)
+                result.private = self._batch.hides(task, host.name)
+                nodes += self._end(host, node, result)
+
+    def _job(self, host: _Host, node: int) -> Job:
+        task = self._tasks[node]
+        claims = [Claim(host.number, PER_HOST), *self._locks.claims(task, host.name, host.group)]
+        if task.throttle is not None:
+            claims.append(Claim(task, self._walk.limit(task, host.name)))
+        rank = 0 if self._parallelism == 1 else -host.walk.route.heights[node]  # long chains decide when it all ends
+        return Job(rank, node, host.number, tuple(claims))
+
+    def _skip(self, host: _Host, task: Task, cause: int) -> None:
+        if cause != UNUSED and host.name in self._batch.live:
+            self._announce(task, host.name)
+            upstream = self._names[self._tasks[cause]]
+            self._output.add(task, partial(report_skipped, self._context, task, host.name, upstream))
+        self._output.end(task)
+
+    def _start(self) -> None:
+        rounds: defaultdict[Task, list[str]] = defaultdict(list)
+        for job in self._slots.start():
+            host, task = self._hosts[job.host], self._tasks[job.node]
+            if host.name in self._batch.live:
+                self._running[host.name, task.id] = job
+                rounds[task].append(host.name)
+            else:  # it was halted or lost
+                self._slots.release(job)
+                self._output.end(task)
+                self._queue(host, host.walk.end(job.node, failed=True))
+        context = self._context
+        for task, hosts in rounds.items():
+            self._announce(task, hosts[0])
+            plain = Round(task.id, tuple(hosts), context.recorder.position)
+            for work in context.observer.rounds(self._batch.iterator, task, [plain]):
+                context.pool.dispatch(work)
+
+    def _announce(self, task: Task, host: str) -> None:
+        if task not in self._names:
+            name = self._names[task] = self._batch.renderer.name(task, host)
+            self._output.add(task, partial(self._walk.announce, task, host, name))
+
+    def _show_running(self, jobs: Iterable[Job]) -> None:
+        if self._context.beat is not None:
+            self._context.reporter.tasks_running(list({self._names[self._tasks[job.node]]: None for job in jobs}))
+
+    def _receive(self) -> None:
+        context = self._context
+        if not context.pool.has_answers:
+            self._show_running(self._running.values())
+            context.reporter.caught_up()
+        for event in context.pool.receive(context.beat):
+            if isinstance(event, Notice):
+                context.reporter.warn(event.diagnostic)
+            elif isinstance(event, WorkerLost):
+                for host, task_id in filter(self._running.__contains__, event.hosts):
+                    self._take(worker_failure(self._tasks[self._running[host, task_id].node], host, event))
+            elif (event.host, event.task_id) in self._running:
+                self._take(event)
+
+    def _take(self, answer: TaskResult | ItemResult | JobReport | Progress) -> None:
+        job = self._running[answer.host, answer.task_id]
+        if isinstance(answer, TaskResult):
+            del self._running[answer.host, answer.task_id]
+            self._slots.release(job)
+            self._queue(self._hosts[job.host], self._end(self._hosts[job.host], job.node, answer))
+        else:
+            self._output.add(self._tasks[job.node], self._report_of(self._tasks[job.node], answer))
+
+    def _report_of(self, task: Task, answer: TaskResult | ItemResult | JobReport | Progress) -> Callable[[], None]:
+        reporter = self._context.reporter
+        if isinstance(answer, TaskResult):
+            return partial(reporter.host_ended, answer, action=answer.action or task.resolved_action)
+        if isinstance(answer, ItemResult):
+            return partial(reporter.item_ended, answer, action=answer.action or task.resolved_action)
+        if isinstance(answer, JobReport):
+            return partial(reporter.job_asked, answer)
+        return partial(reporter.host_started, answer.host, answer.task_id)
+
+    def _end(self, host: _Host, node: int, result: TaskResult) -> list[Due]:
+        """Take the result of a node, and return those that are due now."""
+        task = self._tasks[node]
+        self._announce(task, host.name)
+        if result.unreachable and host.name in self.lost:  # a host is lost once, whatever was under way
+            self._context.observer.took(self._batch.iterator, task, result)
+        else:
+            result = self._results.take(task, result, shown=True)
+            self._output.add(task, self._report_of(task, result))
+        failed = (result.failed or result.unreachable) and not result.ignored
+        if failed and result.unreachable:
+            self.lost.setdefault(host.name, task)
+        elif failed and task not in self._rescued:
+            self.failed.setdefault(host.name, self._names[task])
+        self._output.end(task)
+        return host.walk.end(node, failed=failed)
+
+
+def _hosts_of(analysis: Analysis, names: Sequence[str]) -> list[_Host]:
+    """Return the hosts with their walks. Those with the same edges share one graph."""
+    routes: dict[object, Route] = {}
+    shared: dict[str | None, tuple[HostGroup, Route]] = {}
+    for group in analysis.groups():
+        dependencies = analysis.dependencies(group)
+        edges = tuple(each[:3] for each in dependencies)
+        route = routes.get(edges) or routes.setdefault(edges, Route(build(Draft(analysis.items, dependencies))))
+        shared.update(dict.fromkeys(group.hosts, (group, route)))
+    return [_Host(name, number, shared[name][0], HostWalk(shared[name][1])) for number, name in enumerate(names)]

@@ -1,0 +1,137 @@
+"""The dependencies of whole plays, as far as they are known before a run."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Diagnostic
+from pyplay.engine.handlers import Handlers
+from pyplay.engine.render import Renderer, flattened
+from pyplay.engine.selection import select
+from pyplay.graph.analysis import Analysis
+from pyplay.graph.names import TaskNames
+from pyplay.graph.profiles import Profiles, names_set_by, sets_any_name
+from pyplay.graph.references import named_dependencies
+from pyplay.graph.units import Unit, tasks_of
+from pyplay.graph.variables import PlayVariables
+from pyplay.inventory.patterns import select_names
+from pyplay.playbook.compile import compile_handlers, compile_play
+from pyplay.playbook.tags import matches
+from pyplay.source.prefixes import short_name
+from pyplay.startup.dataclass import dataclass
+from pyplay.templating.scope import OverlayScope, Scope
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Sequence
+
+    from pyplay.engine.context import Variables
+    from pyplay.inventory.model import Inventory
+    from pyplay.playbook.model import Block, Play, Task
+    from pyplay.source.options import RunOptions
+    from pyplay.templating.templar import Templar
+
+
+class _WithVarsFiles(OverlayScope):
+    """A host's variables with the `vars_files`, which only a scope without a host has before the play starts."""
+
+    __slots__ = ("_hostless",)
+
+    def __init__(self, play: Play, scope: Scope, hostless: Scope) -> None:
+        super().__init__(play.file_vars, scope)
+        self._hostless = hostless
+
+    def get(self, name: str, /) -> Any:
+        return (self._hostless if name in self._extra else self._base).get(name)
+
+
+@dataclass(frozen=True, slots=True)
+class Survey:
+    """Looks at the `plays` of one command. `strategy` is that of plays which name none."""
+
+    plays: Sequence[Play]
+    variables: Variables
+    inventory: Inventory
+    options: RunOptions
+    strategy: str
+
+    def hosts(self, play: Play) -> list[str]:
+        """Return the hosts of `play`; none if they are known only in the run."""
+        try:
+            pattern = flattened(Renderer(self.variables, play).value(play.hosts))
+            return list(select_names(self.inventory, ",".join(map(str, pattern)), limit=self.options.limit))
+        except AuthorError:
+            return []
+
+    def blocks(self, play: Play) -> list[Block]:
+        """Return the blocks of `play` as far as tags select them."""
+        return select(compile_play(play), partial(self._wanted, play))
+
+    def handlers(self, play: Play) -> Handlers:
+        """Return the handlers of `play`."""
+        renderer = Renderer(self.variables, play)
+        return Handlers(compile_handlers(play), lambda raw, task: renderer.value(raw, None, task))
+
+    def profiles(self, play: Play) -> Profiles:
+        """Return the profiles of the tasks of `play` on its hosts."""
+        return Profiles(PlayVariables(self._templar, play, self.hosts(play)))
+
+    def analysis(self, play: Play, items: Sequence[Unit], names: TaskNames | None = None) -> Analysis:
+        """Return the analysis of `items`, which stand for all of `play`. Raises PlaybookError."""
+        earlier = [task for each in self.plays[: self.plays.index(play)] for task in _all_tasks(each)]
+        given = {name for task in earlier for name in names_set_by(task)} | {each["name"] for each in play.vars_prompt}
+        anything = any(map(sets_any_name, earlier)) or any(map(is_template, flattened(play.vars_files)))
+        return Analysis(
+            items, self.profiles(play), names or TaskNames(compile_play(play)), wanted=partial(self._wanted, play),
+            symbolic=True, unseen=lambda name: anything or name in given,
+        )  # fmt: skip
+
+    def uses_graph(self, play: Play) -> bool:
+        """Whether `play` has the graph strategy, or may have."""
+        try:
+            return short_name(str(Renderer(self.variables, play).value(play.strategy or self.strategy))) == "graph"
+        except AuthorError:
+            return True
+
+    def faults(self) -> Iterator[Diagnostic]:
+        """Yield unknown names, cycles, and dependencies that the strategy of their play cannot follow."""
+        for play in self.plays:
+            try:
+                yield from self._faults(play)
+            except AuthorError as error:
+                yield from error.diagnostics
+
+    def _faults(self, play: Play) -> Iterable[Diagnostic]:
+        blocks = compile_play(play)
+        names, tasks = TaskNames(blocks), tasks_of(blocks)
+        named = named_dependencies([task for task in tasks if task.depends_on], names, lambda _: True)
+        forward = [each for each in named if not names.is_before(each.needs, each.task)]
+        if self.uses_graph(play):
+            if forward or any(
+                names_set_by(task) or getattr(task, "lifecycle", None) for task in tasks
+            ):  # else there is no cycle
+                self.analysis(play, self.blocks(play), names)
+            return ()
+        mend = "move that task up, or give the play 'strategy: graph'"
+        return {
+            each.origin: Diagnostic(
+                "later-task", f"'{each.task.label}' waits for '{each.needs.label}', which does not come before it",
+                each.origin, help=mend,
+            )
+            for each in forward
+        }.values()  # fmt: skip
+
+    def _wanted(self, play: Play, task: Task) -> bool:
+        return matches(Renderer(self.variables, play).tags(task), self.options.tags, self.options.skip_tags)
+
+    def _templar(self, host: str | None, play: Play, task: Task | None) -> Templar:
+        templar = self.variables.templar(host, play, task)
+        if host is not None and play.file_vars:
+            templar.scope = _WithVarsFiles(play, templar.scope, self.variables.templar(None, play, task).scope)
+        return templar
+
+
+def _all_tasks(play: Play) -> list[Task]:
+    return tasks_of([*compile_play(play), *compile_handlers(play)])

@@ -1,0 +1,155 @@
+"""graph: each task starts as soon as what it needs has ended, several of one host at a time.
+
+Fences (includes, meta tasks, handlers, `run_once` …) run as under linear. What lies between two is a stage.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.engine.graph.left_out import LeftOut, report_skipped
+from pyplay.engine.graph.stage_run import StageRun
+from pyplay.engine.graph.stages import behind, next_stage
+from pyplay.engine.strategy.linear import Linear
+from pyplay.graph.analysis import Analysis
+from pyplay.graph.names import TaskNames
+from pyplay.graph.profiles import Profiles, fence_of
+from pyplay.graph.units import Unit, tasks_of
+from pyplay.graph.variables import PlayVariables
+from pyplay.playbook.compile import compile_play
+from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.engine.batch import Batch
+    from pyplay.engine.state import HostState
+    from pyplay.workers.contract.messages import TaskResult
+
+
+class Graph(Linear):
+    """Walks a batch stage by stage."""
+
+    def __init__(self, batch: Batch) -> None:
+        super().__init__(batch)
+        self.forks = min(self.forks, batch.context.options.parallelism or self.forks)
+        self._names = TaskNames(compile_play(batch.play))
+        self._left_out = LeftOut(self._names)
+        self._in_line: set[Task] = set()  # the tasks of stages that run one task at a time
+        self._marks: dict[Task, Sequence[Unit]] = {}  # each ends a reordered stage; hosts then pass over these units
+        self.includes.on_load = self._take_included
+
+    def hosts_are_independent(self) -> bool:
+        """Return False: nothing is sent ahead, because the next task is not known."""
+        return False
+
+    def run(self) -> None:
+        """Walk until no host has a task left."""
+        super().run()
+        self._show_left_out(None)
+
+    def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
+        """Run the stage that begins with `task`, or `task` alone if it is a fence."""
+        hosts = list(states)
+        if task in self._marks:
+            self.commit(task, states)
+            self._pass_over(hosts, self._marks[task])
+            return
+        analysis = None if task in self._in_line or fence_of(task) else self._stage(hosts)
+        if analysis is None or len(analysis.tasks) == 1:
+            super().advance(task, states)
+        elif not self._needs_line(analysis.tasks):
+            self._walk(analysis, hosts)
+        else:
+            self._in_line.update(analysis.tasks)
+            if analysis.ordered is analysis.items:
+                super().advance(task, states)
+            else:
+                self._reorder(analysis, hosts)
+
+    def _stage(self, hosts: Sequence[str]) -> Analysis | None:
+        iterator, profiles = self.batch.iterator, self._profiles(hosts)
+        awaited = {iterator.peek(host)[1] for host in self.batch.live.keys() - hosts}
+        units = next_stage(map(iterator.state, hosts), profiles, awaited)
+        if not units:
+            return None
+        guarded = behind(iterator.state(hosts[0]), units[:1]).guarded
+        return Analysis(units, profiles, self._names, wanted=self.batch.wanted, guarded=guarded)
+
+    def _profiles(self, hosts: Sequence[str]) -> Profiles:
+        return Profiles(PlayVariables(self.context.variables.templar, self.batch.play, hosts))
+
+    def _needs_line(self, tasks: Sequence[Task]) -> bool:
+        """Whether somebody has to see each result before the next task starts."""
+        context, play = self.context, self.batch.play
+        if context.options.planning or context.stepper.active or context.settings.enable_task_debugger:
+            return True
+        default = context.settings.any_errors_fatal
+        fatal = any(default if task.any_errors_fatal is None else task.any_errors_fatal for task in tasks)
+        if fatal or play.max_fail_percentage is not None:
+            keyword = "any_errors_fatal" if fatal else "max_fail_percentage"
+            message = f"{keyword} needs all hosts in lock-step, so strategy graph runs one task at a time here"
+            context.reporter.warn(Diagnostic("graph-in-line", message, play.origin, severity=Severity.WARNING))
+            return True
+        return any(task.debugger not in (None, "never") or context.observer.expects_failure(task) for task in tasks)
+
+    def _walk(self, analysis: Analysis, hosts: Sequence[str]) -> None:
+        batch, units = self.batch, analysis.items
+        self._pass_over(hosts, units[:1])
+        stage = StageRun(self, analysis, hosts)
+        stage.run()
+        self._pass_over([host for host in hosts if host in batch.live], units[1:])
+        for host, task in stage.lost.items():  # clear_host_errors lets it go on behind that task
+            if not batch.iterator.failed(host):
+                last = next(number for number, unit in enumerate(units) if task in tasks_of([unit]))
+                self._pass_over([host], units[1 : last + 1])
+        for host, name in stage.failed.items():
+            before = batch.iterator.state(host)
+            if host in batch.live and not batch.fail(host):
+                self._left_out.add(host, before, batch.iterator.state(host), name)
+
+    def _reorder(self, analysis: Analysis, hosts: Sequence[str]) -> None:
+        """Let `hosts` walk the stage in the order of its edges, in place of the written one."""
+        iterator = self.batch.iterator
+        mark = replace(analysis.tasks[0], kind=TaskKind.META, implicit=True, role=None)
+        self._marks[mark] = analysis.items[1:]
+        self._pass_over(hosts, analysis.items[:1])
+        iterator.move_cursor(hosts[0])
+        iterator.insert(Block(tasks=[Block(tasks=[*analysis.ordered, mark])]), dict.fromkeys(hosts, (0,)))
+
+    def _pass_over(self, hosts: Sequence[str], units: Sequence[Unit]) -> None:
+        iterator, after = self.batch.iterator, dict["HostState", "HostState"]()
+        for host in hosts:
+            state = iterator.state(host)
+            iterator.commit(host, after.get(state) or after.setdefault(state, behind(state, units)))
+
+    def _take_included(self, include: Task, blocks: Sequence[Block], hosts: Sequence[str]) -> None:
+        """Learn the names of included tasks. Raises PlaybookError for unknown names and cycles among them."""
+        self._names.add(blocks, include)
+        if any(task.depends_on for task in tasks_of(blocks)):
+            Analysis(blocks, self._profiles(hosts), self._names, wanted=self.batch.wanted)
+
+    def on_result(self, task: Task, result: TaskResult) -> None:
+        """Take the end of a task that ran alone. If it fails, all that follows is skipped."""
+        host, iterator = result.host, self.batch.iterator
+        before = iterator.state(host)
+        super().on_result(task, result)
+        if result.failed and not (result.ignored or result.halts or before.guarded or task in self._in_line):
+            self._left_out.add(host, before, iterator.state(host), self.batch.renderer.name(task, host))
+
+    def announce(self, task: Task, host: str, name: str | None = None) -> None:
+        """Announce `task` with the hosts that skip it, after the earlier tasks that no host was left to run."""
+        self._show_left_out(task)
+        super().announce(task, host, name)
+        self._show_skipped(task, self._left_out.take(task))
+
+    def _show_left_out(self, before: Task | None) -> None:
+        for task, hosts in self._left_out.before(before):
+            super().announce(task, next(iter(hosts)), task.label)
+            self._show_skipped(task, hosts)
+
+    def _show_skipped(self, task: Task, hosts: Mapping[str, str]) -> None:
+        for host, upstream in hosts.items():
+            report_skipped(self.context, task, host, upstream)

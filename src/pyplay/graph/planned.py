@@ -1,0 +1,48 @@
+"""What a plan adds to the graph of a host."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING
+
+from pyplay.graph.build import Item, Orphan
+from pyplay.graph.units import is_include
+from pyplay.plan.approvals import lasting
+from pyplay.playbook.model import Task, TaskKind
+from pyplay.resources.model import Change
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from pyplay.plan.model import HostPlan, Step
+
+_BY_WEIGHT = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
+
+
+def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step]]:
+    """Return the steps of each task; for an include, those of all that it brings."""
+    below: defaultdict[str, list[Step]] = defaultdict(list)
+    for step in plan.steps:
+        address = lasting(step.address)
+        while address:
+            below[address].append(step)
+            address = address.rpartition(" > ")[0]
+    return {task: below[task.address] for task in tasks if task.address in below}
+
+
+def items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
+    """Return what is planned for each item of `task`, or for each task that it includes."""
+    if is_include(task):
+        return tuple(Item(f"> {step.name}{step.key}", _change(step)) for step in steps)
+    items = tuple(Item(step.key if step.key.strip("[]") else f"#{step.item + 1}", _change(step)) for step in steps)
+    return tuple(dict.fromkeys(items)) if task.kind is TaskKind.HANDLER else items
+
+
+def orphans_of(plan: HostPlan) -> tuple[Orphan, ...]:
+    """Return the orphans of a host."""
+    return ()
+
+
+def _change(step: Step) -> str:
+    changes = {resource.change for resource in step.resources}
+    return next((change for change in _BY_WEIGHT if change in changes), step.verdict)

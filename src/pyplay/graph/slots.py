@@ -1,0 +1,67 @@
+"""Which of the ready nodes may start. A node holds its slots only while it runs, and takes all or none."""
+
+from __future__ import annotations
+
+import heapq
+from collections import Counter, defaultdict
+from typing import TYPE_CHECKING, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Hashable, Iterator
+
+PER_HOST = 10
+
+
+class Claim(NamedTuple):
+    """One of the `capacity` slots of `key`: of a host, a throttled task or a lock."""
+
+    key: Hashable
+    capacity: int
+
+
+class Job(NamedTuple):
+    """A ready node on a host, both by number. The lowest `rank` starts first."""
+
+    rank: int
+    node: int
+    host: int
+    claims: tuple[Claim, ...] = ()
+
+
+class Slots:
+    """Lets at most `parallelism` jobs run."""
+
+    def __init__(self, parallelism: int) -> None:
+        self._free = parallelism
+        self._taken: Counter[Hashable] = Counter()
+        self._ready: list[tuple[Job, Hashable]] = []  # each with the key whose free slot woke it
+        self._parked: defaultdict[Hashable, list[Job]] = defaultdict(list)
+
+    def add(self, job: Job) -> None:
+        """Let `job` wait for its slots."""
+        heapq.heappush(self._ready, (job, None))
+
+    def start(self) -> Iterator[Job]:
+        """Yield the jobs that may start now. Each must be released."""
+        while self._free and self._ready:
+            job, woken_by = heapq.heappop(self._ready)
+            full = next((key for key, capacity in job.claims if self._taken[key] >= capacity), None)
+            if full is None:
+                self._free -= 1
+                self._taken.update(key for key, _ in job.claims)
+                yield job
+                continue
+            heapq.heappush(self._parked[full], job)
+            if full != woken_by:  # that slot is still free
+                self._wake(woken_by)
+
+    def release(self, job: Job) -> None:
+        """Free the slots of a job that has ended."""
+        self._free += 1
+        for key, _ in job.claims:
+            self._taken[key] -= 1
+            self._wake(key)
+
+    def _wake(self, key: Hashable) -> None:
+        if parked := self._parked.get(key):
+            heapq.heappush(self._ready, (heapq.heappop(parked), key))

@@ -1,0 +1,41 @@
+"""The cases of the parity suite give the same results under the graph strategy as under linear."""
+
+from __future__ import annotations
+
+import shutil
+import sys
+from typing import TYPE_CHECKING, Any
+
+import pytest
+from test_parity import CASES, command_lines, files, prepare, run, without
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+QUICK = {"flow", "handlers", "includes", "roles"}
+
+
+def results(case: Path, directory: Path, strategy: str) -> list[Any]:
+    """Return the outcome of each command line. Only graph shows and counts the tasks that a failure leaves out."""
+    prepare(case, directory)
+    ignored = set((case / "ignored").read_text().split()) if (case / "ignored").exists() else set()
+    outcomes: list[Any] = []
+    for arguments in command_lines(case):
+        outcome = run(["env", f"ANSIBLE_STRATEGY={strategy}", sys.executable, "-m", "pyplay"], directory, arguments)
+        recap = {host: [word for word in line.split() if "skipped" not in word] for host, line in outcome.recap.items()}
+        outcomes += [
+            *(task for task in without(outcome.tasks, ignored) if task[1]),
+            recap,
+            outcome.code,
+            files(directory),
+        ]
+    shutil.rmtree(directory)
+    return outcomes
+
+
+@pytest.mark.parametrize(
+    "case",
+    [pytest.param(p, id=p.name, marks=() if p.name in QUICK else pytest.mark.slow) for p in sorted(CASES.iterdir())],
+)
+def test_graph_does_what_linear_does(case: Path, tmp_path: Path) -> None:
+    assert results(case, tmp_path / "case", "graph") == results(case, tmp_path / "case", "linear")

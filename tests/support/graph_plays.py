@@ -1,0 +1,35 @@
+"""A play that is read from YAML with real variables, for the tests of graphs."""
+
+from __future__ import annotations
+
+from textwrap import dedent, indent
+from typing import TYPE_CHECKING
+
+from pyplay.cli.running.dependencies import survey_of
+from pyplay.cli.running.session import Session
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from pyplay.graph.analysis import Analysis
+
+
+def playbook(tasks: str, head: str = "") -> str:
+    """Return a play with the graph strategy. `tasks` is a YAML list, `head` more keywords of the play."""
+    keywords = f"gather_facts: false\nstrategy: graph\n{dedent(head)}\ntasks:\n{dedent(tasks)}\n"
+    return "- hosts: all\n" + indent(keywords, "  ")
+
+
+class GraphPlay:
+    """One loaded play. `hosts` is an INI inventory, `words` are options of the command line."""
+
+    def __init__(self, root: Path, tasks: str, head: str = "", hosts: str = "h", **words: object) -> None:
+        (root / "site.yml").write_text(playbook(tasks, head))
+        (root / "hosts").write_text(hosts)
+        self.session = Session({"playbooks": [str(root / "site.yml")], "inventory": [str(root / "hosts")], **words})
+        (self.play,) = self.session.load_plays()[0][1]
+        self.survey = survey_of(self.session, [self.play])
+
+    def analysis(self) -> Analysis:
+        """Return the analysis of the roles and tasks, without the flushes around them."""
+        return self.survey.analysis(self.play, self.survey.blocks(self.play)[1:-2])
