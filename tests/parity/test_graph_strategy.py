@@ -12,7 +12,7 @@ from test_parity import CASES, command_lines, files, prepare, run, without
 if TYPE_CHECKING:
     from pathlib import Path
 
-QUICK = {"flow", "handlers", "includes", "roles"}
+QUICK = {"handlers", "includes", "roles"}
 
 
 def results(case: Path, directory: Path, strategy: str) -> list[Any]:

@@ -39,6 +39,7 @@ GENERAL = {
     "actions/local/include_vars.py": "merges with what users' variables hold",
     "actions/local/validate_argument_spec.py": "the names of a role's own specification",
     "cli/running/checks.py": "whether a role's argument is defined",
+    "graph/preview.py": "what templates name",
     "templating/context.py": "what templates name",
     "templating/shims/plugin_options.py": "options of users' plugins: facts do not count, see `option_variable`",
     "templating/templar.py": "what templates name",

@@ -53,7 +53,7 @@ def audit(draft: Draft, group: HostGroup, steps: Mapping[Task, Sequence[Step]]) 
 def _evidence(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
     kind = kind_of(task)
     yield from (use for use in group.uses[task] if not use.assumed)
-    paths = dict.fromkeys(_NETWORK if kind.downloads else (), False)
+    paths: dict[str, bool] = dict.fromkeys(_NETWORK if kind.downloads else (), False)
     if not kind.independent:
         values = [value for option, value in task.args.items() if option not in kind.reads]
         mentioned = (path for text in group.preview.texts(values, task) for path in _PATH.findall(text))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING, NamedTuple
 
+from pyplay.graph.algorithms import cycles
 from pyplay.graph.model import Dependency, Edge, Graph, Node, NodeKind, Reason
 from pyplay.graph.units import Unit, is_include, label_of, units_of
 from pyplay.graph.validation import roots, validate
@@ -66,11 +67,16 @@ def add_explicit_edges(draft: Draft) -> None:
 
 def add_orphans(draft: Draft) -> None:
     """Add the orphans, which have no task. Their edges are reversed: each goes before what it was built on."""
+    if not draft.orphans:
+        return
     graph = draft.graph
     numbers = {each.name: graph.add(Node(NodeKind.DESTROY, each.name, change=each.change)) for each in draft.orphans}
     for orphan in draft.orphans:
         for name in numbers.keys() & orphan.needs:
             graph.connect(numbers[name], numbers[orphan.name], Edge(Reason.RESOURCE, detail=name))
+    while loops := [cycle for cycle in cycles(graph.needs) if graph.nodes[cycle[0]].kind is NodeKind.DESTROY]:
+        for cycle in loops:  # such as a user and its home: nobody could mend that in a playbook
+            del graph.needs[cycle[-1]][cycle[0]]
 
 
 def add_connections(draft: Draft) -> None:

@@ -55,8 +55,10 @@ def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> R
     names = [part.name for part in parts if isinstance(part, nodes.Name) and part.ctx == "load"]
     calls = {part.name.rpartition(".")[2] for part in parts if isinstance(part, nodes.Filter | nodes.Test)}
     by_name = not _BY_NAME.isdisjoint(names)
+    if by_name:
+        names += _words(parts)
     return Reading(
-        names=tuple(dict.fromkeys([*names, *(_words(parts) if by_name else ())])),
+        names=tuple(dict.fromkeys(names)),
         files=tuple(filter(None, map(_file, parts))),
         opaque="it looks at files of the controller" if calls & _FILE_CALLS else next(_opaque(parts), ""),
         strict=not (by_name or calls & _GUARDS or any(isinstance(part, _BRANCHES) for part in parts)),

@@ -8,13 +8,14 @@ from typing import TYPE_CHECKING
 from pyplay.graph.build import Item, Orphan
 from pyplay.graph.units import is_include
 from pyplay.plan.approvals import lasting
+from pyplay.plan.removals.model import Fate
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.resources.model import Change
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-    from pyplay.plan.model import HostPlan, Step
+    from pyplay.plan.model import HostPlan, Plan, Step
 
 _BY_WEIGHT = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 
@@ -38,9 +39,15 @@ def items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
     return tuple(dict.fromkeys(items)) if task.kind is TaskKind.HANDLER else items
 
 
-def orphans_of(plan: HostPlan) -> tuple[Orphan, ...]:
-    """Return the orphans of a host."""
-    return ()
+def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
+    """Return the orphans of each scope: a machine or an endpoint."""
+    orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
+    for removal in plan.orphans.removals:
+        if removal.fate is not Fate.RELEASE:
+            name, needs = " ".join(removal.key.id), tuple(map(" ".join, removal.entry.needs))
+            change = removal.fate if plan.orphans.prunes else "orphan"
+            orphans[removal.key.scope].append(Orphan(name, change, needs))
+    return orphans
 
 
 def _change(step: Step) -> str:

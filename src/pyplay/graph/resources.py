@@ -92,9 +92,10 @@ def path_key(path: str) -> tuple[tuple[str, ...], bool]:
 
 
 def _accounts(task: Task, kind: Kind, preview: Preview) -> Iterator[Use]:
-    written = [("user", task.become_user, task.origin), ("user", task.remote_user, task.origin)]
+    written = [("user", user, task.origin) for user in (task.become_user, task.remote_user)]
     if kind.writes:
-        written += ((what, task.args.get(name), task.arg_origins.get(name)) for name, what in _ACCOUNTS.items())
+        options = [name for name in _ACCOUNTS if name in task.args]
+        written += [(_ACCOUNTS[name], task.args[name], task.arg_origins.get(name, task.origin)) for name in options]
     for what, raw, origin in written:
         for name in preview.texts(raw, task) if raw else ():
             if name != "root" and not name.isdigit():

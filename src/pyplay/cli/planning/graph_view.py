@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import json
 import shutil
 import subprocess
@@ -31,8 +30,8 @@ _FROM_THE_PLAN = ("inventory", "limit", "flush_cache", "tags", "skip_tags", "ext
 def show_graphs(params: Mapping[str, Any]) -> int:
     """Write the graphs that `params` ask for, and return the exit code. Raises AuthorError."""
     if not params["plan"]:
-        return _show(params, None)
-    from pyplay.cli.planning import flow  # noqa: PLC0415  # all that planning needs
+        return _show(_session(params), None)
+    from pyplay.cli.planning import flow, snapshots  # noqa: PLC0415  # all that planning needs
 
     proposal = flow.restore(params["plan"])
     for name in _FROM_THE_PLAN:
@@ -43,12 +42,19 @@ def show_graphs(params: Mapping[str, Any]) -> int:
             )
     no_login = dict.fromkeys(("ask_pass", "ask_become_pass", "connection_password_file", "become_password_file"))
     given = {name: value for name, value in params.items() if value}
-    with contextlib.chdir(proposal.directory):
-        return _show({**proposal.options, **no_login, "verbose": 0, **given}, proposal.plan)
+    with snapshots.replaying(proposal.snapshot, proposal.plan) as replay:
+        session = _session({**proposal.options, **no_login, "verbose": 0, **given})
+        replay.vault = session.vault
+        for secret in proposal.snapshot.secrets:
+            session.secrets.add(secret)
+        return _show(session, proposal.plan)
 
 
-def _show(params: Mapping[str, Any], plan: Plan | None) -> int:
-    session = Session(params, choose_reporters=lambda _: Choice("null"))
+def _session(params: Mapping[str, Any]) -> Session:
+    return Session(params, choose_reporters=lambda _: Choice("null"))
+
+
+def _show(session: Session, plan: Plan | None) -> int:
     words = session.words
     with session.screen.keeping_faults():
         survey = survey_of(session, [play for _, plays in load_together(session, run=False) for play in plays])

@@ -33,9 +33,9 @@ def pictures(
     """Return the graphs of all plays, and of the orphans of `plan`; with `only`, those of that host."""
     drawn = [each for play in survey.plays for each in _of_play(survey, play, plan, only, audited=audited)]
     owners: defaultdict[Sequence[Orphan], list[str]] = defaultdict(list)
-    for host, planned in plan.hosts.items() if plan else ():
-        if only in (None, host) and (orphans := orphans_of(planned)):
-            owners[orphans].append(host)
+    for scope, orphans in orphans_of(plan).items() if plan else ():
+        if only in (None, scope):
+            owners[tuple(orphans)].append(scope)
     return drawn + [Picture("Orphans", hosts, build(Draft((), orphans=each))) for each, hosts in owners.items()]
 
 
