@@ -61,7 +61,9 @@ class Declaration:
         """Return what a call with `args` manages, None if it is an action."""
         file, (endpoint, instance) = _text(args, self.file), self._scope(args)
         common = [_text(args, option) for option in self.identity]
-        members = [[member.strip()] for member in _text(args, self.each).split(",") if member] if self.each else [[]]
+        members: list[list[str]] = (
+            [[member.strip()] for member in _text(args, self.each).split(",") if member] if self.each else [[]]
+        )
         unnamed = not members or (self.file and not file) or (self.identity and not self.each and not any(common))
         if unnamed or _matches(args, self.actions):
             return None

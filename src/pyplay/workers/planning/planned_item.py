@@ -226,9 +226,9 @@ class PlannedItem(RecordedItem):
         return self._forecast.along(paths) | self._own.along(paths)
 
     async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
+        """Probe with the predicted paths; again if the host led `~` or a link to other predicted ones."""
         if resources := self._remembered(args, how):
             return Finding({"changed": False}, resources)
-        """Probe with the predicted paths; again if the host led `~` or a link to other predicted ones."""
         forecast = self._forecast
         predicted = self._along(traits.paths_in(args)) | forecast.homes(args.values())
         finding = await examine(remote, name, args, Terms(predicted=predicted), **how)
