@@ -8,7 +8,6 @@ import subprocess
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.commands.playbook import load_together
 from pyplay.cli.running.dependencies import survey_of
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import OptionsError
@@ -57,7 +56,7 @@ def _session(params: Mapping[str, Any]) -> Session:
 def _show(session: Session, plan: Plan | None) -> int:
     words = session.words
     with session.screen.keeping_faults():
-        survey = survey_of(session, [play for _, plays in load_together(session, run=False) for play in plays])
+        survey = survey_of(session, [play for _, plays in session.load_plays() for play in plays])
         session.check_limit()
         hosts = {host for play in survey.plays for host in survey.hosts(play)}.union(plan.hosts if plan else ())
         if words.host and words.host not in hosts:
