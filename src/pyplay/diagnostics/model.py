@@ -19,6 +19,9 @@ class Severity(StrEnum):
     NOTE = "note"  # shown to who asks for more (-v)
 
 
+PLUGIN_MESSAGE = "plugin-message"
+"""The code of text that a plugin displays: it is shown as it is, and each time."""
+
 AD_HOC = "<adhoc>"
 """The `path` of the play that an ad-hoc command stands for: nobody wrote that text, so its places are not shown."""
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.engine.no_log import withheld_item, withheld_task
 from pyplay.report.events import (
     Event,
+    ForHosts,
     HostEnd,
     HostStart,
     HostStats,
@@ -16,9 +17,11 @@ from pyplay.report.events import (
     ItemEnd,
     JobPoll,
     MetaAction,
+    Notification,
     PlayEnd,
     PlayOutcome,
     PlayStart,
+    Prompt,
     Reporter,
     RunEnd,
     Running,
@@ -37,10 +40,13 @@ if TYPE_CHECKING:
 
 
 class Announcer:
-    """Hands the events of one run to `reporter`. `tasks` are the run's tasks by id, those read later included."""
+    """Hands the events of one run to `reporter`. `tasks` are the run's tasks by id, those read later included.
 
-    def __init__(self, reporter: Reporter, tasks: Mapping[int, Task] | None = None) -> None:
-        self._reporter = reporter
+    Events that only callback plugins need are made only if it is `detailed`.
+    """
+
+    def __init__(self, reporter: Reporter, tasks: Mapping[int, Task] | None = None, *, detailed: bool = False) -> None:
+        self._reporter, self._detailed = reporter, detailed
         self._tasks: Mapping[int, Task] = {} if tasks is None else tasks
         self._run = self._play = self._task = Subject(os.urandom(8).hex())
 
@@ -112,6 +118,39 @@ class Announcer:
     def run_ended(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
         """Announce the recap."""
         self._reporter.run_ended(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom))
+
+    def playbook_changed(self, stats: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+        """Announce that one playbook has ended and the next begins."""
+        if self._detailed:
+            self._reporter.playbook_changed(RunEnd(time=time(), subject=self._run, stats=stats, custom=custom))
+
+    def prompted(self, entry: Mapping[str, Any]) -> None:
+        """Announce a question of `vars_prompt`."""
+        if self._detailed:
+            self._reporter.prompted(Prompt(time=time(), subject=self._run, entry=entry))
+
+    def task_sent(self, task_id: int, hosts: Sequence[str]) -> None:
+        """Announce that a task is handed to the workers of `hosts`."""
+        if self._detailed:
+            self._reporter.task_sent(ForHosts(time=time(), subject=self._about(task_id), hosts=tuple(hosts)))
+
+    def include_resolved(self, result: TaskResult, *, action: str) -> None:
+        """Announce that a host has found out what it includes."""
+        if self._detailed:
+            shown = withheld_task(result) if result.private else result
+            event = HostEnd(time=time(), subject=self._about(result.task_id), result=shown, action=action)
+            self._reporter.include_resolved(event)
+
+    def notified(self, task_id: int, host: str, handlers: Sequence[Task]) -> None:
+        """Announce that a task has notified `handlers`."""
+        if self._detailed:
+            ids = tuple(handler.id for handler in handlers)
+            self._reporter.notified(Notification(time=time(), subject=self._about(task_id), host=host, handlers=ids))
+
+    def handlers_flushed(self, hosts: Sequence[str]) -> None:
+        """Announce that `hosts` have reached the end of a section of the play."""
+        if self._detailed:
+            self._reporter.handlers_flushed(ForHosts(time=time(), subject=self._play, hosts=tuple(hosts)))
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Pass a warning on."""

@@ -154,6 +154,7 @@ class RunContext:
     is_foretold: Callable[[str, int], bool] | None = None  # by host and task id; for `lookahead` alone
     finishes: Callable[[Task], bool] = lambda _: False  # whether its module is marked `finish`; for `graph` alone
     targeted: Callable[[Task], bool] | None = None  # whether --target selects it
+    find_strategy_plugin: Callable[[str], str | None] | None = None  # its file, by name
     beat: float | None = None
     observer: Observer = field(default_factory=Observer)
     failed_hosts: FailedHosts = field(default_factory=FailedHosts)

@@ -52,6 +52,7 @@ class Flight:
         """Begin `task` on `hosts`, which read the store at `position` (default: all there is)."""
         at = self._context.recorder.position if position is None else position
         self.flying.update(dict.fromkeys(hosts, task))
+        self._context.reporter.task_sent(task.id, hosts)
         for work in self._rounds(task, hosts, at):
             self._context.pool.dispatch(work)
 

@@ -12,7 +12,7 @@ from pyplay.engine.selection import select
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.compile import role_handlers
 from pyplay.playbook.model import Block, TaskKind
-from pyplay.playbook.unused_plugins import unused_plugins
+from pyplay.playbook.unused_plugins import late_plugins, unused_plugins
 from pyplay.report.events import CENSORED_ITEM
 from pyplay.source.booleans import read_boolean
 from pyplay.source.text import origin_of
@@ -174,7 +174,7 @@ class Includes:
                 raise MissingIncludeError(error.diagnostics) from error
             raise
         paths = dict.fromkeys(block.role.path for block in blocks if block.role)
-        for warning in unused_plugins(paths):
+        for warning in (*unused_plugins(paths), *late_plugins(paths)):
             self._batch.context.reporter.warn(warning)
         roles = self._batch.play.roles
         if role.public or all(other.public or other.name != role.name for other in roles):

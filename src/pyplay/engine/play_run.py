@@ -189,6 +189,7 @@ class PlayRun:
         for prompt in self.play.vars_prompt:
             name = str(prompt["name"])
             if name not in self.context.options.extra_vars:
+                self.context.reporter.prompted(prompt)
                 ask = partial(prompts.ask, prompt, self.context.terminal, renderer, self.context.encrypt)
                 kind = outside.PASSWORD if is_credential(name) else "prompt"
                 values[name] = outside.answer((kind, self.play.address, name), ask)
@@ -240,5 +241,8 @@ class PlayRun:
     def _strategy(self, renderer: Renderer) -> Any:
         raw = self.play.strategy if self.play.strategy is not None else self.context.settings.strategy
         return find_strategy(
-            str(renderer.keyword(raw, "strategy")), origin_of(raw) or self.play.origin, self.context.reporter.warn
+            str(renderer.keyword(raw, "strategy")),
+            origin_of(raw) or self.play.origin,
+            self.context.reporter.warn,
+            self.context.find_strategy_plugin,
         )

@@ -33,11 +33,11 @@ class DeltaLog(Protocol):
 class FactKeeper(Protocol):
     """Keeps facts for later runs: the fact cache."""
 
-    def save(self, host: str, facts: Mapping[str, Any]) -> None:
+    def save(self, host: str, facts: Mapping[str, Any], /) -> None:
         """Keep all facts of `host`."""
         ...
 
-    def remove(self, host: str) -> None:
+    def remove(self, host: str, /) -> None:
         """Forget the facts of `host`."""
         ...
 

@@ -60,6 +60,8 @@ class Results:
             self.includes[result.host] = result.includes
         if not shown and (not result.includes or result.failed):
             self._context.reporter.host_ended(result, action=result.action or task.resolved_action)
+        elif not shown:
+            self._context.reporter.include_resolved(result, action=task.resolved_action)
         return result
 
     def take_includes(self) -> dict[str, Sequence[IncludeCall]]:
@@ -137,6 +139,7 @@ class Results:
         handlers = self._batch.handlers.find(name)
         if handlers:
             self._notified.setdefault(handlers, []).append(result.host)
+            self._context.reporter.notified(task.id, result.host, handlers)
             self._context.observer.notified(result, handlers)
             return
         error = self._batch.handlers.unknown(name, notify_origin(task, name))

@@ -60,7 +60,9 @@ class PlaybookRun:
         everything = [play for _, plays in playbooks for play in plays]
         last_use = self._last_use(everything)
         numbers = count()
-        for playbook, plays in playbooks:
+        for position, (playbook, plays) in enumerate(playbooks):
+            if position:
+                self._context.reporter.playbook_changed(self._context.stats.frozen(), self._context.stats.custom)
             ended = not all(self._run_play(play, start_at, next(numbers), last_use) for play in plays)
             if playbook:
                 self._context.playbook_ended(playbook, self._context.failed_hosts.hosts)

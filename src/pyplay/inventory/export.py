@@ -21,9 +21,9 @@ from pyplay.source.vault import SECRET_NUMBERS, Secret, VaultText
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
+    from pyplay.inventory.layers import VarsSource
     from pyplay.inventory.members import Group, Host
     from pyplay.inventory.model import Inventory
-    from pyplay.inventory.varfiles import VarsFiles
 
 
 class InventoryView:
@@ -31,7 +31,7 @@ class InventoryView:
 
     With `export` variables stand where they were set (groups and hosts), else each host shows all of its own. `hosts`
     bounds the hosts shown (`--limit`), None for all. `playbook_vars` are the vars files next to a playbook;
-    `extra_vars` are shown with every host.
+    `around` replaces those next to the inventory; `extra_vars` are shown with every host.
     """
 
     def __init__(
@@ -40,11 +40,13 @@ class InventoryView:
         *,
         export: bool = False,
         hosts: Iterable[str] | None = None,
-        playbook_vars: Sequence[VarsFiles] = (),
+        playbook_vars: Sequence[VarsSource] = (),
+        around: Sequence[VarsSource] | None = None,
         extra_vars: Mapping[str, Any] | None = None,
     ) -> None:
         self.inventory, self.export = inventory, export
         self.playbook_vars, self.extra_vars = playbook_vars, extra_vars or {}
+        self.around = inventory.vars_files if around is None else around
         self.allowed = None if hosts is None else frozenset(hosts)
 
     # -- variables
@@ -52,15 +54,15 @@ class InventoryView:
     def host_vars(self, host: Host) -> dict[str, Any]:
         """Return the variables to show for `host`."""
         if not self.export:
-            layers = [*host_layers(self.inventory, host, self.playbook_vars), self.extra_vars]
+            layers = [*host_layers(self.inventory, host, self.playbook_vars, self.around), self.extra_vars]
             return merged(layers, merging=self.inventory.merging)
-        files = [*self.inventory.vars_files, *self.playbook_vars]
+        files = [*self.around, *self.playbook_vars]
         own_layers = [host.vars, *(values for each in files if (values := each.host(host.name)))]
         return merged(own_layers, merging=self.inventory.merging)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
         """Return the variables set for `group` itself, with its priority if that is not the usual one."""
-        files = [*self.inventory.vars_files, *self.playbook_vars]
+        files = [*self.around, *self.playbook_vars]
         layers = [group.vars, *(found for each in files if (found := each.group(group.name)))]
         values = merged(layers, merging=self.inventory.merging)
         if group.priority != 1:

@@ -45,7 +45,7 @@ def load_vars_dir(
     Raises PlaybookError for files that cannot be read or hold no mapping.
     """
     variables = SourceMap()
-    for path in _files_for(os.path.join(basedir, kind), name, extensions):  # noqa: PTH118  # plain text
+    for path in files_for(os.path.join(basedir, kind), name, extensions):  # noqa: PTH118  # plain text
         values = cache.get(path) if cache is not None else None
         if values is None:
             values = load_vars_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
@@ -85,7 +85,7 @@ def load_vars_file(
     return data
 
 
-def _files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[str]:
+def files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[str]:
     """Return the files for `name`: the first that exists of the bare name and the name with each extension."""
     if "/" in name or name in ("", ".", ".."):
         return []

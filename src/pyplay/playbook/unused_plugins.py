@@ -23,6 +23,16 @@ _KINDS = {  # the names that are passed over (None: all), and the mend
 }  # fmt: skip
 
 
+def late_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
+    """Yield a warning for the vars and callback plugins of roles that are first read while the run is under way."""
+    for directory in directories:
+        for kind in ("vars", "callback"):
+            if outside.is_dir(folder := f"{directory}/{kind}_plugins"):
+                message = f"include_role does not load a role's {kind} plugins"
+                mend = f"use import_role, or move {kind}_plugins/ beside the playbook"
+                yield Diagnostic("unused-plugin", message, Origin(folder), help=mend, severity=Severity.WARNING)
+
+
 def unused_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
     """Yield a warning for each such plugin in `directories`, which are those of playbooks and roles."""
     for directory in directories:

@@ -15,7 +15,7 @@ PALETTE: Mapping[str, str] = {
 }  # fmt: skip
 """The parameters of the terminal's colour for each kind of text."""
 
-_NAMES = {
+COLOUR_CODES: Mapping[str, str] = {
     "black": "0;30", "bright gray": "0;37", "blue": "0;34", "white": "1;37", "green": "0;32", "bright blue": "1;34",
     "cyan": "0;36", "bright green": "1;32", "red": "0;31", "bright cyan": "1;36", "purple": "0;35",
     "bright red": "1;31", "yellow": "0;33", "bright purple": "1;35", "dark gray": "1;30", "bright yellow": "1;33",
@@ -29,14 +29,15 @@ def palette(named: Mapping[str, str]) -> Mapping[str, str]:
 
     Names are those of Ansible's settings: `bright red`, `color9`, `gray3`, `rgb512`. What is no colour changes nothing.
     """
-    codes = {kind: _code(name.strip().lower()) for kind, name in named.items()}
+    codes = {kind: colour_code(name.strip().lower()) for kind, name in named.items()}
     return {**PALETTE, **{kind: code for kind, code in codes.items() if code}}
 
 
-def _code(name: str) -> str:
+def colour_code(name: str) -> str:
+    """Return the terminal's parameters for a named colour, "" if there is no such colour."""
     match = _NUMBERED.fullmatch(name)
     if match is None:
-        return _NAMES.get(name, "")
+        return COLOUR_CODES.get(name, "")
     number, gray, *rgb = match.groups()
     if number:
         return f"38;5;{number}" if int(number) < 256 else ""  # colours of a terminal

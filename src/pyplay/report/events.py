@@ -158,6 +158,28 @@ class MetaAction(Event):
     hosts: tuple[str, ...]
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ForHosts(Event):
+    """Something that happened to `hosts`."""
+
+    hosts: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Notification(Event):
+    """The task has notified the handlers with these ids on `host`."""
+
+    host: str
+    handlers: tuple[int, ...]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Prompt(Event):
+    """An entry of `vars_prompt`, as written, is about to be asked for."""
+
+    entry: Mapping[str, Any]
+
+
 @dataclass(frozen=True, slots=True)
 class PlayOutcome:
     """How a play ended: whether the run goes on, and the hosts that failed or became unreachable in it."""
@@ -233,6 +255,26 @@ class Reporter(Protocol):
     def run_ended(self, event: RunEnd) -> None:
         """Report the recap."""
 
+    # The following events are sent only in runs with callback plugins.
+
+    def playbook_changed(self, event: RunEnd) -> None:
+        """Report that one playbook has ended, with the figures so far, and that the next begins."""
+
+    def prompted(self, event: Prompt) -> None:
+        """Report a question of `vars_prompt`."""
+
+    def task_sent(self, event: ForHosts) -> None:
+        """Report that a task was handed to the workers of some hosts."""
+
+    def include_resolved(self, event: HostEnd) -> None:
+        """Report that a host has found out what it includes."""
+
+    def notified(self, event: Notification) -> None:
+        """Report that handlers were notified."""
+
+    def handlers_flushed(self, event: ForHosts) -> None:
+        """Report that hosts have reached the end of `pre_tasks`, `tasks` or `post_tasks`."""
+
 
 EVENTS = tuple(name for name in vars(Reporter) if not name.startswith("_"))
 
@@ -251,6 +293,16 @@ class Fanout(Reporter):
     def add(self, *reporters: Reporter) -> None:
         """Let `reporters` take the events, too, after the others."""
         self._reporters += reporters
+        self._bind()
+
+    def insert(self, position: int, reporter: Reporter) -> None:
+        """Let `reporter` take the events after the first `position` others."""
+        self._reporters.insert(position, reporter)
+        self._bind()
+
+    def remove(self, reporter: Reporter) -> None:
+        """Send `reporter` no more events."""
+        self._reporters.remove(reporter)
         self._bind()
 
     def _bind(self) -> None:

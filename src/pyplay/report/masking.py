@@ -33,6 +33,7 @@ _STRUCTURE = frozenset(
         "task",
         "host",
         "hosts",
+        "handlers",
         "stats",
         "action",
         "code",

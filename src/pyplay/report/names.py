@@ -6,11 +6,12 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.deprecated import CALLBACKS, deprecated
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source.collection_homes import home_hint
 from pyplay.source.prefixes import CORE_COLLECTIONS, POSIX_COLLECTION
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Sequence
+    from collections.abc import Collection, Sequence
 
 _HOMES = frozenset({*CORE_COLLECTIONS, POSIX_COLLECTION, "community.general"})
 SHOWING = frozenset(
@@ -40,47 +41,53 @@ FOR_PROGRAMS = frozenset({"json", "jsonl"})
 
 @dataclass(frozen=True, slots=True)
 class Choice:
-    """The reporters of a run: `stdout` shows it, `beside` are those that go with it, in order."""
+    """The reporters of a run: `stdout` shows it, `beside` are those that go with it, in order.
+
+    `names` are the callbacks that were asked for, that of standard output first. Without them no plugin is loaded.
+    """
 
     stdout: str
     beside: tuple[str, ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
+    names: tuple[str, ...] = ()
 
 
 def choose(stdout: str, enabled: Sequence[str]) -> Choice:
     """Return the reporters that the names of callbacks, short or full, mean.
 
     One of those that go with another may be named for standard output, too: then nothing else is written there. What
-    we do not have is a warning, and the run goes on with the rest.
+    we do not have is searched among the plugins when the run begins.
     """
     shows = _ours(stdout, SHOWING | BESIDE)
     beside = [name for name in map(_short, enabled) if name in BESIDE]
     if shows in BESIDE:
         beside.insert(0, shows)
-    warnings = (*_of_stdout(stdout, shows), *_of_enabled(enabled, shows))
+    warnings = tuple(
+        not_beside(name) for name in dict.fromkeys(enabled) if _short(name) in SHOWING - {shows, "default"}
+    )
     old = CALLBACKS.intersection((shows, *beside))
     warnings += tuple(deprecated("callback", {"name": name}) for name in sorted(old))
-    return Choice("null" if shows in BESIDE else shows or "default", tuple(dict.fromkeys(beside)), warnings)
+    names = tuple(name.strip() for name in (stdout, *enabled))
+    return Choice("null" if shows in BESIDE else shows or "default", tuple(dict.fromkeys(beside)), warnings, names)
 
 
-def _of_stdout(stdout: str, shows: str) -> Iterator[Diagnostic]:
-    if not shows:
-        yield _foreign(f"the callback {stdout} is not there: the run is shown as by `default`", SHOWING)
+def is_ours(name: str) -> bool:
+    """Whether one of our reporters stands for the callback `name`."""
+    return _short(name) in SHOWING | BESIDE
 
 
-def _of_enabled(enabled: Sequence[str], shows: str) -> Iterator[Diagnostic]:
-    for name in dict.fromkeys(enabled):
-        short = _short(name)
-        if short in SHOWING and short not in (shows, "default"):
-            text = f"the callback {name} shows a run alone, it does not go with another"
-            yield Diagnostic("callback", text, severity=Severity.WARNING, help=f"set stdout_callback = {name}")
-        elif short not in SHOWING | BESIDE:
-            yield _foreign(f"the callback {name} is not there: the run goes on without it", BESIDE)
+def not_beside(name: str) -> Diagnostic:
+    """Return the warning for a stdout callback in `callbacks_enabled`."""
+    text = f"the callback {name} shows a run alone, it does not go with another"
+    return Diagnostic("callback", text, severity=Severity.WARNING, help=f"set stdout_callback = {name}")
 
 
-def _foreign(text: str, known: Collection[str]) -> Diagnostic:
-    help_ = f"callback plugins of others do not run here; there are {', '.join(sorted(known))}"
-    return Diagnostic("callback", text, severity=Severity.WARNING, help=help_)
+def missing(name: str, *, stdout: bool) -> Diagnostic:
+    """Return the warning for a callback that is neither built in nor a plugin."""
+    then = "the run is shown as by `default`" if stdout else "the run goes on without it"
+    ours = ", ".join(sorted(SHOWING if stdout else BESIDE))
+    mend = home_hint("callback", name) or f"put it into callback_plugins/, or use one of {ours}"
+    return Diagnostic("callback", f"the callback {name} is not there: {then}", severity=Severity.WARNING, help=mend)
 
 
 def _ours(name: str, known: Collection[str]) -> str:

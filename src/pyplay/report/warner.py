@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.deprecated import ONCE, PER_PLACE
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at
 from pyplay.startup.late_modules import late_modules
 
@@ -39,6 +39,9 @@ class Warner:
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Write a warning, unless it was written before, or the settings mute it."""
+        if diagnostic.code == PLUGIN_MESSAGE:
+            self._output.error(self._output.safe_error(diagnostic.message))
+            return
         what = diagnostic.code if diagnostic.code in PER_PLACE and diagnostic.origin else diagnostic.message
         key = (what, "" if diagnostic.code in ONCE else str(diagnostic.origin or ""))
         if key in self._warned or not self._output.muted.isdisjoint((diagnostic.code, diagnostic.severity.value)):

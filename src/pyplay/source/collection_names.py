@@ -159,9 +159,23 @@ _CONNECTIONS = {
     "community.vmware": "vmware_tools",
 }
 
+_CALLBACKS = {
+    "ansible.posix": "cgroup_perf_recap debug json profile_roles profile_tasks timer",
+    "community.general": (
+        "cgroup_memory_recap context_demo counter_enabled dense jabber log_plays logdna logentries logstash mail nrdp "
+        "null say selective slack splunk sumologic syslog_json unixy"
+    ),
+    "community.grafana": "grafana_annotations",
+    "theforeman.foreman": "foreman",
+}
+
+_CACHES = {"community.general": "memcached pickle redis yaml", "community.mongodb": "mongodb"}
+
 KINDS = {
     "become": _BECOME,
     "connection": _CONNECTIONS,
+    "callback": _CALLBACKS,
+    "cache": _CACHES,
     "modules": _MODULES,
     "filter": _FILTERS,
     "test": _TESTS,

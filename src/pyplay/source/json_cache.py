@@ -18,7 +18,7 @@ from typing import Any
 
 from pyplay.source.shapes import is_list, is_map
 
-_SCHEMA = "s1_"
+SCHEMA = "s1_"
 _PAYLOAD = "__payload__"
 _TYPE, _VALUE = "__ansible_type", "value"
 
@@ -38,19 +38,16 @@ class JsonCache:
 
         What another user put there, linked there or may change counts as nothing: it is found out anew.
         """
-        for schema in (_SCHEMA, ""):
+        for schema in (SCHEMA, ""):
             path = self._path(key, schema)
             try:
                 with open(path, encoding="utf-8", opener=_no_link) as stream:
                     status = os.fstat(stream.fileno())
-                    if not _is_ours(status) or (self._timeout and self._is_stale(time.time() - status.st_mtime)):
+                    if not is_ours(status) or (self._timeout and self._is_stale(time.time() - status.st_mtime)):
                         continue
-                    data: Any = json.load(stream)
-                if is_map(data) and isinstance(data.get(_PAYLOAD), str):
-                    data = json.loads(data[_PAYLOAD])
+                    return unwrapped(json.load(stream))
             except (OSError, ValueError):
                 continue
-            return _plain(data)
         return None
 
     def _is_stale(self, age: float) -> bool:
@@ -59,24 +56,20 @@ class JsonCache:
 
     def save(self, key: str, value: Any) -> None:
         """Keep the value of `key`; what was kept before is replaced at once. Raises OSError."""
-        try:
-            payload = json.dumps(value, default=_simple)
-        except TypeError:  # a date or bytes as a key
-            payload = json.dumps(_plain(value), default=_simple, skipkeys=True)
-        text = json.dumps({_PAYLOAD: payload})
+        text = json.dumps(wrapped(value))
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
         handle, temporary = tempfile.mkstemp(dir=self.directory, prefix=".pyplay-")
         try:
             with open(handle, "w", encoding="utf-8") as stream:
                 stream.write(text)
-            os.replace(temporary, self._path(key, _SCHEMA))
+            os.replace(temporary, self._path(key, SCHEMA))
         except OSError:
             os.unlink(temporary)
             raise
 
     def remove(self, key: str) -> None:
         """Forget the value of `key`."""
-        for schema in (_SCHEMA, ""):
+        for schema in (SCHEMA, ""):
             with suppress(OSError):
                 os.unlink(self._path(key, schema))
 
@@ -84,11 +77,24 @@ class JsonCache:
         return os.path.join(self.directory, self._prefix + schema + key.replace(os.sep, "_"))
 
 
+def wrapped(value: Any) -> dict[str, str]:
+    """Return `value` in the form in which caches hold it."""
+    try:
+        return {_PAYLOAD: json.dumps(value, default=_simple)}
+    except TypeError:  # a date or bytes as a key
+        return {_PAYLOAD: json.dumps(_plain(value), default=_simple, skipkeys=True)}
+
+
+def unwrapped(data: Any) -> Any:
+    """Return the value that a cache holds as `data`. Raises ValueError."""
+    return _plain(json.loads(data[_PAYLOAD]) if is_map(data) and isinstance(data.get(_PAYLOAD), str) else data)
+
+
 def _no_link(path: str, flags: int) -> int:
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)  # a pipe does not keep us waiting
 
 
-def _is_ours(status: os.stat_result) -> bool:
+def is_ours(status: os.stat_result) -> bool:
     """Whether a file is a plain one of ours, or of root, that nobody else may write."""
     mine = status.st_uid in (0, os.geteuid())
     return stat.S_ISREG(status.st_mode) and mine and not status.st_mode & stat.S_IWOTH

@@ -141,7 +141,6 @@ class Settings:
         env="ANSIBLE_VARS_PLUGINS",
         ini="defaults.vars_plugins",
         kind=Kind.PATHS,
-        idle=_STATIC,
     )
     callback_plugins: tuple[str, ...] = setting(
         _plugins("callback"),
@@ -149,7 +148,6 @@ class Settings:
         env="ANSIBLE_CALLBACK_PLUGINS",
         ini="defaults.callback_plugins",
         kind=Kind.PATHS,
-        idle=_STATIC,
     )
     connection_plugins: tuple[str, ...] = setting(
         _plugins("connection"),
@@ -179,7 +177,6 @@ class Settings:
         env="ANSIBLE_CACHE_PLUGINS",
         ini="defaults.cache_plugins",
         kind=Kind.PATHS,
-        idle=_STATIC,
     )
     playbook_dir: str | None = setting(
         None,
@@ -298,13 +295,13 @@ class Settings:
     )
     fact_caching: str = setting(
         "memory",
-        "Where facts are kept between runs: memory (nowhere) or jsonfile.",
+        "Where facts are kept between runs: memory (nowhere), jsonfile or a cache plugin.",
         env="ANSIBLE_CACHE_PLUGIN",
         ini="defaults.fact_caching",
     )
     fact_caching_connection: str | None = setting(
         None,
-        "Directory of cached facts.",
+        "Directory of cached facts, or the server of a cache plugin.",
         env="ANSIBLE_CACHE_PLUGIN_CONNECTION",
         ini="defaults.fact_caching_connection",
     )
@@ -843,11 +840,13 @@ class Settings:
     )
     run_vars_plugins: str = setting(
         "demand",
-        "When vars files are read.",
+        "When vars plugins run: when a host needs its variables, or when the inventory is read.",
         env="ANSIBLE_RUN_VARS_PLUGINS",
         ini="defaults.run_vars_plugins",
         choices="demand start",
-        idle="vars files are read when a host needs them",
+    )
+    plugin_timeout: float = setting(
+        300.0, "Seconds that one call of a callback, vars or cache plugin may take, 0 for no limit."
     )
     # what is shown
     stdout_callback: str = setting(

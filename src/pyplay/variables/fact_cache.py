@@ -1,4 +1,4 @@
-"""Facts kept between runs (`fact_caching = jsonfile`): one file per host, read when the host's facts are asked for."""
+"""Facts kept between runs, in JSON files or by a cache plugin. They are read when the host's facts are asked for."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.source.collection_homes import home_hint
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
 
@@ -14,6 +15,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from pyplay.source.settings import Settings
+    from pyplay.templating.plugins.cache_plugins import PluginCache
+    from pyplay.templating.plugins.user_plugins import UserPlugins
 
 
 class FactCache:
@@ -63,7 +66,9 @@ class FactCache:
         self._files.remove(host)
 
 
-def fact_cache(settings: Settings, on_warning: Callable[[Diagnostic], None]) -> FactCache | None:
+def fact_cache(
+    settings: Settings, on_warning: Callable[[Diagnostic], None], plugins: UserPlugins | None = None
+) -> FactCache | PluginCache | None:
     """Return the cache that the settings ask for, None for none.
 
     Raises OptionsError for a jsonfile without directory.
@@ -72,8 +77,10 @@ def fact_cache(settings: Settings, on_warning: Callable[[Diagnostic], None]) -> 
     if kind == "memory":
         return None
     if kind != "jsonfile":
+        if plugins is not None and (cache := plugins.cache(kind, _plugin_options(settings))):
+            return cache
         message = f"facts are not kept between runs: there is no fact_caching '{settings.fact_caching}'"
-        mend = "set fact_caching to jsonfile, and fact_caching_connection to a directory"
+        mend = home_hint("cache", kind) or "set fact_caching to jsonfile, and fact_caching_connection to a directory"
         on_warning(Diagnostic("fact-cache", message, help=mend, severity=Severity.WARNING))
         return None
     directory = settings.fact_caching_connection
@@ -86,3 +93,13 @@ def fact_cache(settings: Settings, on_warning: Callable[[Diagnostic], None]) -> 
         base = os.path.dirname(settings.config_file)  # noqa: PTH120  # text, as users wrote it
         directory = os.path.join(base, os.path.expanduser(os.path.expandvars(directory)))  # noqa: PTH111, PTH118
     return FactCache(directory, timeout=settings.fact_caching_timeout, prefix=prefix, on_warning=on_warning)
+
+
+def _plugin_options(settings: Settings) -> dict[str, Any]:
+    """Return the options that were set under pyplay's own names, which a plugin's documentation does not list."""
+    names = {"_uri": "fact_caching_connection", "_prefix": "fact_caching_prefix", "_timeout": "fact_caching_timeout"}
+    return {
+        option: getattr(settings, name)
+        for option, name in names.items()
+        if settings.origins.get(name, "").startswith(("PYPLAY_", "[pyplay]"))
+    }

@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
+    from pyplay.templating.plugins.vars_plugins import VarsPlugins
     from pyplay.templating.templar import Templar
     from pyplay.variables.precedence import Stack, Values
     from pyplay.variables.store import Store
@@ -62,7 +63,9 @@ class VariableManager:
         environment: TemplateEnvironment,
         vault: VaultSecrets | None = None,
         on_warning: Callable[[Diagnostic], None] | None = None,
+        vars_plugins: VarsPlugins | None = None,
     ) -> None:
+        self._vars_plugins = vars_plugins
         self.inventory, self.settings, self.extra_vars = inventory, settings, extra_vars
         self.options, self.store, self.environment = options, store, environment
         self.basedir = plays[0].basedir if plays else "."
@@ -184,7 +187,11 @@ class VariableManager:
         if cached is None:
             host = self.inventory.get_host(name) or Host(name)
             beside = [self._vars_files_of(root) for root in vars_roots] if self.settings.reads_vars_files else []
-            layers = host_layers(self.inventory, host, beside)
+            if (plugins := self._vars_plugins) is None:
+                layers = host_layers(self.inventory, host, beside)
+            else:
+                around = plugins.beside_inventory(self.inventory)
+                layers = host_layers(self.inventory, host, plugins.beside(self.inventory, vars_roots, beside), around)
             cached = self._host_layers[name, vars_roots] = tuple(reversed(layers))
         return cached
 

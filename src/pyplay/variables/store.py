@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
 from pyplay.source.combining import add_vars
+from pyplay.source.shapes import is_map
 from pyplay.variables.changes import change_inventory
 from pyplay.variables.log import Delta
 
@@ -18,6 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.inventory.model import Inventory
+    from pyplay.templating.plugins.cache_plugins import PluginCache
     from pyplay.variables.fact_cache import FactCache
     from pyplay.variables.log import LogEntry, LogReader
 
@@ -47,7 +49,7 @@ class Store:
         inventory: Inventory | None = None,
         *,
         log: LogReader | None = None,
-        cache: FactCache | None = None,
+        cache: FactCache | PluginCache | None = None,
         merging: bool = False,
     ) -> None:
         self._inventory, self._log, self.cache, self.merging = inventory, log, cache, merging
@@ -128,12 +130,12 @@ class Store:
         """Return what the engine said of the play (`ansible_play_hosts` …)."""
         return self.layer("play", "").get(name, default)
 
-    def _take_cached(self, cache: FactCache, host: str) -> None:
+    def _take_cached(self, cache: FactCache | PluginCache, host: str) -> None:
         with self._lock:
             if host in self._from_cache:
                 return
             cached = outside.constant(("facts", host), lambda: cache.load(host))
-            if cached:
+            if cached and is_map(cached):
                 cached.update(self._layers["facts"].get(host, _NONE))
                 self._layers["facts"][host] = cached
                 self._namespaced.pop(host, None)

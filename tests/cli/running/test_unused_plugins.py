@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     [
         ("roles/r/become_plugins/sudo.py", True),
         ("roles/late/shell_plugins/of_an_included_role.py", True),
+        ("vars_plugins/__init__.py", False),
         ("action_plugins/unused.py", False),
         ("connection_plugins/local.py", True),
         ("connection_plugins/unused.py", False),

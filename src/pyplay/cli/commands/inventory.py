@@ -74,11 +74,13 @@ def _text(session: Any, params: dict[str, Any]) -> str:
 
     limit = session.options.limit
     hosts = names_within(session.inventory, limit, session.warn) if limit else None
+    plugins, files = session.vars_plugins, _playbook_vars(session)
     view = InventoryView(
         session.inventory,
         export=params["export"] or session.settings.inventory_export,
         hosts=hosts,
-        playbook_vars=_playbook_vars(session),
+        playbook_vars=plugins.beside(session.inventory, [session.directory], files) if plugins else files,
+        around=plugins.beside_inventory(session.inventory) if plugins else None,
         extra_vars=session.extra_vars,
     )
     reveal = params["reveal"]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.running.variables import LateVariables
+from pyplay.cli.running.variables import LateVariables, ask_vars_plugins
 from pyplay.startup.dataclass import replace
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
@@ -41,6 +41,8 @@ def run_playbooks(
     for the workers and its `observer` for the engine; a run with a ledger gives its `follower`.
     """
     _check_settings(session)
+    if session.vars_plugins is not None:
+        ask_vars_plugins(session, [play for _, plays in playbooks for play in plays])
     loader, log, terminal = session.loader, LogWriter(), session.screen.terminal
     handover = WorkerInputs(
         options=session.options,
@@ -57,6 +59,7 @@ def run_playbooks(
         progress=session.screen.is_live or session.settings.show_per_host_start,
         mode=mode,
         witness=follower and follower.witness,
+        vars_plugins=session.vars_plugins,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
     known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
@@ -110,6 +113,7 @@ def _walked(
     variables = LateVariables(session, plays)
     if _shows_templates(session.loader.tasks.values()):
         variables.load()
+    has_callbacks = _add_callbacks(session, playbooks, variables)
     check_plays(session, plays, variables, run=True)
     loader, terminal = session.loader, session.screen.terminal
     recorder = Recorder(session.store, log, None if session.options.planning else session.store.cache)
@@ -123,7 +127,7 @@ def _walked(
         is_foretold=pool.foretells,
         recorder=recorder,
         changes=InventoryChanges(recorder, session.inventory),
-        reporter=Announcer(session.screen.reporter, loader.tasks),
+        reporter=Announcer(session.screen.reporter, loader.tasks, detailed=has_callbacks),
         terminal=terminal,
         stepper=Stepper(terminal, active=session.options.step),
         reload_inventory=session.load_inventory,
@@ -131,6 +135,7 @@ def _walked(
         read_file=loader.read_file,
         finishes=OptionTables(session.search).finishes,
         targeted=_targeted(session),
+        find_strategy_plugin=lambda name: getattr(session.plugins.classes.find("strategy", name), "path", None),
         beat=session.screen.beat,
         observer=observer or Observer(),
         playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).keep,
@@ -148,6 +153,18 @@ def _targeted(session: Session) -> Callable[[Task], bool] | None:
     from pyplay.cli.running.dependencies import target_selector  # noqa: PLC0415  # only with --target
 
     return target_selector(session)
+
+
+def _add_callbacks(session: Session, playbooks: Sequence[Loaded], variables: LateVariables) -> bool:
+    """Load the run's callback plugins, and return whether there are any."""
+    from pyplay.report.names import is_ours  # noqa: PLC0415  # as above
+
+    names = session.screen.choice.names
+    if not names or (all(map(is_ours, names)) and not session.automatic_folders("callback")):
+        return False
+    from pyplay.cli.running.callbacks import add_callbacks  # noqa: PLC0415  # only where there are plugins
+
+    return add_callbacks(session, playbooks, variables)
 
 
 def _shows_templates(tasks: Iterable[Task]) -> bool:

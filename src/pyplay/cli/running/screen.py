@@ -10,12 +10,13 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping
 
     from pyplay.cli.running.run_log import RunLog
-    from pyplay.report.events import Fanout
+    from pyplay.report.events import Fanout, Reporter
     from pyplay.report.names import Choice
     from pyplay.report.output import Output
     from pyplay.report.reporters.progress import LiveLine
@@ -45,9 +46,11 @@ class Screen:
         self.warned: set[tuple[str, str]] = set()
         self._settings, self._options, self._choose = settings, options, choose
         self._secrets, self._mask = secrets, secrets.mask
+        self._reporters: dict[str, Reporter] = {}
 
     @cached_property
-    def _choice(self) -> Choice:
+    def choice(self) -> Choice:
+        """Which reporters the command has."""
         from pyplay.report.names import choose  # noqa: PLC0415  # listings have nothing to report
 
         settings = self._settings
@@ -67,12 +70,28 @@ class Screen:
 
         look = look_of(self._settings, self.output, check=self._options.check)
         assembly = Assembly(self.output, look, self._settings, warn)
-        shows = self._choice.stdout
-        fanout.add(assembly.make(shows), *map(assembly.beside(shows).make, self._choice.beside))
+        shows = self.choice.stdout
+        self._reporters[shows] = assembly.make(shows)
+        self._reporters |= {name: assembly.beside(shows).make(name) for name in self.choice.beside}
+        fanout.add(*self._reporters.values())
         fanout.add(Flusher(_let_out) if self.live is None else self.live)
-        for warning in self._choice.warnings:
+        for warning in self.choice.warnings:
             warn(warning)
         return fanout
+
+    def remove_reporter(self, name: str) -> None:
+        """Stop one of the chosen reporters, because a callback plugin takes its place."""
+        self.reporter.remove(self._reporters.pop(name))
+
+    @property
+    def unlogged_output(self) -> Output:
+        """`output` for callback plugins, which decide themselves what goes to `log`."""
+        return replace(self.output, out=self._complain if self._for_programs else self._tell, err=self._complain)
+
+    def log(self, text: str) -> None:
+        """Write `text` into the log, if one is kept."""
+        if self._log is not None:
+            self._log.add(text)
 
     def _masked(self, value: Any) -> Any:
         """Return a value of an event without secrets, if there are any."""
@@ -117,7 +136,7 @@ class Screen:
         """Whether programs read what the reporters write: then all else goes to standard error."""
         from pyplay.report.names import FOR_PROGRAMS  # noqa: PLC0415  # listings have nothing to report
 
-        return self._choice.stdout in FOR_PROGRAMS or self._options.planning
+        return self.choice.stdout in FOR_PROGRAMS or self._options.planning
 
     @contextmanager
     def keeping_faults(self) -> Generator[None]:
@@ -230,9 +249,9 @@ class Screen:
             return False
         if wanted == "auto" and not _KEPT_BY.isdisjoint(os.environ):
             return False
-        from pyplay.report.names import LIVE  # noqa: PLC0415  # as above
+        from pyplay.report.names import LIVE, is_ours  # noqa: PLC0415  # as above
 
-        return self._choice.stdout in LIVE or self._options.planning
+        return (self.choice.stdout in LIVE and all(map(is_ours, self.choice.names[:1]))) or self._options.planning
 
     def coloured(self, stream: Any) -> bool:
         """Whether text to `stream` is coloured: forced, forbidden, or a terminal."""

@@ -22,6 +22,7 @@ from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collections import split_name
 from pyplay.source.ownership import anybody_may_write, other_owner
+from pyplay.source.prefixes import short_name
 from pyplay.source.settings import Settings, load_settings
 from pyplay.templating.secrets import SecretTexts
 from pyplay.workers.processes.plugin_services import PluginServices
@@ -38,6 +39,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
     from pyplay.templating.environment import TemplateEnvironment
     from pyplay.templating.plugins.user_plugins import UserPlugins
+    from pyplay.templating.plugins.vars_plugins import VarsPlugins
     from pyplay.variables.store import Store
 
 _SKIPPED = "ansible_display_skipped_hosts"
@@ -84,16 +86,8 @@ class Session:
             self.screen.warned.update(earlier.screen.warned)
         for warning in warnings:
             self.warn(warning)
-        self._warn_of_vars_plugins()
         if self.options.verbosity:
             self._tell_settings()
-
-    def _warn_of_vars_plugins(self) -> None:
-        others = [name for name in self.settings.vars_plugins_enabled if name.rpartition(".")[2] != "host_group_vars"]
-        if others:
-            message = f"vars plugins of others are not run, their variables are missing: {', '.join(others)}"
-            help_ = "leave them out of vars_plugins_enabled; keep the variables in group_vars and host_vars"
-            self.warn(Diagnostic("vars-plugin", message, help=help_, severity=Severity.WARNING))
 
     def _tell_settings(self) -> None:
         """Say which configuration counts, and what in it (or in the environment) changes nothing."""
@@ -143,7 +137,7 @@ class Session:
 
     def load_inventory(self, *, fresh: bool = True) -> Inventory:
         """Read the inventory's sources anew; `fresh`: without what inventory plugins kept from earlier runs."""
-        return load_inventory(
+        inventory = load_inventory(
             self.options.inventory_sources,
             self.settings,
             basedir=outside.getcwd(),
@@ -154,6 +148,32 @@ class Session:
             find_plugin=self.plugins.inventory_plugin,
             fresh=fresh,
         )
+        if self.vars_plugins is not None:
+            self.vars_plugins.add_to(inventory)
+        return inventory
+
+    @cached_property
+    def vars_plugins(self) -> VarsPlugins | None:
+        """The vars plugins of users and collections, None if there are none. Raises AuthorError."""
+        sources = [outside.abspath(outside.expanduser(each)) for each in self.options.inventory_sources]
+        beside = [f"{os.path.dirname(path) if outside.is_file(path) else path}/vars_plugins" for path in sources]  # noqa: PTH120  # plain text
+        folders = [*self.automatic_folders("vars"), *filter(outside.is_dir, beside)]
+        if not folders and all(short_name(name) == "host_group_vars" for name in self.settings.vars_plugins_enabled):
+            return None
+        from pyplay.templating.plugins.vars_plugins import VarsPlugins  # noqa: PLC0415  # only where there are plugins
+
+        return VarsPlugins(self.plugins, folders, self.settings, vault=self.vault, on_warning=self.warn)
+
+    def automatic_folders(self, kind: str) -> list[str]:
+        """Return the directories whose plugins of `kind` run unasked: the current one only if something names it."""
+        folders = self.plugins.folders(kind)
+        if not folders:
+            return []
+        homes = [play.basedir for play in self.loader.plays.values()] if self.words.playbooks else []
+        homes += [self.directory] if self.words.playbook_dir or self.settings.playbook_dir else []
+        homes += [os.path.dirname(outside.abspath(path)) for path in self.words.playbooks or ()]  # noqa: PTH120  # plain text
+        named = {*(f"{home}/{kind}_plugins" for home in homes), *getattr(self.settings, f"{kind}_plugins")}
+        return [folder for folder in folders if folder in named or folder != f"{outside.getcwd()}/{kind}_plugins"]
 
     @cached_property
     def loader(self) -> PlaybookLoader:
@@ -175,7 +195,7 @@ class Session:
         from pyplay.variables.fact_cache import fact_cache  # noqa: PLC0415  # listings have no facts
         from pyplay.variables.store import Store  # noqa: PLC0415  # as above
 
-        cache = fact_cache(self.settings, self.warn)
+        cache = fact_cache(self.settings, self.warn, self.plugins)
         if cache is not None and self.options.flush_cache:
             for host in (*self.inventory.hosts, *LOCALHOST_NAMES):
                 cache.remove(host)

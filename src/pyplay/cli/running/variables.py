@@ -5,6 +5,9 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING
 
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.inventory.patterns import select_names
+
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
@@ -36,6 +39,21 @@ class LateVariables:
         return _variables_of(self._session, self._plays)
 
 
+def ask_vars_plugins(session: Session, plays: Sequence[Play]) -> None:
+    """Ask vars plugins about the hosts of `plays` now, so that all workers inherit the answers. Raises AuthorError."""
+    from pyplay.engine.render import Renderer, flattened  # noqa: PLC0415  # only where there are plugins
+
+    variables = _variables_of(session, plays)
+    for play in plays:
+        try:
+            pattern = ",".join(map(str, flattened(Renderer(variables, play).value(play.hosts))))
+            hosts = select_names(session.inventory, pattern, limit=session.options.limit)
+        except AuthorError:
+            continue  # its hosts are known later, and are asked about then
+        for host in hosts:
+            variables.scope(host, play)
+
+
 def _variables_of(session: Session, plays: Sequence[Play]) -> VariableManager:
     from pyplay.variables.manager import VariableManager  # noqa: PLC0415  # the template engine
 
@@ -49,4 +67,5 @@ def _variables_of(session: Session, plays: Sequence[Play]) -> VariableManager:
         environment=session.environment,
         vault=session.vault,
         on_warning=session.warn,
+        vars_plugins=session.vars_plugins,
     )

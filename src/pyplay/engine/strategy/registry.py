@@ -8,6 +8,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import nearest
 from pyplay.engine.strategy.linear import Linear
+from pyplay.source import outside
 from pyplay.source.prefixes import short_name
 from pyplay.startup.late_modules import late_modules
 
@@ -40,13 +41,27 @@ STRATEGIES: Mapping[str, Callable[[Batch], Strategy]] = {
 _FOREIGN = "mitogen_"
 
 
-def find_strategy(name: str, origin: Origin | None, warn: Callable[[Diagnostic], None]) -> Callable[[Batch], Strategy]:
-    """Return the strategy `name`; `mitogen_X` is X, with a warning. Raises PlaybookError for one that is not known."""
+def find_strategy(
+    name: str,
+    origin: Origin | None,
+    warn: Callable[[Diagnostic], None],
+    find_plugin: Callable[[str], str | None] | None = None,
+) -> Callable[[Batch], Strategy]:
+    """Return the strategy `name`; `mitogen_X` is X, with a warning. Raises PlaybookError for one that is not known.
+
+    `find_plugin` returns the file of a strategy plugin, which is replaced by the strategy that it imports.
+    """
     short = short_name(name)
     if short.rpartition(".")[2].startswith(_FOREIGN):
         short = short.rpartition(".")[2].removeprefix(_FOREIGN)
         message = f"strategy {name} is taken as {short}: connections are kept open here anyway"
         warn(Diagnostic("foreign-strategy", message, origin, severity=Severity.WARNING))
+    if short not in STRATEGIES and find_plugin is not None and (path := find_plugin(name)):
+        text = outside.read_bytes(path).decode(errors="replace")
+        short = next((base for base in ("free", "host_pinned") if f"plugins.strategy.{base} " in text), "linear")
+        message = f"the strategy plugin '{name}' is not run: the play uses {short}"
+        mend = f"write 'strategy: {short}', or run this play with ansible-core"
+        warn(Diagnostic("foreign-strategy", message, origin, help=mend, severity=Severity.WARNING))
     strategy = STRATEGIES.get(short)
     if strategy is None:
         close = nearest(short, STRATEGIES)

@@ -112,6 +112,7 @@ class Walk:
         self.context.observer.meeting(self.batch.iterator, task, hosts, self.batch.handlers.block.tasks)
         if task.implicit:  # a flush point: the compiler's other marks are not walked
             self.batch.iterator.flush(hosts)
+            self.context.reporter.handlers_flushed(hosts)
             return
         self.context.reporter.caught_up()
         meta.act(self.batch, self.results, task, hosts, announce)

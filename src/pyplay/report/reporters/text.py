@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.model import PLUGIN_MESSAGE
 from pyplay.report.arguments import arguments_text
 from pyplay.report.blame import Blame
 from pyplay.report.events import (
@@ -211,8 +212,11 @@ class TextReporter(Reporter):
             self._line(f"{word}: [{host}]{self._dumped(shown, action, always=always)}", word)
 
     def warn(self, diagnostic: Diagnostic) -> None:
-        """Write a warning to standard error, once per message and place."""
-        self._warner.warn(diagnostic)
+        """Write a warning to standard error, once per message and place; a plugin's message goes under its task."""
+        if diagnostic.code == PLUGIN_MESSAGE and self._task.name:
+            self._line(self._output.safe(diagnostic.message))
+        else:
+            self._warner.warn(diagnostic)
 
     # -- pieces --------------------------------------------------------------------------------------------------
 

@@ -126,10 +126,10 @@ class ClassPlugins:
         known = full_name(kind, name)
         return self._in_collection(kind, known) if known else None
 
-    def local(self, kind: str) -> list[PluginFile]:
-        """Return the plugins in users' directories, sorted by name; of two with one name, the first found."""
+    def local(self, kind: str, folders: Sequence[str] | None = None) -> list[PluginFile]:
+        """Return the plugins in `folders` (default: all of users), sorted by name; the first found of each name."""
         files: dict[str, PluginFile] = {}
-        for folder in self._folders(kind):
+        for folder in self._folders(kind) if folders is None else folders:
             for path in Path(folder).glob("*.py"):
                 if not path.name.startswith((".", "__")):
                     files.setdefault(path.stem, PluginFile(kind, path.stem, str(path)))

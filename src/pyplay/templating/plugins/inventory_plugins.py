@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from pyplay.inventory.context import ParseContext
     from pyplay.source.collections import Collections
     from pyplay.source.settings import Settings
+    from pyplay.templating.shims.kept_answers import FindCache
     from pyplay.templating.shims.world import PluginWorld
 
 
@@ -52,6 +53,7 @@ class PluginParser:
     name: str
     make: Callable[[], Any]
     definitions: Mapping[str, Any]
+    find_cache: FindCache | None = None
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
         """See `SourceParser`."""
@@ -81,6 +83,7 @@ class PluginParser:
         plugin._load_name = self.name  # noqa: SLF001  # the names that plugins know
         plugin._display = plugin.display = display_class(context.on_warning)()  # noqa: SLF001
         plugin._context, plugin._fragment, plugin._source = context, fragment, source  # noqa: SLF001
+        plugin._find_cache = self.find_cache  # noqa: SLF001
         path = context.settings.config_file
         definitions = _with_settings(self.definitions, context.settings)
         plugin._options = PluginOptions(definitions, lambda: read_ini(path))  # noqa: SLF001
@@ -103,8 +106,13 @@ class InventoryPlugins:
     """
 
     def __init__(
-        self, collections: Collections, world: Callable[[], PluginWorld], directories: Sequence[str] = ()
+        self,
+        collections: Collections,
+        world: Callable[[], PluginWorld],
+        directories: Sequence[str] = (),
+        find_cache: FindCache | None = None,
     ) -> None:
+        self._find_cache = find_cache
         self._collections, self._world, self._directories = collections, world, directories
         self._parsers: dict[str, PluginParser | None] = {}
 
@@ -135,4 +143,4 @@ class InventoryPlugins:
         except Exception as error:  # the edge of others' code: it may raise anything
             text = f"the inventory plugin '{name}' cannot be loaded: {type(error).__name__}: {error}"
             raise InventoryError([Diagnostic("broken-plugin", text, Origin(path))]) from error
-        return PluginParser(name, make, world.options("inventory", name, module, path))
+        return PluginParser(name, make, world.options("inventory", name, module, path), self._find_cache)

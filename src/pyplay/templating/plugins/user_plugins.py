@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from pyplay.templating.late import LateFunctions
+    from pyplay.templating.plugins.cache_plugins import PluginCache
     from pyplay.templating.plugins.class_plugins import ClassPlugins
     from pyplay.templating.plugins.inventory_plugins import InventoryPlugins, PluginParser
     from pyplay.templating.shims.world import PluginWorld
@@ -254,7 +255,7 @@ class UserPlugins:
 
             configured: Sequence[str] = getattr(self._settings, "inventory_plugins", None) or ()
             directories = [*(os.path.join(path, "inventory_plugins") for path in self._searched), *configured]
-            self._inventory = InventoryPlugins(self._collections or Collections(), self.world, directories)
+            self._inventory = InventoryPlugins(self._collections or Collections(), self.world, directories, self.cache)
         return self._inventory.find(name)
 
     def _tables(self) -> Sequence[PluginTable]:
@@ -276,6 +277,13 @@ class UserPlugins:
         from pyplay.templating.plugins.class_plugins import ClassPlugins  # noqa: PLC0415  # only where there are plugins
 
         return ClassPlugins(self._collections or Collections(), self.folders, self.world)
+
+    def cache(self, name: str, options: Mapping[str, Any]) -> PluginCache | None:
+        """Return the cache plugin `name` with these options, None if there is none. It is loaded at its first use."""
+        from pyplay.templating.plugins.cache_plugins import PluginCache  # noqa: PLC0415  # only where there are plugins
+
+        file, seconds = self.classes.find("cache", name), getattr(self._settings, "plugin_timeout", 0)
+        return file and PluginCache(self.classes, file, options, seconds=seconds, on_warning=self._on_warning)
 
     def world(self) -> PluginWorld:
         """Return what plugins are loaded into; the first call imports the shims."""

@@ -38,7 +38,9 @@ class PluginConfig:
     def get_configuration_definition(
         self, name: str, plugin_type: str | None = None, plugin_name: str | None = None
     ) -> Any:
-        """Return what the documentation of a plugin says of one option, None if nothing."""
+        """Return what the documentation of a plugin says of one option; without `plugin_name`, of the plugin `name`."""
+        if plugin_type is not None and plugin_name is None:
+            return self.get_configuration_definitions(plugin_type, name)
         return self.get_configuration_definitions(plugin_type, plugin_name).get(name)
 
     def has_configuration_definition(self, plugin_type: str, name: str) -> bool:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from pyplay.source.prefixes import CORE_PREFIXES
 from pyplay.templating.shims.errors import AnsibleError
 
 if TYPE_CHECKING:
@@ -11,14 +13,17 @@ if TYPE_CHECKING:
 
     from pyplay.templating.shims.config import PluginConfig
 
+_COMMANDS = tuple(prefix + name for name in ("command", "shell", "raw") for prefix in ("", *CORE_PREFIXES))
+
 
 def constants(config: PluginConfig) -> Mapping[str, Any]:
     """Return the contents of the module: `C.DEFAULT_FORKS` and the like are looked up when asked for."""
 
+    @cache
     def lookup(name: str) -> Any:
         try:
             return config.get_config_value(name)
         except AnsibleError as error:
             raise AttributeError(str(error)) from error
 
-    return {"__getattr__": lookup, "config": config}
+    return {"__getattr__": lookup, "config": config, "MODULE_NO_JSON": _COMMANDS}

@@ -1,78 +1,107 @@
-"""`ansible.utils.display`: where plugins say something. What they say becomes diagnostics."""
+"""`ansible.utils.display`: where plugins write messages.
+
+Messages become diagnostics, which workers send to the controller. Once callback plugins run, text goes to their
+console instead. Parameter names matter: wrappers such as ansible-runner bind them by name.
+"""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+import threading
+import unicodedata
+from typing import TYPE_CHECKING, Any, ClassVar, Self
 
-from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
 
+def _at_level(level: int) -> Callable[..., None]:
+    def write(self: Display, msg: Any, host: Any = None) -> None:
+        self.verbose(msg, host=host, caplevel=level - 1)
+
+    return write
+
+
+class Display:
+    """Writes messages for the user. Each class that `display_class` returns has one instance."""
+
+    verbosity = 0
+    columns = 79
+    b_cowsay = None
+    _console: Any = None
+    _on_warning: Callable[[Diagnostic], None]
+    _instances: ClassVar[list[Any]]
+
+    def __new__(cls, *_: Any, **__: Any) -> Self:
+        """Return the one instance."""
+        if not cls._instances:
+            cls._instances.append(super().__new__(cls))
+        return cls._instances[0]
+
+    def display(  # noqa: PLR0917  # the signature that plugins know
+        self, msg: Any, color: str | None = None, stderr: Any = None, screen_only: Any = None, log_only: Any = None,
+        newline: bool = True, caplevel: int | None = None,  # noqa: FBT001, FBT002
+    ) -> None:  # fmt: skip
+        """Write a message."""
+        del caplevel
+        text = str(msg)
+        if self._console is not None:
+            end = "\n" if newline or text.endswith("\n") else ""
+            self._console.write(
+                text.removesuffix("\n") + end, color, error=stderr, screen=not log_only, log=not screen_only
+            )
+        elif not log_only:
+            self._report(text, Severity.WARNING, PLUGIN_MESSAGE)
+
+    def banner(self, msg: Any, color: str | None = None, cows: Any = None) -> None:
+        """Write a heading that is filled up with stars."""
+        del cows
+        title = str(msg).strip()
+        self.display(f"\n{title} {'*' * max(3, self.columns - text_width(title))}", color=color)
+
+    def warning(self, msg: Any, *_: Any, **__: Any) -> None:
+        """Report a warning."""
+        self._report(msg, Severity.WARNING, "plugin-warning")
+
+    system_warning = warning
+
+    def error_as_warning(self, msg: Any, exception: BaseException, **_: Any) -> None:
+        """Report an exception as a warning."""
+        self.warning(f"{msg}: {exception}" if msg else exception)
+
+    def error(self, msg: Any, *_: Any, **__: Any) -> None:
+        """Report an error, without ending anything."""
+        self._report(msg, Severity.WARNING, "plugin-error")
+
+    def deprecated(self, msg: Any, *_: Any, **__: Any) -> None:
+        """Report that something will be removed."""
+        self._report(msg, Severity.DEPRECATION, "plugin-deprecation")
+
+    def verbose(self, msg: Any, host: Any = None, caplevel: int = 2) -> None:
+        """Write a message if the run has more than `caplevel` times -v."""
+        if self.verbosity > caplevel:
+            self.display(f"<{host}> {msg}" if host else msg, color="blue")
+
+    v, vv, vvv, vvvv, vvvvv, vvvvvv = map(_at_level, range(1, 7))
+    debug = vvvvvv
+
+    def _report(self, message: Any, severity: Severity, code: str) -> None:
+        ready = isinstance(message, Diagnostic)
+        self._on_warning(message if ready else Diagnostic(code, str(message), severity=severity))
+
+
 def display_class(on_warning: Callable[[Diagnostic], None], verbosity: int = 0) -> type:
-    """Return the class that plugins make their `display` from: it tells `on_warning`.
+    """Return a `Display` class that reports to `on_warning`. What plugins patch in it affects no other."""
+    members: dict[str, Any] = {"_on_warning": staticmethod(on_warning), "_instances": [], "_lock": threading.RLock()}
+    return type("Display", (Display,), {**members, "verbosity": verbosity})
 
-    Messages for -v and more become notes of severity warning only when the run is at least that verbose.
-    """
-    running = verbosity
 
-    class Display:
-        """Says things to the user."""
+def redirect(display: Any, on_warning: Callable[[Diagnostic], None], console: Any = None) -> None:
+    """Send the warnings of `display` to `on_warning` from now on, and its text to `console`."""
+    vars(display).update(_on_warning=on_warning, _console=console)
 
-        verbosity = running
-        columns = 79
 
-        def _tell(self, message: Any, severity: Severity, code: str) -> None:
-            on_warning(Diagnostic(code, str(message), severity=severity))
-
-        def warning(self, msg: Any, *_: Any, **__: Any) -> None:
-            """Warn."""
-            self._tell(msg, Severity.WARNING, "plugin-warning")
-
-        def error(self, msg: Any, *_: Any, **__: Any) -> None:
-            """Tell an error, without ending anything."""
-            self._tell(msg, Severity.WARNING, "plugin-error")
-
-        def deprecated(self, msg: Any, *_: Any, **__: Any) -> None:
-            """Tell that something will go away."""
-            self._tell(msg, Severity.DEPRECATION, "plugin-deprecation")
-
-        def display(self, msg: Any, *_: Any, **__: Any) -> None:
-            """Say something."""
-            self._tell(msg, Severity.WARNING, "plugin-message")
-
-        def verbose(self, msg: Any, host: Any = None, caplevel: int = 2) -> None:
-            """Say something when the run is verbose enough."""
-            if self.verbosity > caplevel:
-                self.display(f"<{host}> {msg}" if host else msg)
-
-        def v(self, msg: Any, host: Any = None) -> None:
-            """Say something under -v."""
-            self.verbose(msg, host, 0)
-
-        def vv(self, msg: Any, host: Any = None) -> None:
-            """Say something under -vv."""
-            self.verbose(msg, host, 1)
-
-        def vvv(self, msg: Any, host: Any = None) -> None:
-            """Say something under -vvv."""
-            self.verbose(msg, host, 2)
-
-        def vvvv(self, msg: Any, host: Any = None) -> None:
-            """Say something under -vvvv."""
-            self.verbose(msg, host, 3)
-
-        def vvvvv(self, msg: Any, host: Any = None) -> None:
-            """Say something under -vvvvv."""
-            self.verbose(msg, host, 4)
-
-        def vvvvvv(self, msg: Any, host: Any = None) -> None:
-            """Say something under -vvvvvv."""
-            self.verbose(msg, host, 5)
-
-        def debug(self, msg: Any, host: Any = None) -> None:
-            """Say something under -vvvvvv."""
-            self.verbose(msg, host, 5)
-
-    return Display
+def text_width(text: str) -> int:
+    """Return the number of terminal columns that `text` takes."""
+    return sum(1 + (unicodedata.east_asian_width(c) in "WF") for c in text if not unicodedata.combining(c))

@@ -73,7 +73,9 @@ class PluginDocumentation:
         parts = split_name(name)
         collection = self._collections.find(parts[0]) if parts and self._collections is not None else None
         if parts is None or collection is None:
-            return {}
+            from pyplay.source.config.fragments import builtin_fragment  # noqa: PLC0415  # long tables
+
+            return builtin_fragment(name) or {}
         stem, variable = words[2], ".".join(words[3:])
         path = os.path.join(collection.directory("doc_fragments"), f"{stem}.py")  # noqa: PTH118  # plain text
         try:

@@ -67,6 +67,11 @@ class Importer:
                 if name in self._modules:  # it was imported as an empty package
                     self._fill(name, self._modules[name])
 
+    def extend(self, name: str, members: Mapping[str, Any]) -> None:
+        """Add or replace members of a module, which is created if it is not provided yet."""
+        self.offer({name: dict})
+        vars(self.import_module(name)).update(members)
+
     def load(self, path: str, name: str, package: str = "") -> ModuleType:
         """Run the plugin file at `path` as a module called `name`. Raises whatever its code raises."""
         module = ModuleType(name)

@@ -19,7 +19,7 @@ from pyplay.source import outside
 from pyplay.source.json_cache import JsonCache
 from pyplay.source.text import SourceMap
 from pyplay.templating.shims.errors import AnsibleError, AnsibleParserError
-from pyplay.templating.shims.kept_answers import KeptAnswers
+from pyplay.templating.shims.kept_answers import Backing, KeptAnswers
 from pyplay.templating.shims.lookup_base import AnsiblePlugin
 
 if TYPE_CHECKING:
@@ -272,6 +272,7 @@ class Cacheable:
     """Plugins that keep what they asked for: in files between runs, or (`cache_plugin: memory`) within one."""
 
     _cached: KeptAnswers | None = None
+    _find_cache: Any = None
 
     @property
     def cache(self) -> KeptAnswers:
@@ -292,7 +293,7 @@ class Cacheable:
         """Begin with what the files hold."""
         self._cached = None
 
-    def _files(self) -> JsonCache | None:
+    def _files(self) -> Backing | None:
         """Return the files to keep answers in, None for none. Raises AnsibleError for jsonfile without a directory."""
         options: Any = getattr(self, "_options", None)
 
@@ -305,6 +306,9 @@ class Cacheable:
         if kind == "memory":
             return None
         if kind != "jsonfile":
+            given = {"_uri": get("cache_connection"), "_prefix": get("cache_prefix"), "_timeout": get("cache_timeout")}
+            if self._find_cache is not None and (cache := self._find_cache(str(get("cache_plugin")), given)):
+                return cache
             message = f"what the inventory plugin found is not kept: there is no cache_plugin '{kind}'"
             help_ = "set cache_plugin to jsonfile, and cache_connection to a directory"
             warning = Diagnostic("inventory-cache", message, help=help_, severity=Severity.WARNING)

@@ -3,18 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, MutableMapping
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.templating.shims.errors import AnsibleError
 
 if TYPE_CHECKING:
-    from pyplay.source.json_cache import JsonCache
+    from collections.abc import Callable
+
+    FindCache = Callable[[str, Mapping[str, Any]], "Backing | None"]
+
+
+class Backing(Protocol):
+    """Where answers are kept between runs: JSON files, or a cache plugin."""
+
+    def load(self, key: str, /) -> Any:
+        """Return the value of `key`, or None."""
+
+    def save(self, key: str, value: Any, /) -> None:
+        """Replace the value of `key`. Raises OSError."""
+
+    def remove(self, key: str, /) -> None:
+        """Remove the value of `key`."""
 
 
 class KeptAnswers(MutableMapping[str, Any]):
     """A mapping over `files`, None for memory alone. What is set is written by `write`; what is stale is missing."""
 
-    def __init__(self, files: JsonCache | None) -> None:
+    def __init__(self, files: Backing | None) -> None:
         self._files = files
         self._values: dict[str, Any] = {}
         self._new: set[str] = set()
@@ -58,7 +73,7 @@ class KeptAnswers(MutableMapping[str, Any]):
                     self._files.save(key, self._values[key])
                 except OSError as error:
                     raise AnsibleError(
-                        f"what was found cannot be kept in {self._files.directory}: {error.strerror}",
+                        f"what was found cannot be kept in {error.filename or 'the cache'}: {error.strerror}",
                         help_text="let cache_connection name a directory that you may write to",
                     ) from error
         self._new.clear()

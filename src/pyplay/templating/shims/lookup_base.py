@@ -139,6 +139,9 @@ class PluginTemplar:
         if templar is None and (call := getattr(loader, "_call", None)) is not None:  # a plugin makes its own
             self._base = call.templar
             self.available_variables = variables or {}
+        elif templar is None and hasattr(loader, "default_templar"):
+            self._base = loader.default_templar
+            self.available_variables = variables or {}
 
     @property
     def available_variables(self) -> Any:

@@ -11,6 +11,8 @@ import yaml
 
 from pyplay.source.settings import Settings
 from pyplay.source.vault import VaultText
+from pyplay.templating.bases.members import Group
+from pyplay.templating.bases.table import BASE_MODULES, json_members
 from pyplay.templating.file_variables import file_variables
 from pyplay.templating.filters import passwords
 from pyplay.templating.filters.registry import FILTERS
@@ -22,7 +24,7 @@ from pyplay.templating.shims import errors, inventory_base, loaders, lookup_base
 from pyplay.templating.shims.callback_base import CallbackBase
 from pyplay.templating.shims.config import PluginConfig
 from pyplay.templating.shims.constants import constants
-from pyplay.templating.shims.display import display_class
+from pyplay.templating.shims.display import display_class, text_width
 from pyplay.templating.shims.plugin_options import ensure_type
 from pyplay.templating.shims.versions import LooseVersion, StrictVersion
 from pyplay.templating.task_bases.table import task_modules
@@ -134,9 +136,12 @@ def contents_table(
     )
 
     def release() -> Mapping[str, Any]:
-        return {"__version__": (settings or Settings()).compatible_version}
+        return {"__version__": getattr(settings, "compatible_version", Settings().compatible_version)}
 
     return {
+        **BASE_MODULES,
+        "ansible": release,
+        "ansible.context": just(CLIARGS={"verbosity": verbosity}),
         "ansible.constants": partial(constants, config or PluginConfig(settings)),
         **task_modules(),
         "ansible.config.manager": just(ensure_type=ensure_type),
@@ -153,7 +158,7 @@ def contents_table(
             **_public(__import__("collections.abc").abc),
         },
         "ansible.module_utils.common.dict_transformations": partial(_pick, values, "dict_merge", "recursive_diff"),
-        "ansible.module_utils.common.json": lambda: {"json_dump": FILTERS["to_json"]},
+        "ansible.module_utils.common.json": lambda: {"json_dump": FILTERS["to_json"], **json_members()},
         "ansible.module_utils.common.process": partial(_pick, values, "get_bin_path"),
         "ansible.module_utils.common.text.converters": converters,
         "ansible.module_utils.common.text.formatters": just(
@@ -175,9 +180,6 @@ def contents_table(
         "ansible.module_utils.six.moves.urllib.parse": lambda: _public(__import__("urllib.parse").parse),
         "ansible.module_utils.six.moves.urllib.request": lambda: _public(__import__("urllib.request").request),
         "ansible.module_utils.urls": partial(_public, urls),
-        "ansible.parsing.ajson": just(
-            AnsibleJSONEncoder=__import__("json").JSONEncoder, AnsibleJSONDecoder=__import__("json").JSONDecoder
-        ),
         "ansible.parsing.dataloader": just(DataLoader=lookup_base.DataLoader),
         "ansible.parsing.splitter": _splitter,
         "ansible.parsing.utils.addresses": lambda: {"parse_address": inventory_base.parse_address},
@@ -197,7 +199,7 @@ def contents_table(
         "ansible.plugins.filter.urlsplit": _filters,
         "ansible.inventory": just(),
         "ansible.inventory.data": lambda: {"InventoryData": inventory_base.InventoryData},
-        "ansible.inventory.group": lambda: {"to_safe_group_name": inventory_base.to_safe_group_name},
+        "ansible.inventory.group": lambda: {"to_safe_group_name": inventory_base.to_safe_group_name, "Group": Group},
         "ansible.inventory.helpers": just(),
         "ansible.inventory.manager": lambda: {"InventoryData": inventory_base.InventoryData},
         "ansible.plugins.inventory": inventory_base.contents,
@@ -218,7 +220,7 @@ def contents_table(
         "ansible.template": templates,
         "ansible.utils.cmd_functions": just(run_cmd=values.run_cmd),
         "ansible.utils.collection_loader": just(),
-        "ansible.utils.display": just(Display=Display),
+        "ansible.utils.display": just(Display=Display, get_text_width=text_width),
         "ansible.utils.encrypt": just(
             random_salt=lambda length=8: passwords.new_salt(length),
             do_encrypt=_do_encrypt,

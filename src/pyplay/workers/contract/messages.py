@@ -61,6 +61,7 @@ class JobReport:
     job: str
     started: bool = True
     finished: bool = False
+    result: dict[str, Any] | None = None  # the job's status; None under no_log
 
 
 @dataclass(slots=True, kw_only=True)

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
+    from pyplay.templating.plugins.vars_plugins import VarsPlugins
     from pyplay.workers.task.mode import RunMode
 
 
@@ -42,3 +43,4 @@ class WorkerInputs:
     mode: RunMode | None = None  # None: a plain run
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
     view: outside.View = field(default_factory=outside.view)
+    vars_plugins: VarsPlugins | None = None  # inherited by fork, with their answers so far

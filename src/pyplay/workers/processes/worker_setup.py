@@ -29,7 +29,6 @@ from pyplay.workers.task.mode import PLAIN, RunMode
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-    from pyplay.diagnostics.model import Diagnostic
     from pyplay.workers.processes.inputs import WorkerInputs
     from pyplay.workers.processes.zygote import RunWorker
 
@@ -89,6 +88,8 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         secrets.add(text)
     for files in inventory.vars_files:
         files.send_warnings_to(notices)
+    if inputs.vars_plugins is not None:
+        inputs.vars_plugins.send_warnings_to(notices)
     installed = PluginServices(
         options,
         settings,
@@ -102,7 +103,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         installed.add_role(role.path)
     mode = inputs.mode or PLAIN
     environment = installed.new_environment(guard_lookups=partial(_guarded, mode), outside=refuse_outside)
-    cache = fact_cache(settings, _told_already)
+    cache = fact_cache(settings, notices, installed.plugins)
     variables = VariableManager(
         inventory,
         list(plays.values()),
@@ -113,6 +114,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         environment=environment,
         vault=inputs.vault,
         on_warning=notices,
+        vars_plugins=inputs.vars_plugins,
     )
     return WorkerSetup(
         options=options,
@@ -139,7 +141,3 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
 
 def _guarded(mode: RunMode, lookups: Mapping[str, Callable[..., Any]]) -> GuardedLookups:
     return GuardedLookups(mode.lookups(lookups), refuse_ahead)
-
-
-def _told_already(_: Diagnostic) -> None:
-    """Take what the controller says."""

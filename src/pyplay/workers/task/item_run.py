@@ -468,6 +468,7 @@ class ItemRun:
                 job="None" if self._outcome.private else str(status.get("ansible_job_id")),
                 started=bool(status.get("started")),
                 finished=bool(status.get("finished")),
+                result=None if self._outcome.private else outcome.completed(dict(status)),
             )
         )
 

@@ -1,0 +1,192 @@
+"""`ansible.plugins.callback.CallbackBase`. Source: "Developing plugins", and what published callbacks call."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from pyplay.report.assembly import look_of
+from pyplay.report.dump import dump
+from pyplay.report.events import CENSORED_ITEM
+from pyplay.report.lines import host_and_delegate
+from pyplay.report.shown import clean, is_debug, is_verbose
+from pyplay.report.yaml_dump import dump_yaml
+from pyplay.source.text import Trusted
+from pyplay.startup.dataclass import replace
+from pyplay.templating.bases.serializing import copied, strip_internal_keys
+from pyplay.templating.shims import callback_base
+from pyplay.templating.syntax import has_template
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.report.callbacks.console import Console
+    from pyplay.templating.shims.config import PluginConfig
+
+
+def ignore(*_: Any, **__: Any) -> None:
+    """Do nothing: the default for every moment of a run."""
+
+
+class CallbackBase(callback_base.CallbackBase):
+    """What callbacks derive from. Each run has a subclass that supplies the three `_pyplay_*` attributes."""
+
+    _pyplay_console: Console
+    _pyplay_config: PluginConfig
+    _pyplay_warnings: Callable[[Mapping[str, Any]], None]
+    disabled = False
+    wants_implicit_tasks = False
+
+    def __init__(self, display: Any = None, options: Any = None) -> None:
+        super().__init__(display or self._display)
+        if options is not None:
+            self.set_options(direct=options)
+
+    @cached_property
+    def _plugin_options(self) -> dict[str, Any]:
+        return {}
+
+    def set_options(self, task_keys: Any = None, var_options: Any = None, direct: Any = None) -> None:
+        """Read all options. Their definitions are looked up again, because a plugin may have added some."""
+        config = self._pyplay_config
+        self._options = config.new_options(config.get_configuration_definitions("callback", self._load_name))
+        super().set_options(task_keys, var_options, direct)
+        for name in self._options.definitions:
+            value, origin = self._options.get(name)
+            is_template = origin.startswith(("env", "ini")) and isinstance(value, str) and has_template(value)
+            self._plugin_options[name] = Trusted(value) if is_template else value
+
+    def get_option(self, option: str, hostvars: Any = None) -> Any:
+        """Return the value of an option. Raises KeyError."""
+        known = self._plugin_options
+        return known[option] if option in known else super().get_option(option, hostvars)
+
+    def set_option(self, option: str, value: Any) -> None:
+        """Set one option."""
+        super().set_option(option, value)
+        self._plugin_options[option] = value
+
+    def _option_or(self, name: str, default: Any) -> Any:
+        try:
+            return self.get_option(name)
+        except KeyError:
+            return default
+
+    @staticmethod
+    def host_label(result: Any) -> str:
+        """Return `host`, or `host -> delegate`."""
+        return host_and_delegate(result.ended, str)
+
+    def _run_is_verbose(self, result: Any, verbosity: int = 0) -> bool:
+        wanted = self._display.verbosity > verbosity or is_verbose(result.result)
+        return wanted and not result.result.get("_ansible_verbose_override")
+
+    def _dump_results(
+        self, result: Mapping[str, Any], indent: int | None = None, sort_keys: Any = None,
+        keep_invocation: Any = None, serialize: bool = True,  # noqa: FBT001, FBT002
+    ) -> Any:  # fmt: skip
+        del sort_keys
+        detailed, console = self._display.verbosity > 2, self._pyplay_console
+        hidden = {"exception": True, "diff": not detailed, "invocation": not (detailed or keep_invocation)}
+        values = strip_internal_keys({key: copied(value) for key, value in result.items() if not hidden.get(key)})
+        if not serialize:
+            return values
+        form = look_of(console.settings, console.output, check=False).format
+        form = replace(form, pretty=self._option_or("pretty_results", None))
+        if self._option_or("result_format", "json") == "yaml":
+            return dump_yaml(values, form)
+        if not indent and (detailed or is_verbose(result) or form.pretty):
+            indent = form.indent
+        return dump(values, indent=None if form.pretty is False else indent)
+
+    def _clean_results(self, result: dict[str, Any], task_name: str) -> None:
+        if is_debug(task_name):
+            for key in result.keys() - clean(result, action=task_name).keys():
+                if not str(key).startswith("_"):
+                    del result[key]
+
+    def _handle_warnings(self, res: dict[str, Any]) -> None:
+        self._pyplay_warnings({key: res.pop(key, ()) for key in ("warnings", "deprecations")})
+
+    def _handle_exception(self, result: dict[str, Any], use_stderr: Any = None) -> None:
+        text = str(result.pop("exception", ""))
+        if "\n" in text and self._display.verbosity > 2:
+            self._display.display(text, color=self._pyplay_console.colour_of("error"), stderr=use_stderr)
+
+    def _handle_warnings_and_exception(self, result: Any) -> None:
+        self._handle_warnings(result.result)
+        self._handle_exception(result.result)
+
+    def _get_diff(self, difflist: Any) -> str:
+        return self._pyplay_console.output.diff(difflist)
+
+    def _get_item_label(self, result: Mapping[str, Any]) -> Any:
+        return CENSORED_ITEM if result.get("_ansible_no_log") else result.get("_ansible_item_label", result.get("item"))
+
+    def _process_items(self, result: Any) -> None:
+        result.result.pop("results", None)
+
+
+def _host_and_values(result: Any, ignore_errors: Any = None) -> tuple[Any, ...]:
+    return (result.host.name, result.result, *(() if ignore_errors is None else (ignore_errors,)))
+
+
+def _with_job(result: Any) -> tuple[Any, ...]:
+    return result.host.name, result.result, result.result.get("ansible_job_id")
+
+
+def _unchanged(*args: Any, **kwargs: Any) -> tuple[Any, ...]:
+    return *args, *kwargs.values()
+
+
+def _task_name(task: Any, is_conditional: Any) -> tuple[Any, ...]:
+    return task.name, is_conditional
+
+
+def _handler_name(handler: Any, host: Any) -> tuple[Any, ...]:
+    return host, handler
+
+
+def _packed(*args: Any, **kwargs: Any) -> tuple[Any, ...]:
+    return args, kwargs
+
+
+_OF_ONE_ARGUMENT: Mapping[str, Callable[[Any], tuple[Any, ...]]] = {
+    "runner_on_skipped": lambda result: (result.host.name, result.result.get("item")),
+    "runner_on_async_poll": lambda result: (*_with_job(result), 0),
+    "on_file_diff": lambda result: (result.host.name, result.result.get("diff")),
+    "playbook_on_start": lambda _: (),
+    "playbook_on_play_start": lambda play: (play.name,),
+}
+_FIRST_API: Mapping[str, Callable[..., tuple[Any, ...]]] = {
+    **_OF_ONE_ARGUMENT,
+    **dict.fromkeys(("runner_on_ok", "runner_on_failed", "runner_on_unreachable"), _host_and_values),
+    **dict.fromkeys(("runner_on_async_ok", "runner_on_async_failed"), _with_job),
+    **dict.fromkeys(("playbook_on_stats", "playbook_on_vars_prompt"), _unchanged),
+    **dict.fromkeys(("playbook_on_no_hosts_matched", "playbook_on_no_hosts_remaining"), _unchanged),
+    "playbook_on_task_start": _task_name,
+    "playbook_on_notify": _handler_name,
+    "on_any": _packed,
+}
+"""Methods that old callbacks define without `v2_`, and how their arguments follow from those of the `v2_` method."""
+
+_SECOND_API = (
+    "runner_on_start", "runner_item_on_ok", "runner_item_on_failed", "runner_item_on_skipped", "runner_retry",
+    "playbook_on_handler_task_start", "playbook_on_include",
+)  # fmt: skip
+
+
+def default_methods() -> dict[str, Callable[..., None]]:
+    """Return a method for every moment: it calls the method without `v2_` if the plugin has one."""
+
+    def forwarding(name: str) -> Callable[..., None]:
+        def forward(self: Any, *args: Any, **kwargs: Any) -> None:
+            if getattr(self.__class__, name) is not ignore:
+                getattr(self, name)(*_FIRST_API[name](*args, **kwargs))
+
+        return forward
+
+    return {
+        **dict.fromkeys((*_FIRST_API, *(f"v2_{name}" for name in _SECOND_API)), ignore),
+        **{f"v2_{name}": forwarding(name) for name in _FIRST_API},
+    }

@@ -1,0 +1,94 @@
+"""The `ansible.*` modules that only callback plugins import."""
+
+from __future__ import annotations
+
+import multiprocessing
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.report.callbacks import builtin, views
+from pyplay.report.callbacks.base import CallbackBase, default_methods
+from pyplay.report.callbacks.results import AggregateStats, CallbackTaskResult
+from pyplay.report.callbacks.run_access import VariableManager
+from pyplay.report.colour import COLOUR_CODES, colour_code
+from pyplay.source.config.fragments import builtin_fragment, callback_options
+from pyplay.source.prefixes import short_name
+from pyplay.templating.bases.serializing import copied, strip_internal_keys
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from pyplay.report.callbacks.console import Console
+    from pyplay.report.callbacks.run_access import RunAccess
+    from pyplay.templating.plugins.user_plugins import UserPlugins
+
+
+def offer_modules(
+    plugins: UserPlugins, console: Console, run: RunAccess, arguments: Mapping[str, Any],
+    on_result_warnings: Callable[[Mapping[str, Any]], None],
+) -> None:  # fmt: skip
+    """Let plugins import what callbacks need. `arguments` are those of the command line, under ansible-core's names."""
+    world = plugins.world()
+    services = {"_pyplay_console": console, "_pyplay_config": world.config, "_pyplay_warnings": on_result_warnings}
+    base = type("CallbackBase", (CallbackBase,), {**default_methods(), **services, "_display": world.display})
+    classes: dict[str, type] = {}
+    for name, cls in (("default", builtin.Default), ("minimal", builtin.Minimal), ("oneline", builtin.OneLine)):
+        classes[name] = type("CallbackModule", (cls, base), {"CALLBACK_NAME": name, "_load_name": name})
+        world.config.initialize_plugin_configuration_definitions("callback", name, callback_options(name, run.settings))
+    for name in ("default_callback", "result_format_callback"):
+        world.documentation.offer_fragment(name, builtin_fragment(name, run.settings) or {})
+    modules: dict[str, dict[str, Any]] = {
+        **{f"plugins.callback.{name}": {"CallbackModule": cls} for name, cls in classes.items()},
+        **_view_modules(),
+        "constants": {"COLOR_CODES": dict(COLOUR_CODES)},
+        "context": {"CLIARGS": arguments},
+        "plugins.callback": {
+            "CallbackBase": base,
+            "module_response_deepcopy": copied,
+            "strip_internal_keys": strip_internal_keys,
+        },
+        "utils.color": {
+            **{name: getattr(console, name) for name in ("stringc", "colorize", "hostcolor")},
+            "parsecolor": colour_code,
+            "ANSIBLE_COLOR": console.output.colour,
+        },
+        "utils.multiprocessing": {"context": multiprocessing.get_context("fork")},
+        "vars.manager": {"VariableManager": partial(VariableManager, run)},
+    }
+    for name, members in modules.items():
+        world.importer.extend(f"ansible.{name}", members)
+    world.importer.import_module("ansible.plugins.loader").callback_loader.get = partial(_callback, plugins, classes)
+
+
+def _view_modules() -> dict[str, dict[str, Any]]:
+    return {
+        "executor.stats": {"AggregateStats": AggregateStats},
+        "executor.task_result": {"CallbackTaskResult": CallbackTaskResult, "TaskResult": CallbackTaskResult},
+        "playbook": {"Playbook": views.Playbook, "Play": views.Play},
+        "playbook.block": {"Block": views.Block},
+        "playbook.handler": {"Handler": views.Handler},
+        "playbook.included_file": {"IncludedFile": views.IncludedFile},
+        "playbook.play": {"Play": views.Play},
+        "playbook.role": {"Role": views.Role},
+        "playbook.role_include": {"IncludeRole": views.IncludeRole},
+        "playbook.task": {"Task": views.Task},
+        "playbook.task_include": {"TaskInclude": views.TaskInclude},
+    }
+
+
+def _callback(plugins: UserPlugins, ours: Mapping[str, type], name: str, *, class_only: bool = False) -> Any:
+    """`callback_loader.get`. A wrapper must get its events even if the output that it wraps is not installed."""
+    cls = ours.get(short_name(name))
+    try:
+        file = None if cls else plugins.classes.find("callback", name)
+    except PlaybookError:
+        file = None  # it was removed from its collection
+    if file is not None:
+        loaded = plugins.classes.load(file)
+        loaded.cls._load_name = file.name  # noqa: SLF001  # wrappers read it
+        return loaded.cls if class_only else loaded.create()
+    if cls is None:
+        plugins.world().display.warning(f"there is no callback plugin '{name}' to derive from: `default` is used")
+        cls = ours["default"]
+    return cls if class_only else cls()

@@ -1,0 +1,105 @@
+"""Results and figures as callback plugins see them. Source: observed with ansible-core 2.21."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from pyplay.report.shown import censored, is_gathered
+from pyplay.source.shapes import is_list, is_map
+from pyplay.templating.bases.serializing import copied
+from pyplay.workers.contract.messages import ItemResult, TaskResult
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.report.callbacks.views import Task
+    from pyplay.report.events import HostStats
+    from pyplay.templating.bases.members import Host
+
+_FLAGS = frozenset({"_ansible_verbose_always", "_ansible_verbose_override"})
+
+
+class CallbackTaskResult:
+    """The result of a task, an item or an attempt. `ended` is the engine's record, with secrets masked."""
+
+    def __init__(self, host: Host, task: Task, ended: TaskResult | ItemResult) -> None:
+        self.host = self._host = host
+        self.task = self._task = task
+        self.ended, self.task_name = ended, task.get_name()
+
+    def clean_copy(self) -> CallbackTaskResult:
+        """Return a result with values of its own, so that no callback sees what another one changed."""
+        return CallbackTaskResult(self.host, self.task, self.ended)
+
+    @cached_property
+    def _result(self) -> dict[str, Any]:
+        ended = self.ended
+        values = _values(ended.result, private=ended.private)
+        if isinstance(ended, TaskResult) and ended.looped and is_list(items := ended.result.get("results")):
+            values["results"] = [_values(item, private=ended.private) for item in items if is_map(item)]
+        if isinstance(ended, ItemResult) and ended.label is not None:
+            values["_ansible_item_label"] = copied(ended.label)
+        if is_gathered(ended.result, self.task.resolved_action):
+            values["_ansible_verbose_override"] = True
+        if ended.delegate and not self.is_skipped():
+            address = ended.delegate_address or ended.delegate
+            values["_ansible_delegated_vars"] = {"ansible_delegated_host": ended.delegate, "ansible_host": address}
+        return values
+
+    @cached_property
+    def _task_fields(self) -> dict[str, Any]:
+        return self.task.dump_attrs()
+
+    result = property(lambda self: self._result)
+    task_fields = property(lambda self: self._task_fields)
+    warnings = property(lambda self: self._result.get("warnings", []))
+    deprecations = property(lambda self: self._result.get("deprecations", []))
+    exception = property(lambda self: self._result.get("exception"))
+
+    def is_changed(self) -> bool:
+        """Whether something changed."""
+        return bool(self.ended.result.get("changed"))
+
+    def is_failed(self) -> bool:
+        """Whether it failed."""
+        return bool(self.ended.result.get("failed"))
+
+    def is_skipped(self) -> bool:
+        """Whether it was skipped."""
+        return bool(self.ended.result.get("skipped"))
+
+    def is_unreachable(self) -> bool:
+        """Whether the host could not be reached."""
+        return bool(self.ended.result.get("unreachable"))
+
+
+def _values(result: Mapping[str, Any], *, private: bool) -> dict[str, Any]:
+    if private:
+        return {**censored(result, private=True), "_ansible_no_log": True}
+    values = {
+        key: value
+        for key, value in copied(result).items()
+        if key in _FLAGS or not (key in ("failed", "skipped") or str(key).startswith("_ansible_"))
+    }
+    if "ansible_loop_var" in values:
+        values["_ansible_item_label"] = values.get(str(values["ansible_loop_var"]))
+    return {**values, "changed": bool(values.get("changed"))}
+
+
+class AggregateStats:
+    """The recap: each figure maps hosts to counts, and leaves out hosts whose count is zero."""
+
+    def __init__(self, by_host: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
+        def figure(name: str) -> dict[str, int]:
+            return {str(host): count for host, stats in by_host.items() if (count := getattr(stats, name))}
+
+        self.processed, self.custom = dict.fromkeys(map(str, by_host), 1), copied(custom)
+        self.ok, self.changed, self.skipped = figure("ok"), figure("changed"), figure("skipped")
+        self.failures, self.dark = figure("failed"), figure("unreachable")
+        self.rescued, self.ignored = figure("rescued"), figure("ignored")
+
+    def summarize(self, host: str) -> dict[str, int]:
+        """Return all figures of one host."""
+        names = ("ok", "failures", "unreachable", "changed", "skipped", "rescued", "ignored")
+        return {name: getattr(self, "dark" if name == "unreachable" else name).get(host, 0) for name in names}

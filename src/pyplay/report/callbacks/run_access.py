@@ -1,0 +1,120 @@
+"""What callback plugins can ask about a run beyond its events: variables, inventory and files."""
+
+from __future__ import annotations
+
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.engine.render import Renderer
+from pyplay.inventory.patterns import select_names
+from pyplay.source.paths import is_file
+from pyplay.startup.dataclass import dataclass
+from pyplay.templating.bases.members import Group, Host
+from pyplay.templating.shims.lookup_base import DataLoader
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from pyplay.engine.context import Variables
+    from pyplay.engine.run import Loaded
+    from pyplay.inventory.model import Inventory
+    from pyplay.playbook.model import Play, Task
+    from pyplay.source.options import RunOptions
+    from pyplay.source.settings import Settings
+    from pyplay.templating.templar import Templar
+
+
+@dataclass(frozen=True, kw_only=True)
+class RunAccess:
+    """One run. `tasks` grows as includes are read; `mask` removes secrets from text."""
+
+    settings: Settings
+    options: RunOptions
+    inventory: Inventory
+    variables: Variables
+    playbooks: Sequence[Loaded]
+    tasks: Mapping[int, Task]
+    mask: Callable[[str], str]
+
+    @cached_property
+    def plays(self) -> list[Play]:
+        """The plays of all playbooks."""
+        return [play for _, plays in self.playbooks for play in plays]
+
+    @cached_property
+    def loader(self) -> DataLoader:
+        """The `_loader` of plays and tasks."""
+        return _Loader(self)
+
+    @cached_property
+    def variable_manager(self) -> VariableManager:
+        """The `_variable_manager` of plays and tasks."""
+        return VariableManager(self)
+
+    def host(self, name: str) -> Host:
+        """Return the view of a host."""
+        return Host(name, inventory=self.inventory)
+
+    def render(self, play: Play, raw: Any) -> Any:
+        """Return a keyword of `play` rendered, or as written if that fails."""
+        try:
+            return Renderer(self.variables, play).value(raw)
+        except AuthorError:
+            return raw
+
+
+class _Loader(DataLoader):
+    def __init__(self, run: RunAccess) -> None:
+        super().__init__()
+        self._run = run
+        self.set_basedir(run.plays[0].basedir if run.plays else "")
+
+    @property
+    def _FILE_CACHE(self) -> dict[str, None]:  # noqa: N802  # ARA records the files that it names
+        paths = {play.path for play in self._run.plays} | {task.origin.path for task in self._run.tasks.values()}
+        return dict.fromkeys(sorted(filter(is_file, paths)))
+
+    @property
+    def default_templar(self) -> Templar:
+        """What a `Templar` that a plugin makes with this loader renders with."""
+        return self._run.variables.templar(None, self._run.plays[0])
+
+
+class _InventoryManager:
+    def __init__(self, run: RunAccess) -> None:
+        self._run, self._sources = run, list(run.inventory.sources)
+
+    @property
+    def hosts(self) -> dict[str, Host]:
+        return {name: self._run.host(name) for name in self._run.inventory.hosts}
+
+    @property
+    def groups(self) -> dict[str, Group]:
+        return {name: Group(name, inventory=self._run.inventory) for name in self._run.inventory.groups}
+
+    def get_host(self, hostname: str) -> Host | None:
+        return self._run.host(hostname) if self._run.inventory.get_host(hostname) else None
+
+    def get_hosts(self, pattern: str | Sequence[str] = "all", **_: Any) -> list[Host]:
+        text = pattern if isinstance(pattern, str) else ",".join(pattern)
+        return list(map(self._run.host, select_names(self._run.inventory, text, limit=self._run.options.limit)))
+
+    def get_groups_dict(self) -> dict[str, list[str]]:
+        return {name: list(hosts) for name, hosts in self._run.inventory.groups_map().items()}
+
+
+class VariableManager:
+    """`ansible.vars.manager.VariableManager`, for reading."""
+
+    def __init__(self, run: RunAccess, *_: Any, **__: Any) -> None:
+        self._run, self._inventory = run, _InventoryManager(run)
+        self.extra_vars = self._extra_vars = dict(run.options.extra_vars)
+
+    def get_vars(self, play: Any = None, host: Any = None, task: Any = None, **_: Any) -> dict[str, Any]:
+        """Return the variables, unrendered; without a play, those of the first one."""
+        scope = self._run.variables.templar(
+            host.name if host else None, play.source if play else self._run.plays[0], task.source if task else None
+        ).scope
+        values = {name: scope.get(name) for name in scope.names() if name != "vars"}
+        return {**values, "vars": values}

@@ -1,0 +1,1 @@
+"""Base classes and helpers that vars, cache and callback plugins import."""

@@ -1,0 +1,107 @@
+"""`ansible.inventory.host` and `ansible.inventory.group`: the inventory as callback and vars plugins see it."""
+
+from __future__ import annotations
+
+import uuid
+from functools import cached_property
+from typing import Any
+
+from pyplay.inventory import members
+from pyplay.inventory.model import Inventory
+
+
+class _Member:
+    def __init__(self, name: str = "", *_: Any, inventory: Inventory | None = None, **__: Any) -> None:
+        self.name = str(name)
+        self._inventory = Inventory() if inventory is None else inventory
+
+    def __repr__(self) -> str:
+        return self.name
+
+    def __eq__(self, other: object) -> bool:
+        return type(other) is type(self) and repr(other) == self.name
+
+    def __hash__(self) -> int:
+        return hash(self.name)
+
+    @cached_property
+    def _uuid(self) -> str:
+        return str(uuid.uuid5(uuid.NAMESPACE_DNS, self.name))
+
+    def get_name(self) -> str:
+        """Return the name."""
+        return self.name
+
+    def _groups(self, names: Any) -> list[Group]:
+        return [Group(name, inventory=self._inventory) for name in names]
+
+
+class Host(_Member):
+    """A host. Changing it does not change the inventory."""
+
+    @cached_property
+    def _host(self) -> members.Host:
+        return self._inventory.get_host(self.name) or members.Host(self.name)
+
+    @cached_property
+    def address(self) -> str:
+        """The host's name, whatever `ansible_host` says; the loopback address for the implicit localhost."""
+        return "127.0.0.1" if self.implicit else self.name
+
+    @property
+    def implicit(self) -> bool:
+        """Whether this is the localhost that no inventory names."""
+        return self._host.implicit
+
+    @cached_property
+    def vars(self) -> dict[str, Any]:
+        """The variables that the inventory sets on the host itself."""
+        host = self._host
+        return {"inventory_file": host.inventory_file, "inventory_dir": host.inventory_dir, **host.vars}
+
+    def get_groups(self) -> list[Group]:
+        """Return all groups that the host is in."""
+        return self._groups(group.name for group in self._inventory.groups_of(self._host))
+
+    groups = property(get_groups)
+
+    def get_vars(self) -> dict[str, Any]:
+        """Return `vars` with the host's names and groups."""
+        return self.vars | {
+            "inventory_hostname": self.name,
+            "inventory_hostname_short": self.name.partition(".")[0],
+            "group_names": sorted(group.name for group in self.get_groups() if group.name != "all"),
+        }
+
+
+class Group(_Member):
+    """A group. Changing it does not change the inventory."""
+
+    @cached_property
+    def _group(self) -> members.Group:
+        return self._inventory.groups.get(self.name) or members.Group(self.name)
+
+    def get_vars(self) -> dict[str, Any]:
+        """Return the variables that the inventory sets on the group."""
+        return dict(self._group.vars)
+
+    vars = property(get_vars)
+
+    @property
+    def hosts(self) -> list[Host]:
+        """The hosts that are directly in the group."""
+        return [Host(name, inventory=self._inventory) for name in self._group.hosts]
+
+    @property
+    def child_groups(self) -> list[Group]:
+        """The groups directly below."""
+        return self._groups(self._group.children)
+
+    @property
+    def parent_groups(self) -> list[Group]:
+        """The groups directly above."""
+        return self._groups(self._group.parents)
+
+    def get_hosts(self) -> list[Host]:
+        """Return the hosts of the group and of all groups below it."""
+        return [Host(name, inventory=self._inventory) for name in self._inventory.groups_map().get(self.name, ())]

@@ -1,0 +1,47 @@
+"""What plugins import to copy and serialise results: `ansible.parsing.ajson` and `ansible.vars.clean`."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from datetime import date, time
+from typing import Any, cast
+
+from pyplay.source.shapes import is_list, is_map
+
+
+class AnsibleJSONEncoder(json.JSONEncoder):
+    """Also writes dates, sets, bytes and mappings of any class."""
+
+    def __init__(self, *, preprocess_unsafe: Any = None, vault_to_text: Any = None, **options: Any) -> None:
+        del preprocess_unsafe, vault_to_text
+        super().__init__(**options)
+
+    def default(self, o: Any) -> Any:
+        """Return a value that JSON can hold. Raises TypeError."""
+        if isinstance(o, date | time):
+            return o.isoformat()
+        if isinstance(o, bytes):
+            return o.decode("utf-8", "replace")
+        if isinstance(o, Mapping):
+            return dict(cast("Mapping[Any, Any]", o))
+        return list(cast("set[Any]", o)) if isinstance(o, set | frozenset) else super().default(o)
+
+
+def copied(value: Any) -> Any:
+    """Return a deep copy made of plain dictionaries, lists and strings."""
+    if is_map(value):
+        return {copied(key): copied(member) for key, member in value.items()}
+    if is_list(value):
+        return [copied(member) for member in value]
+    return str(value) if isinstance(value, str) else value
+
+
+def strip_internal_keys(dirty: Any, exceptions: Any = None) -> Any:
+    """Remove the `_ansible_*` keys at every depth, in place, and return `dirty`."""
+    if is_map(dirty):
+        for key in [key for key in dirty if str(key).startswith("_ansible_") and key not in (exceptions or ())]:
+            del dirty[key]
+    for member in dirty.values() if is_map(dirty) else dirty if is_list(dirty) else ():
+        strip_internal_keys(member, exceptions)
+    return dirty

@@ -1,0 +1,37 @@
+"""The `ansible.*` modules that this package provides. Each is imported when a plugin first asks for it."""
+
+from __future__ import annotations
+
+import importlib
+import json
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+import yaml
+
+from pyplay.templating.bases import serializing
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+
+def _members(module: str, *names: str, **renamed: str) -> dict[str, Any]:
+    loaded = importlib.import_module(f"{__package__}.{module}")
+    return {name: getattr(loaded, renamed.get(name, name)) for name in (*names, *renamed)}
+
+
+def json_members() -> dict[str, Any]:
+    """Return the encoder and decoder, which several modules have."""
+    return {"AnsibleJSONEncoder": serializing.AnsibleJSONEncoder, "AnsibleJSONDecoder": json.JSONDecoder}
+
+
+BASE_MODULES: Mapping[str, Callable[[], Mapping[str, Any]]] = {
+    "ansible.inventory.host": partial(_members, "members", "Host"),
+    "ansible.parsing.ajson": json_members,
+    "ansible.parsing.yaml.loader": lambda: {"AnsibleLoader": yaml.SafeLoader},
+    "ansible.plugins.cache": partial(_members, "cache", "BaseCacheModule", "BaseFileCacheModule"),
+    "ansible.plugins.cache.jsonfile": partial(_members, "cache", CacheModule="BaseFileCacheModule"),
+    "ansible.plugins.vars": partial(_members, "vars", "BaseVarsPlugin"),
+    "ansible.plugins.vars.host_group_vars": partial(_members, "vars", VarsModule="HostGroupVars"),
+    "ansible.vars.clean": partial(_members, "serializing", "strip_internal_keys", module_response_deepcopy="copied"),
+}

@@ -1,0 +1,76 @@
+"""`ansible.plugins.vars`: the base of vars plugins, and the loader that they are given."""
+
+from __future__ import annotations
+
+import os
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.inventory.varfiles import EXTENSIONS, files_for
+from pyplay.source.yaml import load_file, load_text
+from pyplay.templating.bases.members import Host
+from pyplay.templating.shims.lookup_base import AnsiblePlugin, DataLoader
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from pyplay.source.vault import VaultSecrets
+
+
+class BaseVarsPlugin(AnsiblePlugin):
+    """What vars plugins derive from. They extend `get_vars`."""
+
+    is_stateless = False
+
+    def get_vars(self, loader: Any, path: str, entities: Any) -> Any:
+        """Remember the directory that is being asked about."""
+        del loader, entities
+        self._basedir = str(Path(path).parent) if Path(path).is_file() else path
+
+
+class HostGroupVars(BaseVarsPlugin):
+    """`host_group_vars`, for plugins that derive from it to read another directory."""
+
+    REQUIRES_ENABLED = True
+
+    def get_vars(self, loader: Any, path: str, entities: Any, cache: Any = None) -> dict[str, Any]:
+        """Return what `host_vars` or `group_vars` in `path` hold for the hosts or groups."""
+        del cache
+        super().get_vars(loader, path, entities)
+        variables: dict[str, Any] = {}
+        for entity in [entities] if hasattr(entities, "name") else entities:
+            folder = "host_vars" if isinstance(entity, Host) else "group_vars"
+            for file in loader.find_vars_files(f"{self._basedir}/{folder}", entity.name):
+                variables.update(loader.load_from_file(file, trusted_as_template=True) or {})
+        return variables
+
+
+class VarsLoader(DataLoader):
+    """Finds and reads files of variables, vaulted ones too."""
+
+    def __init__(self, vault: VaultSecrets | None) -> None:
+        super().__init__()
+        self._vault_secrets = vault
+
+    def find_vars_files(
+        self, path: Any, name: str, extensions: Sequence[str] | None = None, allow_dir: bool = True  # noqa: FBT001, FBT002
+    ) -> list[str]:  # fmt: skip
+        """Return the file for `name` in `path`, or the files in its directory."""
+        folder = os.fsdecode(path)
+        if extensions is None and allow_dir:
+            return files_for(folder, name, EXTENSIONS)
+        suffixes = tuple(end if not end or "." in end else f".{end}" for end in extensions or ("", *EXTENSIONS))
+        for suffix in suffixes if "/" not in name else ():
+            candidate = Path(folder, name + suffix)
+            if candidate.is_file() or (allow_dir and candidate.is_dir()):
+                return files_for(folder, name + suffix, suffixes)
+        return []
+
+    def load_from_file(self, file_name: Any, cache: Any = None, unsafe: Any = None, *_: Any, **__: Any) -> Any:
+        """Return the data of a YAML or JSON file; its strings may be templates. Raises PlaybookError."""
+        del cache, unsafe
+        return load_file(self.path_dwim(os.fsdecode(file_name)), vault=self._vault_secrets)
+
+    def load(self, data: Any, *_: Any, **__: Any) -> Any:
+        """Return the data of YAML or JSON text; its strings are not templates. Raises PlaybookError."""
+        return load_text(os.fsdecode(data), "<vars plugin>", vault=self._vault_secrets, trusted=False)

@@ -1,0 +1,90 @@
+"""Keeps a callback, vars or cache plugin from damaging the process that calls it."""
+
+from __future__ import annotations
+
+import os
+import signal
+import sys
+import threading
+from contextlib import contextmanager, nullcontext, redirect_stdout, suppress
+from typing import TYPE_CHECKING
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Severity
+from pyplay.startup.dataclass import replace
+from pyplay.templating.plugins.class_plugins import describe
+from pyplay.templating.shims.errors import AnsibleError
+
+if TYPE_CHECKING:
+    from collections.abc import Generator
+
+    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.templating.plugins.class_plugins import PluginFile
+
+
+class PluginError(AuthorError):
+    """A plugin raised an exception or tried to exit."""
+
+
+class PluginTimeoutError(PluginError):
+    """A plugin did not return in time."""
+
+
+class _Expired(BaseException):
+    """Interrupts a plugin; its own `except Exception` does not catch this."""
+
+
+@contextmanager
+def contained(file: PluginFile, step: str, seconds: float, *, may_print: bool = False) -> Generator[None]:
+    """Run one `step` of a plugin. Raises AuthorError if it fails, exits, or takes more than `seconds` (0: no limit).
+
+    The current directory is restored, and a forked child ends here instead of carrying on with the run. In the main
+    thread the time limit applies, and printed text goes to standard error unless the plugin `may_print`.
+    """
+    process, directory = os.getpid(), os.getcwd()  # noqa: PTH109  # called for every event
+    main = threading.current_thread() is threading.main_thread()
+    plugin = f"the {file.kind} plugin '{file.name}'"
+    try:
+        with (
+            _time_limit(seconds) if main and seconds > 0 else nullcontext(),
+            redirect_stdout(sys.stderr) if main and not may_print else nullcontext(),
+        ):
+            yield
+    except _Expired as error:
+        message, mend = (
+            f"{plugin} was stopped after {seconds:g} s in {step}",
+            "if it needs longer, raise plugin_timeout",
+        )
+        raise PluginTimeoutError.of("plugin-timeout", message, file.origin_of(error), help=mend) from None
+    except (Exception, SystemExit) as error:
+        if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):
+            raise  # it has its own place
+        message = f"{plugin} failed in {step}: {describe(error)}"
+        raise PluginError.of("plugin-failed", message, file.origin_of(error)) from error
+    finally:
+        if os.getpid() != process:
+            os._exit(0)
+        with suppress(OSError):
+            os.chdir(directory)
+
+
+def as_warning(error: AuthorError, consequence: str = "") -> Diagnostic:
+    """Return a plugin's failure as a warning that ends with its `consequence`."""
+    fault = error.diagnostics[0]
+    message = f"{fault.message.rstrip('.')}; {consequence}" if consequence else fault.message
+    return replace(fault, message=message, severity=Severity.WARNING)
+
+
+@contextmanager
+def _time_limit(seconds: float) -> Generator[None]:
+    before = signal.signal(signal.SIGALRM, _expire)
+    outer = signal.setitimer(signal.ITIMER_REAL, seconds, 1)  # again each second, in case it is swallowed
+    try:
+        yield
+    finally:
+        signal.setitimer(signal.ITIMER_REAL, *outer)
+        signal.signal(signal.SIGALRM, before)
+
+
+def _expire(*_: object) -> None:
+    raise _Expired

@@ -1,0 +1,174 @@
+"""Vars plugins: which of them run at which stage, and their variables as layers beside `group_vars` and `host_vars`.
+
+Source: the Ansible documentation, "Vars plugins"; the order was observed with ansible-core 2.21.
+"""
+
+from __future__ import annotations
+
+import threading
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.model import Diagnostic, Origin, Severity
+from pyplay.source import outside
+from pyplay.source.collection_homes import home_hint
+from pyplay.source.combining import add_vars
+from pyplay.source.prefixes import short_name
+from pyplay.source.shapes import is_list, is_map
+from pyplay.source.text import SourceMap
+from pyplay.source.vault import Secret
+from pyplay.startup.dataclass import dataclass
+from pyplay.templating.bases.members import Group, Host
+from pyplay.templating.bases.vars import VarsLoader
+from pyplay.templating.plugins.containment import contained
+from pyplay.templating.shims.display import redirect
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Sequence
+
+    from pyplay.inventory.layers import VarsSource
+    from pyplay.inventory.model import Inventory
+    from pyplay.inventory.varfiles import VarsFiles
+    from pyplay.source.settings import Settings
+    from pyplay.source.vault import VaultSecrets
+    from pyplay.templating.plugins.class_plugins import PluginFile
+    from pyplay.templating.plugins.user_plugins import UserPlugins
+
+_DECRYPTING = frozenset({"community.sops.sops"})
+"""Plugins whose strings are secrets, like those of a vaulted file."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Plugin:
+    file: PluginFile
+    instance: Any
+    stage: str
+
+
+class _Answers:
+    """What one plugin says about one directory. It is asked once for each group and host."""
+
+    def __init__(self, ask: Callable[[Host | Group], SourceMap], inventory: Inventory, lock: threading.RLock) -> None:
+        self._ask, self._inventory, self._lock = ask, inventory, lock
+        self._values: dict[Host | Group, SourceMap] = {}
+
+    def group(self, name: str) -> SourceMap:
+        return self._of(Group(name, inventory=self._inventory))
+
+    def host(self, name: str) -> SourceMap:
+        return self._of(Host(name, inventory=self._inventory))
+
+    def _of(self, entity: Host | Group) -> SourceMap:
+        if entity not in self._values:
+            with self._lock:
+                if entity not in self._values:
+                    self._values[entity] = self._ask(entity)
+        return self._values[entity]
+
+
+class VarsPlugins:
+    """The vars plugins in `folders` and those that are enabled. Raises AuthorError if one cannot be loaded."""
+
+    def __init__(
+        self, plugins: UserPlugins, folders: Sequence[str], settings: Settings, *,
+        vault: VaultSecrets | None, on_warning: Callable[[Diagnostic], None],
+    ) -> None:  # fmt: skip
+        self._classes, self._display, self._settings = plugins.classes, plugins.world().display, settings
+        self._loader, self._lock = VarsLoader(vault), threading.RLock()
+        self._order = list(self._chosen(folders, on_warning))  # None stands for host_group_vars
+        self._answers: dict[tuple[str, str], _Answers] = {}
+        self._sources: list[str] | None = None
+        self._directories: list[str] = []
+
+    def send_warnings_to(self, on_warning: Callable[[Diagnostic], None]) -> None:
+        """Report through `on_warning` from now on: a worker has inherited the plugins."""
+        redirect(self._display, on_warning)
+
+    def add_to(self, inventory: Inventory) -> None:
+        """Set the variables of the stage `inventory` on all groups and hosts. Raises AuthorError."""
+        self._follow(inventory)
+        early = [plugin for plugin in self._order if plugin is not None and plugin.stage != "task"]
+        for answers in (self._answers_of(plugin, path, inventory) for path in self._directories for plugin in early):
+            for group in inventory.groups.values():
+                add_vars(group.vars, answers.group(group.name), merging=inventory.merging)
+            for host in inventory.hosts.values():
+                if values := answers.host(host.name):
+                    add_vars(host.own_vars(), values, merging=inventory.merging)
+
+    def beside_inventory(self, inventory: Inventory) -> list[VarsSource]:
+        """Return the sources of variables beside the inventory's sources, weakest first."""
+        self._follow(inventory)
+        return self.beside(inventory, self._directories, inventory.vars_files)
+
+    def beside(self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles]) -> list[VarsSource]:
+        """Return the plugins of the stage `task` for `directories`, with `files` in their places, weakest first."""
+        self._follow(inventory)
+        sources: list[VarsSource] = []
+        for directory in directories:
+            for plugin in self._order:
+                if plugin is None:
+                    sources += [each for each in files if each.basedir == directory]
+                elif plugin.stage != "inventory":
+                    sources.append(self._answers_of(plugin, directory, inventory))
+        return sources
+
+    def _follow(self, inventory: Inventory) -> None:
+        """Forget all answers if the inventory was read again, which gives it a new list of sources."""
+        if inventory.sources is not self._sources:
+            paths = [Path(source) for source in inventory.sources if source.startswith("/")]
+            self._directories = list(
+                dict.fromkeys(str(path if outside.is_dir(str(path)) else path.parent) for path in paths)
+            )
+            self._sources, self._answers = inventory.sources, {}
+
+    def _answers_of(self, plugin: _Plugin, directory: str, inventory: Inventory) -> _Answers:
+        answers = _Answers(lambda entity: self._ask(plugin, directory, entity), inventory, self._lock)
+        return self._answers.setdefault((plugin.file.name, directory), answers)
+
+    def _ask(self, plugin: _Plugin, directory: str, entity: Host | Group) -> SourceMap:
+        key = ("vars plugin", plugin.file.name, directory, type(entity).__name__, entity.name)
+        self._loader.set_basedir(directory)
+        with contained(plugin.file, f"get_vars for '{entity}'", self._settings.plugin_timeout):
+            values: Any = outside.constant(
+                key, lambda: plugin.instance.get_vars(self._loader, directory, [entity]) or {}
+            )
+            if not hasattr(values, "keys"):
+                raise TypeError("it must return a mapping")
+            return SourceMap(_secret(values) if plugin.file.name in _DECRYPTING else values, Origin(plugin.file.path))
+
+    def _chosen(self, folders: Sequence[str], on_warning: Callable[[Diagnostic], None]) -> Iterator[_Plugin | None]:
+        local = {file.name: file for file in self._classes.local("vars", folders)}
+        enabled = dict.fromkeys(map(short_name, self._settings.vars_plugins_enabled))
+        for name, file in local.items():
+            if name not in enabled and not self._must_be_enabled(file):
+                yield self._create(file)
+        for name in enabled:
+            if name == "host_group_vars" and name not in local:
+                yield None
+            elif file := local.get(name) or self._classes.find("vars", name):
+                yield self._create(file)
+            else:
+                message = f"there is no vars plugin '{name}', so its variables are missing"
+                mend = home_hint("vars", name) or "put it into vars_plugins/, or remove it from vars_plugins_enabled"
+                on_warning(Diagnostic("vars-plugin", message, help=mend, severity=Severity.WARNING))
+
+    def _must_be_enabled(self, file: PluginFile) -> bool:
+        with contained(file, "its setup", self._settings.plugin_timeout):
+            return bool(getattr(self._classes.load(file).cls, "REQUIRES_ENABLED", False))
+
+    def _create(self, file: PluginFile) -> _Plugin:
+        with contained(file, "its setup", self._settings.plugin_timeout):
+            loaded = self._classes.load(file)
+            instance = loaded.create()
+            stage = instance.get_option("stage") if "stage" in loaded.definitions else None
+        return _Plugin(
+            file, instance, stage or ("task" if self._settings.run_vars_plugins == "demand" else "inventory")
+        )
+
+
+def _secret(value: Any) -> Any:
+    if is_map(value):
+        return {key: _secret(member) for key, member in value.items()}
+    if is_list(value):
+        return [_secret(member) for member in value]
+    return Secret(value) if isinstance(value, str) else value

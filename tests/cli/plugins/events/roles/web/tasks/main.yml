@@ -1,0 +1,1 @@
+- {name: In role, debug: {}, changed_when: true, notify: reload}
