@@ -20,8 +20,14 @@ from typing import TYPE_CHECKING, Any
 from pyplay.connection.engines.registry import ENGINES
 from pyplay.connection.kinds import KINDS as CONNECTIONS
 from pyplay.diagnostics.errors import PlaybookError
+from pyplay.inventory.model import Inventory
 from pyplay.playbook.action_table import traits_of
+from pyplay.report.callbacks.console import Console
+from pyplay.report.callbacks.modules import offer_modules
+from pyplay.report.callbacks.run_access import RunAccess
+from pyplay.report.output import Output
 from pyplay.source.collections import Collections
+from pyplay.source.options import RunOptions
 from pyplay.source.plugin_refusals import refusal
 from pyplay.source.settings import Settings
 from pyplay.templating.plugins.class_plugins import PLUGIN_FAILURES, PluginFile, describe
@@ -55,6 +61,16 @@ def main() -> None:
     options = parser.parse_args()
     collections = Collections([str(options.collections / "ansible_collections")])
     plugins = UserPlugins(Settings(), collections=collections, owns_process=True)
+    run = RunAccess(
+        settings=Settings(),
+        options=RunOptions(),
+        inventory=Inventory(),
+        variables=None,
+        playbooks=(),
+        tasks={},
+        mask=str,
+    )
+    offer_modules(plugins, Console(Output(print, print), run.settings, print), run, {}, print)
     verdicts = compared(results(options.core), results(options.ours))
     files = [file for kind in KINDS for file in plugins.classes.in_collections(kind)]
     states = {file: verdicts.get(f"{file.kind} {file.name}") or state(file, plugins) for file in files}

@@ -126,3 +126,16 @@ def test_a_strategy_plugin_is_replaced_by_the_strategy_that_it_extends(pyplay) -
     pyplay.write({"strategy_plugins/quick.py": "from ansible.plugins.strategy.free import StrategyModule"})
     done = pyplay.play("- debug:", ANSIBLE_STRATEGY="quick")
     assert (done.code, "'quick' is not run: the play uses free" in done.err) == (0, True)
+
+
+def test_doc_and_config_know_installed_plugins(pyplay) -> None:
+    pyplay.write({
+        "callback_plugins/mine.py": "DOCUMENTATION = 'extends_documentation_fragment: default_callback'",
+        "action_plugins/motd.py": "",
+        "library/motd.py": "DOCUMENTATION = 'short_description: Greets'",
+        "collections/ansible_collections/cisco/ios/plugins/action/ios.py": "",
+    })  # fmt: skip
+    actions = json.loads(pyplay("doc", "-t", "action", "-l", "-j").out)
+    assert (actions["motd"], "copy" in actions, "cisco.ios.ios" in actions) == ("Greets", True, False)
+    dump = pyplay("config", "dump", "-t", "callback", "--only-changed", ANSIBLE_DISPLAY_OK_HOSTS="no").out
+    assert "display_ok_hosts" in dump.partition("mine")[2]

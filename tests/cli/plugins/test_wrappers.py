@@ -34,6 +34,7 @@ def run_runner(root: Path, *words: str, programs: str = "") -> tuple[int, list[d
     (root / "env/passwords").write_text(json.dumps(dict.fromkeys(prompts, "typed-in")))
     make_links(root / "bin", Path(sys.executable).with_name("pyplay"), force=False)
     environ = {"HOME": str(root), "LANG": "C.UTF-8", "PATH": f"{programs or root / 'bin'}:{os.environ['PATH']}"}
+    environ["ANSIBLE_ASYNC_DIR"] = str(root / "async")
     argv = [sys.executable, "-m", "ansible_runner", "run", root, "-i", "x", *words]
     subprocess.run(argv, env=environ, check=False, timeout=90)
     texts = (path.read_text().replace(f"{root}/project/", "") for path in root.glob("artifacts/x/job_events/*"))

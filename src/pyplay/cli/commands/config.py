@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 HELP = {"help_option_names": ["-h", "--help"]}
 KINDS = (
     *("all", "base", "become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup"),
-    *("netconf", "shell", "vars"),
+    *("netconf", "shell", "vars", "action"),
 )
 WHERE = (
     o.option("-c", "--config", "config_file", metavar="FILE", help="Read this configuration file."),
@@ -140,12 +140,12 @@ def validate(**params: Any) -> int:
 
 
 def _plugins(params: Mapping[str, Any]) -> Sequence[PluginOption]:
-    """Return the options of the plugins that the command names, else of the built-in ones. Raises OptionsError."""
+    """Return the options of the plugins that the command names, else of all of its type. Raises OptionsError."""
     from pyplay.cli.tools.config_plugins import plugin_options  # noqa: PLC0415  # the tables of settings are long
     from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS  # noqa: PLC0415  # as above
     from pyplay.source.settings import load_settings  # noqa: PLC0415  # as above
 
-    if params["kind"] in ("base", "all") or not params["plugins"]:
+    if params["kind"] in ("base", "all"):
         return PLUGIN_OPTIONS
     here = str(Path.cwd())
     return plugin_options(params["kind"], params["plugins"], load_settings(_environ(params), here), here)

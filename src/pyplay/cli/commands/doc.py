@@ -26,7 +26,7 @@ _PATHS = ("module_path", "roles_path")
 OWN_KINDS = ("module", "keyword", "filter", "test", "lookup")
 FILE_KINDS = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "netconf", "role", "shell"),
-    *("strategy", "vars"),
+    *("strategy", "vars", "action"),
 )
 """Of these, what users and collections have is described; what is built in has its page in the documentation."""
 SNIPPETS = ("module", "lookup", "inventory")
@@ -95,7 +95,7 @@ def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
     from pyplay.cli.tools.doc_text import filed, listed  # noqa: PLC0415  # --help needs none of it
 
     kind, names = params["kind"], params["names"]
-    paths = {name: path for name, path in files.paths(kind).items() if _is_chosen(name, names)}
+    paths = {name: path for name, path in files.paths(kind).items() if _is_chosen(name, names) and _runs(kind, name)}
     if params["as_files"]:
         return json.dumps(paths, indent=4, default=str) + "\n" if params["as_json"] else filed(paths)
     own = _own(kind)
@@ -108,8 +108,19 @@ def _listing(files: DocFiles, params: Mapping[str, Any]) -> str:
 
 
 def _own(kind: str) -> Mapping[str, DocEntry]:
-    """Return the descriptions of what is ours, nothing for kinds whose pages are the documentation's."""
-    return _entries(kind) if kind in OWN_KINDS else {}
+    """Return the descriptions of what is ours."""
+    if kind in OWN_KINDS:
+        return _entries(kind)
+    from pyplay.cli.tools.doc_builtin import builtin_entries  # noqa: PLC0415  # --help needs none of it
+
+    return builtin_entries(kind)
+
+
+def _runs(kind: str, name: str) -> bool:
+    """Whether a plugin of a user or a collection is one that pyplay runs."""
+    from pyplay.source.plugin_refusals import refusal  # noqa: PLC0415  # --help needs none of it
+
+    return kind != "strategy" and not refusal(kind, name)
 
 
 def _is_chosen(name: str, names: Collection[str]) -> bool:

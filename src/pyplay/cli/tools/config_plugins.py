@@ -26,12 +26,12 @@ _SECRET_WORDS = ("pass", "secret", "token", "key", "jwt")
 
 
 def plugin_options(kind: str, names: Sequence[str], settings: Settings, directory: str) -> Sequence[PluginOption]:
-    """Return the options of the plugins `names` of `kind`. Raises OptionsError for one that does not exist."""
+    """Return the options of the plugins `names` of `kind`, or of all. Raises OptionsError for an unknown one."""
     files = DocFiles(settings, directory)
     builtin = [option for option in PLUGIN_OPTIONS if option.type == kind]
     paths = files.paths(kind)
     options: list[PluginOption] = []
-    for name in names:
+    for name in names or dict.fromkeys([*(option.plugin for option in builtin), *paths]):
         if own := [option for option in builtin if option.plugin == short_name(name)]:
             options += own
         elif name in paths:

@@ -57,6 +57,9 @@ class DocFiles:
         """Describe what is in the file `path`; of a role the entry point `point`, None if it has none of this name."""
         if kind == "role":
             return role_entries(name, path).get(point)
+        if kind == "action" and not describes_itself(path):  # the module of the same name has the documentation
+            modules = (path.parent.with_name(folder) / path.name for folder in ("modules", "library"))
+            path = next((module for module in modules if module.is_file()), path)
         table = read_table(path, ours=False) if kind == "module" else None
         if table is not None:
             return module_entry(name, path, table, options_in(table))

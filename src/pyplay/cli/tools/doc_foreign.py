@@ -9,6 +9,8 @@ import ast
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.cli.tools.doc_text import DocEntry, plain_text
+from pyplay.source.config.fragments import builtin_fragment
+from pyplay.source.plugin_refusals import refusal
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -30,6 +32,8 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
     doc = _mapping(parts.get("DOCUMENTATION"))
     options, missing = _with_fragments(doc, find_fragment)
     facts = {"file": str(path)}
+    if reason := refusal(kind, name):
+        facts["not supported"] = reason
     if missing:
         facts["more options"] = f"those of {', '.join(missing)}, which is not there"
     return DocEntry(
@@ -56,12 +60,20 @@ def _with_fragments(doc: Mapping[str, Any], find_fragment: FindFragment) -> tupl
     missing: list[str] = []
     for fragment in _words(doc.get("extends_documentation_fragment")):
         place = find_fragment(fragment)
-        if place is None:
+        if built_in := builtin_fragment(fragment):
+            _add(options, built_in)
+        elif place is None:
             missing.append(fragment)
         else:
-            options |= _mapping(_mapping(_load(_fragment(*place))).get("options"))
-    options |= _mapping(doc.get("options"))
+            _add(options, _mapping(_load(_fragment(*place))).get("options"))
+    _add(options, doc.get("options"))
     return options, missing
+
+
+def _add(options: dict[str, Any], more: Any) -> None:
+    """Merge `more` into `options`: one fragment may describe an option, and another say where it is set."""
+    for name, option in _mapping(more).items():
+        options[name] = {**options.get(name, {}), **_mapping(option)}
 
 
 def role_entries(name: str, file: Path) -> dict[str, DocEntry]:

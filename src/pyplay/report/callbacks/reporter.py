@@ -140,7 +140,8 @@ class CallbackReporter(Reporter):
     def job_asked(self, event: events.JobPoll) -> None:
         """Send how a background job stands."""
         job = event.report
-        item = ItemResult(host=job.host, task_id=job.task_id, result=job.result or {}, private=job.result is None)
+        values = {key: value for key, value in (job.result or {}).items() if key != "invocation"}
+        item = ItemResult(host=job.host, task_id=job.task_id, result=values, private=job.result is None)
         self._send(f"runner_on_async_{job.state.value}", self._result(item))
 
     def notified(self, event: events.Notification) -> None:

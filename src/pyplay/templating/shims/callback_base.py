@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import json
 from typing import Any
 
@@ -16,6 +17,16 @@ class CallbackBase(AnsiblePlugin):
     def __init__(self, display: Any = None, options: Any = None) -> None:
         self._display = display
         del options
+
+    def _get_diff(self, difflist: Any) -> str:
+        """Return one diff without colours, for action plugins; callbacks get that of the reporters."""
+        sides = (difflist["before"], difflist["after"])
+        before, after = (side if isinstance(side, str) else self._serialize_diff(side) for side in sides)
+        lines = difflib.unified_diff(
+            before.splitlines(keepends=True), after.splitlines(keepends=True), "before", "after"
+        )
+        text = "".join(line if line.endswith("\n") else f"{line}\n\\ No newline at end of file\n" for line in lines)
+        return text and text + "\n"
 
     @staticmethod
     def _serialize_diff(diff: Any) -> str:
