@@ -59,7 +59,7 @@ def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> R
         names += _words(parts)
     return Reading(
         names=tuple(dict.fromkeys(names)),
-        files=tuple(filter(None, map(_file, parts))),
+        files=tuple(name for part in parts if (name := _file(part))),
         opaque="it looks at files of the controller" if calls & _FILE_CALLS else next(_opaque(parts), ""),
         strict=not (by_name or calls & _GUARDS or any(isinstance(part, _BRANCHES) for part in parts)),
         random="now" in names or any("random" in call or call in ("shuffle", "strftime") for call in calls),
