@@ -111,7 +111,7 @@ def check(host: Path) -> str:
 def main(rounds: int, seed: int = 0) -> None:
     """Kill `rounds` applies, and print how many came to what."""
     ctypes.CDLL(None).prctl(_SUBREAPER, 1)
-    os.environ["PYPLAY_KEY"] = KEY
+    os.environ.update(PYPLAY_KEY=KEY, PYPLAY_LEDGER_URL=str(LEDGER))
     for name in ("cli.planning.flow", "cli.planning.ledger.recovery", "workers.processes.worker", "engine.run"):
         importlib.import_module(f"pyplay.{name}")
     host, chance = Path("host").absolute(), random.Random(seed)

@@ -33,7 +33,8 @@ def recorded(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
         document = ledger.document(MACHINE, scope)
         if is_another(document.body, met):
             _exchange(ledger, scope, document.body, met, batch)
-        if (body := {**(document.body or {}), **met}) != document.body:
+        body: dict[str, Any] = {**(document.body or {}), **met}
+        if body != document.body:
             batch.put.append(replace(document, body=body))
     return batch
 

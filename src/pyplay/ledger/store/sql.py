@@ -136,9 +136,9 @@ class SqlLedger:
             if not database.execute("UPDATE pyplay_workspaces SET serial = serial + 1 WHERE workspace = ?", workspace):
                 database.execute("INSERT INTO pyplay_workspaces VALUES (?, ?, 1)", workspace, os.urandom(16).hex())
             for table, kind in ((_ENTRIES, Entry), (_DOCUMENTS, Document)):
-                old = [each for each in (*batch.remove, *batch.put) if isinstance(each, kind) and each.version]
+                old = [each for each in (*batch.remove, *batch.put) if type(each) is kind and each.version]
                 self._alter_each(table.delete, [self._stored_key(each) for each in old])
-                self._alter_each(table.insert, [self._row(each) for each in batch.put if isinstance(each, kind)])
+                self._alter_each(table.insert, [self._row(each) for each in batch.put if type(each) is kind])
             self._index([each for each in batch.put if isinstance(each, Entry)])
             self._add_changes(batch.changes)
             blobs = [(workspace, *blob) for blob in batch.blobs.items()]

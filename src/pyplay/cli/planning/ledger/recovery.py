@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning.visits import visit_hosts
 from pyplay.ledger import intents
@@ -32,7 +32,7 @@ def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = No
             claim = intent.entry.claims[0]
             if wanted is None or claim.host in wanted or claim.machine in wanted or claim.stack == stack:
                 runs[claim.machine][document.name].add(intent.entry.run)
-    known = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
+    known: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
     visits = {machine: Survey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}
     words = {machine: body.get("words", {}) for machine, body in known.items()}
     for machine, answer in visit_hosts(session, visits, words=words).items():

@@ -107,8 +107,10 @@ def _is_literal(value: Any) -> bool:
 def _texts(value: Any) -> Iterator[str]:
     if isinstance(value, str):
         yield value
-    elif isinstance(value, (dict, list, tuple)):
-        for member in value.items() if is_map(value) else cast("list[Any]", value):
+    elif is_map(value):
+        yield from _texts(list(value.items()))
+    elif isinstance(value, (list, tuple)):
+        for member in cast("list[Any]", value):
             yield from _texts(member)
     elif value is not None and not isinstance(value, bool):
         yield str(value)

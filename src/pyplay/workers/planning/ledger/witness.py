@@ -110,7 +110,8 @@ class Witness:
     def remembered(self, machine: str, claimant: tuple[str, ...], args: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return the resources of a call as unchanged, if `claimant` last applied it with these arguments."""
         if machine not in self._claims:
-            self._claims[machine] = index = defaultdict(list)
+            index: defaultdict[tuple[str, ...], list[tuple[Entry, Claim]]] = defaultdict(list)
+            self._claims[machine] = index
             for entry in self._entries(machine):
                 for claim in entry.claims:
                     index[claim.claimant].append((entry, claim))
