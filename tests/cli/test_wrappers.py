@@ -127,7 +127,7 @@ def test_ansible_runner(project: CommandLine) -> None:
     )  # fmt: skip
     assert done.code == 0, done.out + done.err
     assert "user=other build=- on default" in done.out
-    assert done.err.count("callback awx_display") == 1, "that events go nowhere is not said"
+    assert "awx_display" not in done.err
 
 
 def test_ansible_runner_runs_a_module(project: CommandLine) -> None:

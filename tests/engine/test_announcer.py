@@ -25,7 +25,7 @@ def every_event(text: str) -> dict[str, Any]:
         lambda event: masked_event(event, lambda s: s.replace("hunter2", "***")),
     )
     task = Task(id=7, play_id=3, action="ping", resolved_action="ping", origin=Origin("x"), address=text)
-    announcer, values = Announcer(fanout, {7: task}), {"item": text, "ansible_loop_var": "item"}
+    announcer, values = Announcer(fanout, {7: task}, detailed=True), {"item": text, "ansible_loop_var": "item"}
     result = TaskResult(
         host="h", task_id=7, result=values, name=text, notify=(text,), store={"facts": {"h": values}}, projected=values,
         add_hosts=(values,), stats=(values,), includes=(IncludeCall(args=values),), delegate_address=text,
@@ -37,10 +37,16 @@ def every_event(text: str) -> dict[str, Any]:
     announcer.host_started("h", 7)
     announcer.tasks_running([text])
     announcer.item_ended(ItemResult(host="h", task_id=7, result=values, label=text), action="ping")
-    announcer.job_asked(JobReport(host="h", task_id=7, state=JobState.OK, job=text))
+    announcer.job_asked(JobReport(host="h", task_id=7, state=JobState.OK, job=text, result=values))
     announcer.host_ended(result, action="ping")
     announcer.included(text, ["h"], values, 7)
     announcer.meta_acted("noop", ["h"], 7)
+    announcer.task_sent(7, ["h"])
+    announcer.include_resolved(result, action="ping")
+    announcer.notified(7, "h", [task])
+    announcer.handlers_flushed(["h"])
+    announcer.prompted(values)
+    announcer.playbook_changed({}, values)
     announcer.no_hosts_remaining()
     announcer.warn(Diagnostic("code", text, help=text, notes=(text,)))
     announcer.play_ended(PlayOutcome(goes_on=True, failed=frozenset(), unreachable=frozenset()))
@@ -53,8 +59,10 @@ def test_events_are_frozen_and_timed_and_name_their_subject() -> None:
     began, events = time.time(), every_event("a")
     del events["warn"]
     assert len({event.subject.run for event in events.values()} - {""}) == 1
+    subjects = dict.fromkeys(("run", "playbook", "prompted"), (0, 0, ""))
+    subjects |= dict.fromkeys(("play", "no", "handlers"), (3, 0, ""))
     for name, event in events.items():
-        expected = {"run": (0, 0, ""), "play": (3, 0, ""), "no": (3, 0, "")}.get(name.split("_")[0], (3, 7, "a"))
+        expected = subjects.get(name.split("_")[0], (3, 7, "a"))
         assert (event.subject.play, event.subject.task, event.subject.address) == expected, name
         assert began <= event.time <= time.time()
         with pytest.raises(FrozenInstanceError):

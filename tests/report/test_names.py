@@ -6,7 +6,7 @@ import pytest
 
 from pyplay.report.assembly import Assembly
 from pyplay.report.look import Look
-from pyplay.report.names import BESIDE, LIVE, SHOWING, choose
+from pyplay.report.names import BESIDE, LIVE, SHOWING, choose, is_ours
 from pyplay.report.output import Output
 from pyplay.source.settings import Settings
 
@@ -31,17 +31,17 @@ def test_names_short_and_full(stdout: str, enabled: tuple[str, ...], shows: str,
 
 
 @pytest.mark.parametrize("name", ["nothing", "foo.bar.json", "awx_display", "community.general.selective"])
-def test_a_callback_of_others_for_standard_output_is_one_warning(name: str) -> None:
+def test_a_callback_of_others_for_standard_output_is_left_to_the_plugins(name: str) -> None:
     choice = choose(name, ())
     assert choice.stdout == "default"
-    assert [name in warning.message for warning in choice.warnings] == [True]
+    assert (name in choice.names, is_ours(name), choice.warnings) == (True, False, ())
 
 
 @pytest.mark.parametrize("name", ["ara_default", "community.general.slack", "mail", "logstash", "foo.bar.tree"])
-def test_an_enabled_callback_of_others_is_one_warning(name: str) -> None:
+def test_an_enabled_callback_of_others_is_left_to_the_plugins(name: str) -> None:
     choice = choose("default", (name, "timer", name))
     assert choice.beside == ("timer",)
-    assert [name in warning.message for warning in choice.warnings] == [True]
+    assert (name in choice.names, is_ours(name), choice.warnings) == (True, False, ())
 
 
 def test_a_reporter_that_shows_alone_goes_with_no_other() -> None:

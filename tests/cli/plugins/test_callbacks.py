@@ -29,11 +29,11 @@ def test_which_plugins_run(pyplay) -> None:
         "book/collections/ansible_collections/my/own/plugins/callback/named.py": asked,
         "callback_plugins/in_current_directory.py": callback(SAYS_ITS_NAME),
     })  # fmt: skip
-    done = pyplay("book/site.yml", ANSIBLE_CALLBACKS_ENABLED="timer,my.own.named,slack")
+    done = pyplay("book/site.yml", ANSIBLE_CALLBACKS_ENABLED="timer,my.own.named,slack,slack")
     ran = [line[4:] for line in done.out.splitlines() if line.startswith("ran ")]
     assert ran == ["old", "beside", "in_role", "timer", "my.own.named"]
     assert "Playbook run took" not in done.out
-    assert "pyplay install community.general" in done.err
+    assert done.err.count("pyplay install community.general") == 1
     assert "is not run" not in done.err
 
 

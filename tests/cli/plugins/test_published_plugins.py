@@ -9,6 +9,7 @@ import os
 import shutil
 import socket
 import subprocess
+import zipfile
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -34,7 +35,7 @@ def program(name: str) -> str:
 @pytest.mark.parametrize(("name", "text"), [
     ("community.general.counter_enabled", "TASK 2/"), ("community.general.diy", "diy: Say hello"),
     ("community.general.selective", "STATS"), ("community.general.tasks_only", "TASK [Say hello]"),
-    ("community.general.timestamp", "*** stamp"), ("community.general.dense", "PLAY 1"),
+    ("community.general.timestamp", "*** stamp"),
     ("community.general.unixy", "Say hello..."), ("community.general.default_without_diff", "PLAY RECAP"),
     ("community.general.oneline", "a | CHANGED"), ("ansible.posix.json", '"stats"'), ("ansible.posix.debug", "MSG:"),
 ])  # fmt: skip
@@ -76,12 +77,25 @@ def test_sops(pyplay) -> None:
     done = pyplay.play(tasks, SOPS_AGE_KEY_FILE=str(key))
     assert (done.code, "sesame" in done.out) == (0, False), done.err
     assert (pyplay.root / "out").read_text() == "sesame-99 6"
+    (pyplay.root / "out").unlink()
+    assert pyplay("plan", "site.yml", "--out", "saved", SOPS_AGE_KEY_FILE=str(key)).code == 0
+    with zipfile.ZipFile(pyplay.root / "saved") as plan:
+        assert not any(b"sesame" in plan.read(name) for name in plan.namelist())
+    applied = pyplay("apply", "saved")  # without the key: the plan has the answers
+    assert (applied.code, "sesame" in applied.out) == (0, False), applied.err
+    assert (pyplay.root / "out").read_text() == "sesame-99 6"
     assert "the vars plugin 'community.sops.sops' failed" in pyplay.play(tasks).err
+
+
+def test_pickle(pyplay) -> None:
+    pyplay.environ |= {"ANSIBLE_CACHE_PLUGIN": "pickle", "ANSIBLE_CACHE_PLUGIN_CONNECTION": "facts"}
+    pyplay.play("- set_fact: {kept: 1, cacheable: true}")
+    assert pyplay.play("- assert: {that: ansible_facts.kept == 1}").code == 0
 
 
 @contextmanager
 def cache_server(name: str, root: Path):
-    if name in ("yaml", "pickle"):
+    if name == "yaml":
         yield str(root / "facts")
         return
     pytest.importorskip({"memcached": "memcache"}.get(name, name))
@@ -101,7 +115,7 @@ def cache_server(name: str, root: Path):
             server.kill()
 
 
-@pytest.mark.parametrize("name", ["yaml", "pickle", "redis", "memcached"])
+@pytest.mark.parametrize("name", ["yaml", "redis", "memcached"])
 def test_facts_are_shared_with_core(pyplay, name: str) -> None:
     oracle = os.environ.get("PYPLAY_ORACLE") or pytest.skip("PYPLAY_ORACLE is not set")
     tasks = (

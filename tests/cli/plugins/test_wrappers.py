@@ -95,7 +95,7 @@ def test_runner_runs_an_ad_hoc_command(tmp_path: Path) -> None:
 @pytest.mark.slow
 def test_ara_records_a_run(pyplay) -> None:
     spec = importlib.util.find_spec("ara") or pytest.skip("ara[server] is not installed")
-    plugins = Path(spec.origin).with_name("plugins") / "callback"
+    plugins = Path(next(iter(spec.submodule_search_locations)), "plugins/callback")
     done = pyplay("-i", f"{PROJECT}/hosts", f"{PROJECT}/01_results.yml", ANSIBLE_CALLBACK_PLUGINS=str(plugins))
     assert (done.code, "warning[" in done.err) == (0, False), done.err
     with closing(sqlite3.connect(pyplay.root / "home/.ara/server/ansible.sqlite")) as database:

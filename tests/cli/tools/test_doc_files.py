@@ -102,7 +102,7 @@ def test_described(tree: CommandLine, words: list[str], shown: list[str]) -> Non
         (["-l", "-t", "role"], ["ns.coll.db", "web"]),
         (["-l", "-t", "filter", "ns.coll"], ["ns.coll.thrice", "ns.coll.twice"]),
         (["-l", "-t", "inventory"], ["ns.coll.cloud"]),
-        (["-l", "-t", "strategy"], []),
+        (["-l", "-t", "strategy"], ["debug", "free", "graph", "host_pinned", "linear"]),
         (["-F"], ["mine", "ns.coll.theirs", "ours", "silent"]),
     ],
 )
@@ -136,7 +136,7 @@ def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
         (["mien"], 5, "did you mean 'mine'?"),
         (["-t", "role", "wbe"], 5, "did you mean 'web'?"),
         (["-t", "role", "web", "-e", "nope"], 5, "no entry point 'nope'"),
-        (["-t", "connection", "ssh"], 5, "what is built in has its page"),
+        (["-t", "inventory", "ini"], 5, "what is built in has its page"),
         (["-s", "-t", "role", "web"], 5, "no snippets of a role"),
         (["-l", "-s"], 2, "exclude each other"),
     ],

@@ -51,7 +51,7 @@ def add_callbacks(session: Session, playbooks: Sequence[Loaded], variables: Vari
     for name, file in local.items():
         if callbacks.add(file, named=name in enabled) and name in screen.choice.beside:
             screen.remove_reporter(name)
-    for name in enabled:
+    for name in dict.fromkeys(enabled):
         if not is_ours(name):
             callbacks.add_named(name, stdout=False)
     if callbacks:

@@ -75,7 +75,7 @@ class LoadedPlugin:
     def create(self, *args: Any, **kwargs: Any) -> Any:
         """Return a new instance, with options of its own. Raises whatever its constructor raises."""
         name, plugin = self.file.name, self.cls.__new__(self.cls)
-        vars(plugin).update(  # constructors read these already
+        plugin.__dict__.update(  # constructors read these already
             _load_name=name,
             _redirected_names=[name],
             _original_path=self.file.path,

@@ -130,7 +130,7 @@ class VarsPlugins:
         self._loader.set_basedir(directory)
         with contained(plugin.file, f"get_vars for '{entity}'", self._settings.plugin_timeout):
             values: Any = outside.constant(
-                key, lambda: plugin.instance.get_vars(self._loader, directory, [entity]) or {}
+                key, lambda: plugin.instance.get_vars(self._loader, directory, [entity]) or dict[str, Any]()
             )
             if not hasattr(values, "keys"):
                 raise TypeError("it must return a mapping")

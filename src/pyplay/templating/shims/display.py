@@ -99,7 +99,7 @@ def display_class(on_warning: Callable[[Diagnostic], None], verbosity: int = 0) 
 
 def redirect(display: Any, on_warning: Callable[[Diagnostic], None], console: Any = None) -> None:
     """Send the warnings of `display` to `on_warning` from now on, and its text to `console`."""
-    vars(display).update(_on_warning=on_warning, _console=console)
+    display.__dict__.update(_on_warning=on_warning, _console=console)
 
 
 def text_width(text: str) -> int:
