@@ -74,7 +74,7 @@ def project_directory() -> Path:
 
 def stack_of(session: Session) -> str:
     """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
-    project = project_directory()
+    project = Path.cwd() if session.settings.ledger_url else project_directory()
     named = session.words.stack or session.settings.stack
     return named or "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
 
