@@ -36,6 +36,7 @@ WITH_READ = ("workers/hosts/become_options.py", "workers/hosts/connection_option
 """Where `read` and `_read` read variables."""
 
 GENERAL = {
+    "report/callbacks/run_access.py": "all variables, for a callback plugin that asks for them",
     "actions/local/include_vars.py": "merges with what users' variables hold",
     "actions/local/validate_argument_spec.py": "the names of a role's own specification",
     "cli/running/checks.py": "whether a role's argument is defined",

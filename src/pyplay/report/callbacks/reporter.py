@@ -34,7 +34,7 @@ class CallbackReporter(Reporter):
         self._playbooks = iter(run.playbooks)
         self._started: set[int] = set()
         self._notified: dict[str, dict[int, None]] = {}  # by host: handlers that are announced at the next flush
-        self._first_host = False  # whether the last task start has not been used by a host yet
+        self._unused_start: int | None = None  # the task that was begun last, until a host takes it
         self._in_handlers: set[int] = set()
 
     def run_started(self, event: events.Event) -> None:
@@ -81,18 +81,19 @@ class CallbackReporter(Reporter):
         if is_lock_step(view.play) or task.id not in self._started:
             vars(view).update(check_mode=task.check_mode, no_log=task.private)
             self._start(view, task.name)
-            self._first_host = True
+            self._unused_start = task.id
 
     def task_sent(self, event: events.ForHosts) -> None:
         """Send that hosts begin a task."""
         view = self._task(event.subject.task)
         for host in event.hosts:
-            if not is_lock_step(view.play):
+            if not is_lock_step(view.play) and self._unused_start != view.source.id:
                 renderer, task = Renderer(self._run.variables, view.play.source), view.source
                 vars(view)["check_mode"] = renderer.may_be_set(
                     task, "check_mode", host, default=self._run.options.check
                 )
                 self._start(view, self._run.mask(renderer.name(task, host)))
+            self._unused_start = None
             self._send("runner_on_start", self._run.host(host), view)
         if isinstance(view, views.Handler):
             view.notified_hosts.clear()
@@ -177,9 +178,9 @@ class CallbackReporter(Reporter):
             self._send("playbook_on_task_start", view, is_conditional=False)
 
     def _meta_turn(self, view: views.Task) -> None:
-        if not self._first_host:
+        if self._unused_start != view.source.id:
             self._start(view)
-        self._first_host = False
+        self._unused_start = None
 
     def _flush(self, host: str) -> None:
         for handler in map(self._task, self._notified.pop(host, ())):
