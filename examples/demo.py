@@ -1,4 +1,4 @@
-"""The demonstration behind `make demo`: three throw-away SSH hosts, `site.yml` twice; the second run changes nothing.
+"""The demonstration behind `make demo`: `site.yml` twice on throw-away SSH hosts, then a plan, its apply, and drift.
 
 python examples/demo.py [--dir .demo] [--hosts 3]
 """
@@ -6,6 +6,7 @@ python examples/demo.py [--dir .demo] [--hosts 3]
 from __future__ import annotations
 
 import argparse
+import os
 import re
 import shutil
 import subprocess
@@ -16,22 +17,42 @@ HERE = Path(__file__).parent
 CHANGED = re.compile(r"^\S+\s+: ok=\d+\s+changed=(\d+)\s+unreachable=(\d+)\s+failed=(\d+)", re.MULTILINE)
 
 
-def play(inventory: Path, title: str) -> str:
-    """Run the site on the hosts, show it, and return what was printed."""
-    print(f"\n### {title}: pyplay -i {inventory} examples/site.yml --diff", flush=True)
-    words = [sys.executable, "-m", "pyplay", "-i", str(inventory), str(HERE / "site.yml"), "--diff"]
-    process = subprocess.Popen(words, stdout=subprocess.PIPE, text=True)
+def pyplay(directory: Path, title: str, *words: str, code: int = 0) -> str:
+    """Run pyplay with its ledger and key in `directory`, show it, and return what was printed."""
+    print(f"\n### {title}: pyplay {' '.join(words)}", flush=True)
+    own = {
+        "PYPLAY_LEDGER_URL": str(directory.resolve() / "ledger.db"),
+        "PYPLAY_KEY": "a key for this demonstration only",
+    }
+    process = subprocess.Popen(
+        [sys.executable, "-m", "pyplay", *words], stdout=subprocess.PIPE, text=True, env=os.environ | own
+    )
     printed = ""
     for line in process.stdout or ():
         print(line, end="", flush=True)
         printed += line
-    if process.wait():
+    if process.wait() != code:
         raise SystemExit(f"the run ended with {process.returncode}")
     return printed
 
 
+def plan_and_apply(directory: Path, inventory: str, site: str) -> None:
+    """Apply a saved plan; then spoil a file, find that as drift, and put it back."""
+    plan = str(directory / "site.plan")
+    planning = ("plan", "-i", inventory, site, "-e", "max_clients=500", "-o", plan)
+    pyplay(directory, "see a change first", *planning)
+    pyplay(directory, "apply it", "apply", plan)
+    spoiled = min(directory.rglob("style.css"))
+    spoiled.chmod(0o666)
+    drift = pyplay(directory, f"somebody ran chmod 666 {spoiled}", "drift", "-i", inventory, code=2)
+    pyplay(directory, "plan to put it back", *planning)
+    pyplay(directory, "apply it", "apply", plan)
+    if spoiled.name not in drift or spoiled.stat().st_mode & 0o022:
+        raise SystemExit("the drift was not found and put back")
+
+
 def main() -> None:
-    """Start the hosts, run twice, judge, stop the hosts."""
+    """Start the hosts, run, plan and apply, judge, stop the hosts."""
     parser = argparse.ArgumentParser(description="Run examples/site.yml twice on throw-away SSH hosts.")
     parser.add_argument("--dir", default=".demo", type=Path)
     parser.add_argument("--hosts", default=3, type=int)
@@ -50,8 +71,10 @@ def main() -> None:
     try:
         if not hosts.stdout or hosts.stdout.readline().strip() != "ready":
             raise SystemExit("the hosts did not start")
-        play(options.dir / "inventory.ini", "first run")
-        again = CHANGED.findall(play(options.dir / "inventory.ini", "second run"))
+        inventory, site = str(options.dir / "inventory.ini"), os.path.relpath(HERE / "site.yml")
+        pyplay(options.dir, "first run", "-i", inventory, site, "--diff")
+        again = CHANGED.findall(pyplay(options.dir, "second run", "-i", inventory, site, "--diff"))
+        plan_and_apply(options.dir, inventory, site)
     finally:
         if hosts.stdin:
             hosts.stdin.close()

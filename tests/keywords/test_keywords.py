@@ -16,7 +16,7 @@ from pyplay.playbook.keywords import KEYWORDS, LOOP_CONTROL, SYNONYMS
 
 TABLE: dict[str, Any] = yaml.safe_load((Path(__file__).parent / "keywords.yml").read_text())
 CORE = os.environ.get("PYPLAY_ORACLE")
-OUR_OWN = {"moved", "depends_on", "id"}  # ansible-core refuses these, so they have tests of their own
+OUR_OWN = {"moved", "depends_on", "id", "lifecycle"}  # ansible-core refuses these, so they have tests of their own
 AT_ONCE = 30
 
 

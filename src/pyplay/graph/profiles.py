@@ -188,8 +188,9 @@ def _expressions(task: Task) -> Iterator[Any]:
     yield from task.loop_control.break_when if task.loop_control else ()
     yield from task.register.values() if is_map(task.register) else ()
     written = [task.args.get(_EXPRESSION_OPTIONS.get(traits_of(task.resolved_action).name, ""))]
-    if (rules := getattr(task, "lifecycle", None)) is not None:
-        written += (rule.condition for rule in (*rules.precondition, *rules.postcondition, *rules.action_trigger))
+    if (rules := task.lifecycle) is not None:
+        written += (rule.condition for rule in (*rules.precondition, *rules.postcondition))
+        written += (condition for trigger in rules.action_trigger for condition in trigger.condition)
     for each in written:
         yield from each if is_list(each) else (each,)
 
@@ -199,16 +200,15 @@ def _other_values(task: Task) -> list[Any]:
     values += (each[name] for each in (task.vars, *task.block_vars) for name in each if name.startswith("ansible_"))
     if task.loop_control is not None:
         values += (getattr(task.loop_control, name) for name in LOOP_CONTROL)
-    if (rules := getattr(task, "lifecycle", None)) is not None:
-        values += (rules.prevent_destroy, rules.create_before_destroy, rules.destroy, rules.ignore_changes)
+    if (rules := task.lifecycle) is not None:
+        values += (rules.prevent_destroy, rules.destroy, rules.ignore_changes)
         values += (check.error_message for check in (*rules.precondition, *rules.postcondition))
-        values += ((each.task, each.item, each.attribute) for each in rules.replace_triggered_by)
         values += ((each.events, each.on_failure) for each in rules.action_trigger)
     return values
 
 
 def _actions(task: Task) -> list[Task]:
-    rules = getattr(task, "lifecycle", None)
+    rules = task.lifecycle
     return [] if rules is None else [action for trigger in rules.action_trigger for action in trigger.actions]
 
 

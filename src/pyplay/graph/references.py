@@ -10,7 +10,6 @@ from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.profiles import Profiles, sets_any_name
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.source.text import origin_of
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Iterator, Sequence
@@ -43,14 +42,10 @@ def named_dependencies(tasks: Sequence[Task], names: TaskNames, wanted: Callable
 def _named_by(task: Task, names: TaskNames, faults: list[Diagnostic]) -> Iterator[Dependency]:
     if task.kind is TaskKind.HANDLER or task.implicit:  # they only inherit it from their role
         return
-    written = [(name, Reason.DEPENDS_ON, "") for each in task.depends_on for name in each.names]
-    if (rules := getattr(task, "lifecycle", None)) is not None:
-        triggers = (each.task for each in rules.replace_triggered_by if not is_template(each.task))
-        written += ((name, Reason.REFERENCE, "replace_triggered_by") for name in triggers)
-    for name, reason, detail in written:
+    for name in (name for each in task.depends_on for name in each.names):
         try:
-            for other in names.resolve(name, task, detail or "depends_on"):
-                yield Dependency(task, other, reason, origin_of(name) or task.origin, detail)
+            for other in names.resolve(name, task, "depends_on"):
+                yield Dependency(task, other, Reason.DEPENDS_ON, origin_of(name) or task.origin, "")
         except PlaybookError as error:
             faults += error.diagnostics
 

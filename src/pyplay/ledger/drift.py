@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 EXISTS = "(exists)"
 """Stands for all attributes of a resource that has come or gone."""
 
-_ON_REQUEST = {
+ON_REQUEST = {
     "path": ("mode", "owner", "group"),
     "user": ("uid", "group", "groups", "home", "shell", "comment", "password", "password_lock"),
     "group": ("gid",),
@@ -29,7 +29,7 @@ def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: 
     if resource.implied or resource.after is None:
         return ()
     kind = resource.id.kind
-    unasked = {WHOLE_FILE, *(name for name in _ON_REQUEST.get(kind, ()) if args.get(name) is None)}
+    unasked = {WHOLE_FILE, *(name for name in ON_REQUEST.get(kind, ()) if args.get(name) is None)}
     keeps = module == "copy" and str(args.get("force")).lower() in ("false", "no")
     if kind == "path" and (edits or keeps or module == "file"):
         unasked.add("content")

@@ -63,7 +63,7 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                 fields = {
                     "arguments": digest,
                     "present": resource.after is not None,
-                    "watched": watched(resource, short_name(call.module), args, edits=edits),
+                    "watched": _not_ignored(watched(resource, short_name(call.module), args, edits=edits), step),
                     "implied": resource.implied,
                     "along": direct if resource.implied else (),
                     "secret": step.secret or (resource.implied and _hides_a_name(call)),
@@ -72,6 +72,11 @@ def reports_of(stack: str, host: str, step: Step, codec: Codec, *, with_blobs: b
                 yield Report(
                     key=key_of(host, step, resource), claim=claim, resource=resource, tainted=tainted, blob=blob
                 )
+
+
+def _not_ignored(attributes: tuple[str, ...], step: Step) -> tuple[str, ...]:
+    ignored = step.lifecycle.get("ignore_changes", ())
+    return () if "all" in ignored else tuple(name for name in attributes if name not in ignored)
 
 
 def _hides_a_name(call: Call) -> bool:

@@ -340,4 +340,5 @@ READERS: Mapping[Takes, Callable[[Any], Any]] = {
     Takes.TASKS: _any,
     Takes.ROLES: _any,
     Takes.LOOP_CONTROL: _loop_control,
+    Takes.LIFECYCLE: lambda rules: (rules,),  # `lifecycle.parse` checks them
 }

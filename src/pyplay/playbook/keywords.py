@@ -37,6 +37,7 @@ class Takes(StrEnum):
     TASKS = "list of tasks"
     ROLES = "list of roles"
     LOOP_CONTROL = "loop control"
+    LIFECYCLE = "lifecycle rules"
 
 
 class When(StrEnum):
@@ -177,6 +178,9 @@ TABLE: tuple[Keyword, ...] = (
             doc="A failure is shown and the host goes on."),
     Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_JUDGES,
             doc="A host that cannot be reached goes on."),
+    Keyword("lifecycle", Takes.LIFECYCLE, BLOCKS | TASKS, When.ITEM, inherited=True, adds=True, described=False,
+            allows=frozenset({"same_destination"}),
+            doc="Rules for how the task's resources are made, changed and removed. Ansible does not know it."),
     Keyword("listen", Takes.TEXTS, HANDLERS, When.NEVER, on_include=True, allows=_ALL,
             doc="Topics that notify this handler."),
     Keyword("local_action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
@@ -249,6 +253,7 @@ SYNONYMS: Mapping[str, Mapping[str, str]] = {PLAY: {"user": "remote_user"}, ROLE
 """Older spellings that are still taken, by object."""
 
 LOOP_CONTROL = ("loop_var", "index_var", "label", "pause", "extended", "extended_allitems", "break_when")
+LIFECYCLE = ("prevent_destroy", "destroy", "ignore_changes", "precondition", "postcondition", "action_trigger")
 VARS_PROMPT = ("name", "prompt", "private", "encrypt", "confirm", "default", "salt", "salt_size", "unsafe")
 LOOP_PREFIX = "with_"
 

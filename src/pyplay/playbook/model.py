@@ -132,6 +132,7 @@ class Task:
     tags: tuple[Any, ...] = ()
     notify: tuple[Any, ...] = ()
     listen: tuple[Any, ...] = ()
+    lifecycle: Any = None  # `lifecycle.rules.Rules`: those of the task over those of its blocks
     # where and as whom
     connection: Any = None
     port: Any = None

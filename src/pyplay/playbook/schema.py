@@ -43,6 +43,11 @@ _KINDS: Mapping[Takes, Schema] = {
         "type": ["array", "null"],
         "items": {"anyOf": [{"type": "string"}, {"$ref": f"#/$defs/{keywords.ROLE}"}]},
     },
+    Takes.LIFECYCLE: {
+        "type": ["object", "null"],
+        "properties": {name: {} for name in keywords.LIFECYCLE},
+        "additionalProperties": False,
+    },
     Takes.LOOP_CONTROL: {
         "type": ["object", "null"],
         "properties": {name: {} for name in LOOP_CONTROL},

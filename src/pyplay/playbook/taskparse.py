@@ -30,6 +30,14 @@ BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
 OLD = "compat = 2.18 in the section [pyplay] of ansible.cfg takes it as it was meant"
 _KINDS = {BUILTIN_PREFIX + kind: kind for kind in (TaskKind.META, TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)}
+_LIFECYCLE = "pyplay_lifecycle"
+
+
+def _with_rules(values: dict[str, Any]) -> dict[str, Any]:
+    """Return the keywords `values` with the lifecycle rules that stand in `vars`, where ansible-core takes them."""
+    if _LIFECYCLE not in values.get("vars", ()):
+        return values
+    return {**values, "lifecycle": (*values.get("lifecycle", ()), values["vars"][_LIFECYCLE])}
 
 
 class TaskParser:
@@ -64,7 +72,7 @@ class TaskParser:
                 "no-block", f"'{key}' stands without a 'block'", raw.key_origins.get(key), length=len(key),
                 mend="put the tasks that it is for under 'block'",
             )  # fmt: skip
-        inner = context.inherit(values, values.get("vars"))
+        inner = context.inherit(_with_rules(values), values.get("vars"))
         lists = {key: self.parse_list(raw.get(key), inner, key, raw.key_origins.get(key)) for key in BLOCK_KEYS}
         return Block(
             tasks=lists["block"], rescue=lists["rescue"], always=lists["always"], name=values.get("name"),
@@ -240,6 +248,10 @@ class TaskParser:
             if fields.get("vars"):  # its own names and conditions see them as strong as the tasks inside will
                 fields["include_params"] = (*fields.get("include_params", ()), fields["vars"])
         fields["address"] = self._address(fields, resolved, context, raw.origin)
+        if "lifecycle" in fields or _LIFECYCLE in fields.get("vars", ()):
+            from pyplay.playbook.lifecycle.parse import rules_of  # noqa: PLC0415  # few playbooks have any
+
+            fields["lifecycle"] = rules_of(self.space, _with_rules(fields), resolved, context, self.parse_list)
         task = self.space.tasks[number] = Task(
             id=number, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
             origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,

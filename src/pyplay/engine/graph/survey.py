@@ -109,9 +109,7 @@ class Survey:
         named = named_dependencies([task for task in tasks if task.depends_on], names, lambda _: True)
         forward = [each for each in named if not names.is_before(each.needs, each.task)]
         if self.uses_graph(play):
-            if forward or any(
-                names_set_by(task) or getattr(task, "lifecycle", None) for task in tasks
-            ):  # else there is no cycle
+            if forward or any(names_set_by(task) or task.lifecycle for task in tasks):  # else there is no cycle
                 self.analysis(play, self.blocks(play), names)
             return ()
         mend = "move that task up, or give the play 'strategy: graph'"

@@ -29,14 +29,14 @@ class Applier(Observer):
 
     def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
         """Count the steps of a result."""
-        del iterator
+        del iterator, task
         planned = self.plan.hosts.get(result.host)
         if result.halts and (planned is None or planned.status is HostStatus.PLANNED):
             self.contradicted[result.host] = result
         for step in result.steps:
             self.changes.update(resource.change for resource in step.resources if resource.changes)
             self.actions += step.verdict is Verdict.ACTION
-            self._done[result.host][lasting(task.address)] += step.verdict is not Verdict.FAILURE
+            self._done[result.host][lasting(step.address)] += step.verdict is not Verdict.FAILURE
 
     def expects_failure(self, task: Task) -> bool:
         """Whether the plan saw `task` fail, without `ignore_errors`, on a host that is applied."""

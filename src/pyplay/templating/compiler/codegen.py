@@ -24,6 +24,8 @@ LOOKUP_FUNCTIONS = frozenset({"lookup", "query", "q"})
 _LOADERS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 EMBEDDED = "__render_constant__"
 """Name of the function that renders a constant string which is a template; no variable can have it."""
+SELF = "<self>"
+"""Name of the value that `self` has in lifecycle rules; elsewhere `self` is Jinja's word for the template."""
 
 
 class NativeCodeGenerator(CodeGenerator):
@@ -66,6 +68,8 @@ class NativeCodeGenerator(CodeGenerator):
         """Write a name, which in a plain template has been looked up."""
         if self._plain:
             self.write(frame.symbols.ref(node.name))
+        elif node.name == "self" and node.ctx == "load":
+            self.write(f"context.get({SELF!r}, {frame.symbols.ref(node.name)})")
         else:
             super().visit_Name(node, frame)
 

@@ -43,6 +43,15 @@ class _CodeGenerator(NativeCodeGenerator):
             super().visit(node, *args, **kwargs)
         return self.write(")")
 
+    def visit_Compare(self, node: nodes.Compare, frame: Frame) -> None:  # noqa: N802  # Jinja's name
+        """Write a comparison."""
+        self.write("(environment.known(")
+        self.visit(node.expr, frame)
+        self.write(")")
+        for operand in node.ops:
+            self.visit(operand, frame)
+        self.write(")")
+
     def _write_logic(self, node: nodes.And | nodes.Or, frame: Frame) -> None:
         self.write("environment.logic(")
         self.visit(node.left, frame)
@@ -62,10 +71,11 @@ class _JinjaEnvironment(JinjaEnvironment):
             return expression()
         except UnknownUseError as use:
             return use.unknown.derived()
-        except TypeError as error:
-            if Unknown.__name__ not in str(error):  # `unknown in "text"`: Python refuses it without asking the value
-                raise
-            return Unknown("a value that is searched in a text")
+
+    @staticmethod
+    def known(value: Any) -> Any:
+        """Return `value` unless it is unknown. Python would not ask it in `unknown in "text"`."""
+        return value.refuse() if isinstance(value, Unknown) else value
 
     @staticmethod
     def logic(left: Any, right: Callable[[], Any], *, decisive: bool) -> Any:

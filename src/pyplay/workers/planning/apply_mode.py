@@ -15,6 +15,7 @@ from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract import outcome
 from pyplay.workers.planning.examine import Finding, Terms, examine
+from pyplay.workers.planning.lifecycle.item import RuledItem
 from pyplay.workers.planning.recording import RecordedItem, RecordedTask, stored, talks
 from pyplay.workers.task.mode import RunMode
 from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
@@ -53,9 +54,8 @@ class ApplyMode(RunMode):
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
         """Return the guarded run of `task` on `host`."""
-        return RecordedTask(
-            context, task, host, gate, partial(AppliedItem, approvals=self._approvals, how=self._options)
-        )
+        item = partial(_RuledAppliedItem, mode=self) if task.lifecycle else AppliedItem
+        return RecordedTask(context, task, host, gate, partial(item, approvals=self._approvals, how=self._options))
 
 
 class _HaltError(Exception):
@@ -163,6 +163,11 @@ class AppliedItem(RecordedItem):
         return finding
 
 
+class _RuledAppliedItem(RuledItem, AppliedItem):
+    """An item of an apply that has lifecycle rules."""
+
+
 def _target(module: str, args: Mapping[str, Any]) -> tuple[str, str]:
     """Return what tells the calls of one item apart: a tree is copied by one call for each path."""
-    return module, str(args.get("dest") or args.get("path") or "")
+    family = "copy" if module == "file" else module  # `ignore_changes` turns one into the other
+    return family, str(args.get("dest") or args.get("path") or "")

@@ -14,6 +14,7 @@ from pyplay.workers.contract import outcome
 from pyplay.workers.contract.doubts import MAY_NOT_CHANGE, Doubt, PlanRound
 from pyplay.workers.planning.conditions import any_of, weigh
 from pyplay.workers.planning.journal import Journal
+from pyplay.workers.planning.lifecycle.planned import RuledPlannedItem
 from pyplay.workers.planning.lookups import PlannedLookups
 from pyplay.workers.planning.planned_item import FORESEEN, PlannedItem, doubt_behind
 from pyplay.workers.planning.recording import RecordedTask
@@ -54,12 +55,22 @@ class PlanMode(RunMode):
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
         """Return the planning of `task` on `host`."""
         del gate  # each probe is told what the ones before it predicted, so none goes ahead
-        return _PlannedTask(context, task, host, self._journal, self._rounds[host])
+        item = partial(RuledPlannedItem, mode=self) if task.lifecycle else PlannedItem
+        return _PlannedTask(context, task, host, item, journal=self._journal, work=self._rounds[host])
 
 
 class _PlannedTask(RecordedTask):
-    def __init__(self, context: TaskContext, task: Task, host: str, journal: Journal, work: PlanRound) -> None:
-        super().__init__(context, task, host, OPEN, partial(PlannedItem, journal=journal, guarded=work.guarded))
+    def __init__(
+        self,
+        context: TaskContext,
+        task: Task,
+        host: str,
+        item: Callable[..., PlannedItem],
+        *,
+        journal: Journal,
+        work: PlanRound,
+    ) -> None:
+        super().__init__(context, task, host, OPEN, partial(item, journal=journal, guarded=work.guarded))
         self._journal, self._doubt = journal, work.doubt
         self._items_known = True
         self._length_known = True

@@ -69,6 +69,7 @@ class PlannedItem(RecordedItem):
     def __init__(self, *args: Any, journal: Journal, doubt: Doubt | None, guarded: bool, **options: Any) -> None:
         super().__init__(*args, **options)
         self._journal, self._doubt, self._guarded = journal, doubt, guarded
+        self._reached = doubt is None  # then it registers something, even if it is skipped
         self._planned: Step | None = None
         self._only_looks = False  # a run would do no more than the probe does
         self._own = Forecast()  # what its earlier calls will do: a tree is copied by one call for each path
@@ -162,7 +163,7 @@ class PlannedItem(RecordedItem):
         may_change = not traits.never_changed(task) and bool(not harmless or task.changed_when)
         with suppress(AuthorError):
             self._outcome.notify = notifications_of(self.templar(), task) if may_change else ()
-        return {"changed": may_change, "failed": False, FORESEEN: unknown.derived(defined=not doubt.contingent)}
+        return {"changed": may_change, "failed": False, FORESEEN: unknown.derived(defined=self._reached)}
 
     def _undecided_step(self, doubt: Doubt, **fields: Any) -> Step:
         verdict = Verdict.CONTINGENT if doubt.contingent else Verdict.UNDECIDED

@@ -21,8 +21,7 @@ from pyplay.templating.unknowns.value import Unknown
 from pyplay.workers.contract.values import variable
 from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
-from pyplay.workers.task.mode import RunMode
-from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
+from pyplay.workers.task.task_run import TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
@@ -60,9 +59,7 @@ def talks(task: Task) -> bool:
 
 def uses_result(task: Task) -> bool:
     """Whether anything looks at more of the result of `task` than `changed` and `failed`."""
-    return bool(
-        task.register or task.changed_when or task.failed_when or task.until or getattr(task, "lifecycle", None)
-    )
+    return bool(task.register or task.changed_when or task.failed_when or task.until or task.lifecycle)
 
 
 def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occasion:
@@ -276,13 +273,7 @@ class RecordedTask(TaskRun):
         return replace(finished, steps=steps if self.sends_steps else (), notes=notes, halts=halts, ignored=ignored)
 
 
-class _NotedTask(RecordedTask):
+class NotedTask(RecordedTask):
+    """A task of a plain run: its steps stay in the worker."""
+
     sends_steps = False
-
-
-class RecordMode(RunMode):
-    """The mode of a plain run with a ledger."""
-
-    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
-        """Return the run of `task` on `host`; its result carries notes for the ledger."""
-        return _NotedTask(context, task, host, gate, RecordedItem)

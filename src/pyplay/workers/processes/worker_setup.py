@@ -24,13 +24,16 @@ from pyplay.workers.processes.plugin_services import PluginServices
 from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.task.evaluate import GuardedLookups
-from pyplay.workers.task.mode import PLAIN, RunMode
+from pyplay.workers.task.mode import RunMode
+from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
+    from pyplay.playbook.model import Task
     from pyplay.workers.processes.inputs import WorkerInputs
     from pyplay.workers.processes.zygote import RunWorker
+    from pyplay.workers.task.context import TaskContext
 
 
 TALKING = (
@@ -101,7 +104,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
     )
     for role in roles.values():
         installed.add_role(role.path)
-    mode = inputs.mode or PLAIN
+    mode = inputs.mode or _PlainMode()
     environment = installed.new_environment(guard_lookups=partial(_guarded, mode), outside=refuse_outside)
     cache = fact_cache(settings, notices, installed.plugins)
     variables = VariableManager(
@@ -137,6 +140,16 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         mode=mode,
         witness=inputs.witness,
     )
+
+
+class _PlainMode(RunMode):
+    def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
+        """Return the run of `task` on `host`; what lifecycle rules need is loaded for the first task that has any."""
+        if task.lifecycle is None:
+            return TaskRun(context, task, host, gate)
+        from pyplay.workers.planning.record_mode import RecordMode  # noqa: PLC0415  # as said above
+
+        return RecordMode().task_run(context, task, host, gate)
 
 
 def _guarded(mode: RunMode, lookups: Mapping[str, Callable[..., Any]]) -> GuardedLookups:

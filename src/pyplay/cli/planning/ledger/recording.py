@@ -14,7 +14,7 @@ from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.witness import Witness
-from pyplay.workers.planning.recording import RecordMode
+from pyplay.workers.planning.record_mode import RecordMode
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

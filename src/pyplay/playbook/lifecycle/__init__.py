@@ -1,0 +1,1 @@
+"""The keyword `lifecycle`. Playbooks without it do not load this package."""

@@ -1,0 +1,162 @@
+"""From the value of `lifecycle` to `Rules`. Faults are noted with their place and mend."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.model import Origin
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.addresses import AddressScope
+from pyplay.playbook.fields import READERS, BadValueError, describe
+from pyplay.playbook.keywords import INHERITED, LIFECYCLE, TASK, Takes, keywords_of
+from pyplay.playbook.lifecycle.rules import EVENTS, EVERYTHING, FLAGS, ON_FAILURE, Check, Rules, Trigger, option_path
+from pyplay.playbook.model import Block, Task, TaskKind
+from pyplay.playbook.workspace import Workspace, is_template
+from pyplay.source.shapes import is_list
+from pyplay.source.text import SourceMap, origin_of
+from pyplay.startup.dataclass import replace
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping, Sequence
+
+    from pyplay.playbook.context import Context
+
+_NOT_FOR_ACTIONS = ("when", "notify", "lifecycle", "depends_on", "ignore_errors", "run_once")
+"""What the actions of a trigger do not inherit from their task."""
+
+_UNSUPPORTED = {
+    "create_before_destroy": "pyplay does not replace; `apply --prune` removes the old resource after the tasks",
+    "replace_triggered_by": "pyplay does not replace; let the other task notify a handler",
+    "before_destroy": "removals trigger nothing; use a task with `state: absent`, and tasks around it",
+    "after_destroy": "removals trigger nothing; let a task with `state: absent` notify a handler",
+}
+"""Terraform's words that pyplay does not have, and what to do instead."""
+
+
+def rules_of(
+    space: Workspace,
+    fields: Mapping[str, Any],
+    action: str,
+    context: Context,
+    parse_tasks: Callable[[Any, Context, str, Origin | None], list[Task | Block]],
+) -> Rules | None:
+    """Return the rules of the task with these `fields`; of the same rule, the innermost wins.
+
+    An include or meta task has none: the rules of its block hold for the tasks inside.
+    """
+    if traits_of(action).statement:
+        return None
+    around = {**context.fields, **{row.field: fields[row.field] for row in INHERITED.values() if row.field in fields}}
+    inherited = {name: value for name, value in around.items() if name not in _NOT_FOR_ACTIONS}
+    inner = replace(context, fields=inherited, handler=False, addresses=AddressScope(fields["address"]))
+    inner = inner.inherit({}, fields.get("vars"))
+    reader = _Reader(space, fields["args"], lambda raw, origin: parse_tasks(raw, inner, "actions", origin))
+    written: dict[str, tuple[Any, Origin | None]] = {}
+    for raw in fields["lifecycle"]:
+        rules = reader.mapping(raw, "lifecycle", LIFECYCLE, (), Origin(context.file)) or SourceMap()
+        written |= {name: (value, rules.key_origins.get(name)) for name, value in rules.items() if value is not None}
+    values = {name: reader.rule(name, value, origin) for name, (value, origin) in written.items()}
+    return Rules(**values, places={name: origin for name, (_, origin) in written.items()})
+
+
+class _Reader:
+    def __init__(
+        self, space: Workspace, args: Mapping[str, Any], parse_tasks: Callable[[Any, Origin | None], list[Task | Block]]
+    ) -> None:
+        self._space, self._args, self._parse_tasks = space, args, parse_tasks
+
+    def rule(self, name: str, value: Any, origin: Origin | None) -> Any:
+        """Return the value of one rule as `Rules` holds it."""
+        if name in FLAGS:
+            return self._value(Takes.BOOL, name, value, origin)
+        if name == "ignore_changes":
+            return self._ignored(value, origin)
+        if name == "action_trigger":
+            return tuple(self._triggers(value, origin))
+        return tuple(self._checks(name, value, origin))
+
+    def mapping(
+        self, raw: Any, what: str, known: Sequence[str], required: Sequence[str], origin: Origin | None
+    ) -> SourceMap | None:
+        """Return `raw` if it is a mapping with only `known` keys and all `required` ones."""
+        if not isinstance(raw, SourceMap):
+            self._fault(f"'{what}' takes a mapping, not {describe(raw)}", raw, origin, f"its keys: {', '.join(known)}")
+            return None
+        unknown = [key for key in raw if key not in known]
+        for key in unknown:
+            self._fault(f"'{what}' has no option '{key}'", str(key), raw.key_origins.get(key), _choose(key, known))
+        missing = [] if unknown else [key for key in required if raw.get(key) is None]
+        if missing:
+            self._fault(f"'{what}' needs '{missing[0]}'", raw, origin, f"write {' and '.join(required)}")
+        return None if unknown or missing else raw
+
+    def _checks(self, name: str, value: Any, origin: Origin | None) -> Iterator[Check]:
+        keys = ("condition", "error_message")
+        for entry in _entries(value):
+            if (raw := self.mapping(entry, name, keys, keys, origin)) is not None:
+                place = raw.key_origins.get("condition")
+                for condition in self._value(Takes.CONDITIONS, "condition", raw["condition"], place) or ():
+                    yield Check(condition, raw["error_message"], origin_of(condition) or place)
+
+    def _ignored(self, value: Any, origin: Origin | None) -> Any:
+        for entry in _entries(value):
+            if is_template(entry) or entry == EVERYTHING:
+                continue
+            path = option_path(entry)
+            if path is None:
+                mend = 'write an option or a part of one, such as mode, groups[0] or labels["a"]; or all'
+                self._fault(f"'ignore_changes' cannot read {describe(entry)}", entry, origin, mend)
+            elif path[0] in keywords_of(TASK) and path[0] not in self._args:
+                message = f"'{path[0]}' is a keyword of the task, and 'ignore_changes' takes options of the module"
+                self._fault(message, entry, origin, "leave it out")
+        return value
+
+    def _triggers(self, value: Any, origin: Origin | None) -> Iterator[Trigger]:
+        keys = ("events", "condition", "actions", "on_failure")
+        for entry in _entries(value):
+            raw = self.mapping(entry, "action_trigger", keys, ("events", "actions"), origin)
+            if raw is None:
+                continue
+            self._check_choices("events", _entries(raw["events"]), EVENTS, raw.origin)
+            self._check_choices("on_failure", [raw.get("on_failure", "halt")], ON_FAILURE, raw.origin)
+            yield Trigger(
+                events=raw["events"],
+                condition=self._value(Takes.CONDITIONS, "condition", raw.get("condition"), raw.origin),
+                actions=tuple(self._actions(raw["actions"], raw.key_origins.get("actions"))),
+                on_failure=raw.get("on_failure", "halt"),
+            )
+
+    def _actions(self, raw: Any, origin: Origin | None) -> Iterator[Task]:
+        for item in self._parse_tasks(raw, origin):
+            if isinstance(item, Block) or item.kind is not TaskKind.TASK or item.run_once or item.lifecycle:
+                message = "an action is a plain task: no block, include, import, meta, run_once or lifecycle"
+                self._fault(message, None, item.origin or origin, "let an action notify a handler that does it")
+            elif (row := traits_of(item.resolved_action)).ordered or row.name == "add_host":
+                self._fault(f"'{item.action}' cannot be an action", None, item.origin, "run it in a handler")
+            else:
+                yield item
+
+    def _check_choices(self, name: str, values: Sequence[Any], choices: Sequence[str], origin: Origin | None) -> None:
+        for value in values:
+            if value not in choices and not is_template(value):
+                self._fault(f"'{name}' does not take {describe(value)}", value, origin, _choose(value, choices))
+
+    def _value(self, takes: Takes, name: str, value: Any, origin: Origin | None) -> Any:
+        try:
+            return READERS[takes](value)
+        except BadValueError as error:
+            self._fault(error.told(name), value, origin, error.mend)
+            return None
+
+    def _fault(self, message: str, value: Any, origin: Origin | None, mend: str) -> None:
+        length = len(value) if isinstance(value, str) else 0
+        self._space.fault("bad-lifecycle", message, origin_of(value) or origin, mend=mend, length=length)
+
+
+def _entries(value: Any) -> list[Any]:
+    return value if is_list(value) else [value]
+
+
+def _choose(word: Any, choices: Sequence[str]) -> str:
+    return _UNSUPPORTED.get(str(word)) or did_you_mean(str(word), choices) or f"there are {', '.join(choices)}"

@@ -1,0 +1,1 @@
+"""Carrying out the lifecycle rules of a task, in plain runs, plans and applies."""

@@ -1,0 +1,93 @@
+"""Preconditions and postconditions: a failure shows the place, the operands with their values, and the message."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from jinja2 import TemplateSyntaxError, nodes
+
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
+from pyplay.templating.compiler.codegen import parse_expression
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError
+from pyplay.workers.contract import outcome
+from pyplay.workers.planning.conditions import truth_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from pyplay.playbook.lifecycle.rules import Check
+    from pyplay.templating.templar import Templar
+
+_LONGEST = 200  # characters of a value
+
+
+@dataclass(frozen=True, slots=True)
+class Checked:
+    """`results` has `pass`, `fail` or `unknown` for each check that was looked at; `failure` is a task's result."""
+
+    results: tuple[str, ...]
+    failure: dict[str, Any] | None = None
+
+
+def run_checks(templar: Templar, checks: Sequence[Check], kind: str) -> Checked:
+    """Evaluate `checks` up to the first that fails. Raises AuthorError for one that cannot be evaluated."""
+    results: list[str] = []
+    for check in checks:
+        holds = truth_of(templar, (check.condition,), kind)
+        if holds is False:
+            return Checked((*results, "fail"), _failure(templar, check, kind))
+        results.append("unknown" if isinstance(holds, Unknown) else "pass")
+    return Checked(tuple(results))
+
+
+def _failure(templar: Templar, check: Check, kind: str) -> dict[str, Any]:
+    message = templar.resolve(check.error_message)
+    operands = ", ".join(_operands(templar, check.condition))
+    said = message.text if isinstance(message, Unknown) else str(message)
+    failure = outcome.failure(f"The {kind} `{check.condition}` failed{operands and ': '}{operands}. {said}")
+    return failure if check.origin is None else {**failure, "_ansible_origin": check.origin.shown}
+
+
+def _operands(templar: Templar, condition: Any) -> Iterator[str]:
+    """Yield `name is value` for each variable, or part of one, that `condition` names."""
+    with suppress(TemplateSyntaxError):  # it stands in {{ }}
+        for path in dict.fromkeys(_paths(parse_expression(templar.environment.jinja, str(condition)))):
+            try:
+                yield f"{path} is {_described(templar.evaluate(path))}"
+            except UnknownUseError:
+                yield f"{path} is known after apply"
+            except AuthorError:
+                yield f"{path} is undefined"
+
+
+def _described(value: Any) -> str:
+    """Return a value as a message shows it. It is neither cut nor escaped, so that a secret in it is still masked."""
+    if isinstance(value, str):
+        return f"'{value}'" if len(value) <= _LONGEST else f"a text of {len(value)} characters"
+    if is_map(value) or is_list(value):
+        return f"a {'mapping' if is_map(value) else 'list'} of {len(value)}"
+    return str(value).lower()
+
+
+def _paths(node: nodes.Node) -> Iterator[str]:
+    if path := _path(node):
+        yield path
+    elif isinstance(node, nodes.Call):  # the function is no operand, but the object of a method is
+        for child in (*node.node.iter_child_nodes(), *node.iter_child_nodes(exclude=("node",))):
+            yield from _paths(child)
+    else:
+        for child in node.iter_child_nodes():
+            yield from _paths(child)
+
+
+def _path(node: nodes.Node) -> str:
+    if isinstance(node, nodes.Name):
+        return node.name
+    if isinstance(node, nodes.Getattr) and (base := _path(node.node)):
+        return f"{base}.{node.attr}"
+    if isinstance(node, nodes.Getitem) and isinstance(node.arg, nodes.Const) and (base := _path(node.node)):
+        return f"{base}[{node.arg.value!r}]"
+    return ""

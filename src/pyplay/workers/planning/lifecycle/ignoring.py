@@ -1,0 +1,93 @@
+"""`ignore_changes`: options that count when a resource is made, and are never a reason to update it."""
+
+from __future__ import annotations
+
+import copy
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.base import ActionRefused
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.diagnostics.suggest import did_you_mean
+from pyplay.ledger.drift import ON_REQUEST
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.lifecycle.rules import EVERYTHING, Rules, option_path
+from pyplay.source.shapes import is_list, is_map
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.playbook.model import Task
+    from pyplay.resources.model import Resource
+    from pyplay.templating.templar import Templar
+
+_FILE_OPTIONS = ("owner", "group", "mode", "attributes", "seuser", "serole", "setype", "selevel")
+
+
+def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
+    """Return the rendered entries of the rule; the `src` of a copy or template is its `content`. Raises AuthorError."""
+    value = templar.resolve(rules.ignore_changes)
+    entries = [] if value is None else [str(each) for each in (value if is_list(value) else [value])]
+    for entry in entries:
+        path = option_path(entry)
+        is_known = path is not None and (path[0] in task.args or path[0] in (EVERYTHING, "content", *_FILE_OPTIONS))
+        mend = "" if is_known else did_you_mean(entry, task.args)
+        if path is None or mend:  # other unknown names may be meant for other tasks of a block
+            message = f"'ignore_changes' names no option of {task.action}: '{entry}'"
+            raise PlaybookError.of("bad-lifecycle", message, rules.places["ignore_changes"], help=mend)
+    copies = traits_of(task.resolved_action).ahead == "copy"
+    return ["content" if copies and entry == "src" else str.__str__(entry) for entry in entries]
+
+
+def covers(ignored: Sequence[str], resources: Sequence[Resource]) -> bool:
+    """Whether all that would change of existing `resources` is ignored."""
+    if EVERYTHING in ignored:
+        return True
+    differing = {name for each in resources for name in each.unknown}
+    for each in resources:
+        differing.update(name for name, value in (each.after or {}).items() if (each.before or {}).get(name) != value)
+    return bool(differing) and differing.issubset(ignored)
+
+
+def call_without(
+    ignored: Sequence[str], module: str, args: Mapping[str, Any], resource: Resource, applied: Mapping[str, Any] | None
+) -> tuple[str, dict[str, Any]]:
+    """Return the module and the arguments that update `resource` in all but the `ignored` options.
+
+    An option is left out where that makes the module leave it alone. Others keep the value that was `applied` last.
+    Raises ActionRefused if that is not known.
+    """
+    kept = copy.deepcopy(dict(args))
+    optional = ON_REQUEST.get("path" if resource.id.kind == "part" else resource.id.kind, ())
+    if module == "copy" and "content" in ignored:
+        attributes = {name: args[name] for name in _FILE_OPTIONS if args.get(name, "preserve") != "preserve"}
+        module, kept = "file", {"path": resource.id.identity, **attributes}
+    for entry in ignored:
+        path = option_path(entry) or (entry,)
+        if path[0] not in kept:
+            continue
+        if entry in optional and traits_of(module).name:
+            del kept[entry]
+        elif applied is not None:
+            _restore(kept, applied, path)
+        elif resource.changes:
+            raise ActionRefused(
+                f"ignore_changes needs the value of '{entry}' that was applied last, and no ledger has it: "
+                "run `pyplay apply` once without this rule"
+            )
+    return module, kept
+
+
+def _restore(wanted: Any, applied: Any, path: Sequence[Any]) -> None:
+    """Put into `wanted` what `applied` has at `path`, or take out what it does not have."""
+    key, *rest = path
+    if rest:
+        if _has(wanted, key):
+            _restore(wanted[key], applied[key] if _has(applied, key) else None, rest)
+    elif _has(applied, key) and (_has(wanted, key) or is_map(wanted)):
+        wanted[key] = applied[key]
+    elif _has(wanted, key):
+        del wanted[key]
+
+
+def _has(container: Any, key: Any) -> bool:
+    return key in container if is_map(container) else is_list(container) and key in range(len(container))

@@ -1,0 +1,210 @@
+"""One item of a task that has lifecycle rules. Plans and applies mix this class into their own."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.actions.base import ActionRefused, Remote
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.diagnostics.model import Diagnostic, Severity
+from pyplay.ledger.model import Entry, Key
+from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.lifecycle.rules import FLAGS, Rules, Trigger
+from pyplay.resources.model import Change, Resource
+from pyplay.startup.dataclass import replace
+from pyplay.templating.compiler.codegen import SELF
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError
+from pyplay.workers.contract import outcome
+from pyplay.workers.contract.messages import ItemResult, TaskResult
+from pyplay.workers.contract.values import author_failure
+from pyplay.workers.planning.examine import JOB_STATUS, Finding, Terms, examine
+from pyplay.workers.planning.lifecycle import ignoring, triggers
+from pyplay.workers.planning.lifecycle.checks import run_checks
+from pyplay.workers.planning.recording import RecordedItem
+from pyplay.workers.task.keywords import flag
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from pyplay.plan.model import Step, Verdict
+    from pyplay.workers.task.mode import RunMode
+
+
+class _StopError(Exception):
+    """An action failed; `result` is that of the item."""
+
+    def __init__(self, result: dict[str, Any]) -> None:
+        self.result = result
+        super().__init__(result.get("msg"))
+
+
+class RuledItem(RecordedItem):
+    """An item under lifecycle rules. `mode` runs the actions of its triggers."""
+
+    def __init__(self, *args: Any, mode: RunMode, **options: Any) -> None:
+        super().__init__(*args, **options)
+        self._mode = mode
+        self._rules: Rules = self._task.lifecycle
+        self._recorded: dict[str, Any] = {}  # what the ledger keeps of the rules
+        self._events: Mapping[str, bool | Unknown] = {}  # whether it is a `create`, and whether an `update`
+        self._steps_after: list[Step] = []
+        self._notified: list[str] = []
+        self._tainted = False
+
+    def _step(self, verdict: Verdict, **fields: Any) -> Step:
+        return super()._step(verdict, lifecycle=dict(self._recorded), tainted=self._tainted, **fields)
+
+    def _steps(self) -> tuple[Step, ...]:
+        return (*super()._steps(), *self._steps_after)
+
+    async def _result(self) -> dict[str, Any]:
+        result: dict[str, Any] = {}
+        try:
+            result = await super()._result()
+            if not any(result.get(state) for state in ("failed", "skipped", "unreachable")):
+                await self._afterwards(result)
+        except _StopError as stop:
+            return {**stop.result, "changed": bool(result.get("changed"))}
+        except AuthorError as error:
+            return author_failure(error)
+        self._outcome.notify += tuple(self._notified)
+        return result
+
+    async def _attempts(self, attempts: int) -> dict[str, Any]:
+        await self._check("precondition", {})
+        await self._context.evaluator.run(self._read_rules)
+        return await super()._attempts(attempts)
+
+    async def _afterwards(self, result: dict[str, Any]) -> None:
+        own: dict[str, Any] = dict.fromkeys(("self", SELF), self._seen_as_self(result))
+        if not (self._pretends and result.get("changed")):  # in check mode, the change has not happened
+            self._tainted = any(each.changes for call in self._calls for each in call.resources)
+            await self._check("postcondition", own)
+            self._tainted = False
+        await self._trigger("after", own)
+
+    def _seen_as_self(self, result: dict[str, Any]) -> Any:
+        return outcome.public(result)
+
+    async def _check(self, kind: str, variables: Mapping[str, Any]) -> None:
+        if checks := getattr(self._rules, kind):
+            checked = await self._context.evaluator.run(run_checks, self.templar().with_vars(variables), checks, kind)
+            self._recorded[kind] = list(checked.results)
+            if checked.failure is not None:
+                raise _StopError(checked.failure)
+
+    def _read_rules(self) -> None:
+        rules, templar = self._rules, self.templar()
+        for name in (name for name in reversed(FLAGS) if getattr(rules, name) is not None):
+            try:
+                self._recorded[name] = flag(templar, getattr(rules, name), name, default=name == "destroy")
+            except UnknownUseError:
+                self._recorded[name] = name == "prevent_destroy"  # whichever keeps the resource
+            self._recorded["place"] = str(rules.places[name])
+            if self._witness is None:
+                message, mend = f"'{name}' is kept in the ledger, and this run has none", "use `pyplay apply`"
+                templar.notices.append(
+                    Diagnostic("no-ledger", message, rules.places[name], help=mend, severity=Severity.WARNING)
+                )
+        if rules.ignore_changes is not None:
+            self._recorded["ignore_changes"] = ignoring.ignored_options(templar, self._task, rules)
+
+    # -- around each call ----------------------------------------------------------------------------------------
+
+    async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
+        ignored: Sequence[str] = self._recorded.get("ignore_changes", ())
+        if not (ignored or self._rules.action_trigger) or name == JOB_STATUS or "check_mode" in how or "sink" in how:
+            return await super()._module(remote, name, args, **how)
+        seen = await self._look(remote, name, args, how)
+        entries = self._entries(_managed(seen))
+        if ignored and not seen.result.get("failed") and self._exists(_managed(seen), entries):
+            if ignoring.covers(ignored, _managed(seen)):
+                seen = how["answer"] = _unchanged(seen)
+            else:
+                name, args = ignoring.call_without(ignored, name, args, _managed(seen)[0], self._applied(entries))
+                seen = await self._look(remote, name, args, how) if self._rules.action_trigger else seen
+        if not self._events and (events := self._events_of(seen, entries)):
+            self._events = events
+            await self._trigger("before", {})
+        return await super()._module(remote, name, args, **how)
+
+    async def _examine(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> Finding:
+        return how.get("answer") or await super()._examine(remote, name, args, **how)
+
+    async def _look(self, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]) -> Finding:
+        return await examine(remote, name, args, Terms(), blobs=how.get("blobs"), check_mode=True)
+
+    def _entries(self, resources: Sequence[Resource]) -> list[Entry]:
+        keys = [Key(each.endpoint or self._machine(), *each.id) for each in resources]
+        return list(self._witness.ledger.find(keys).values()) if self._witness and keys else []
+
+    def _exists(self, resources: Sequence[Resource], entries: Sequence[Entry]) -> bool:
+        """Whether the call neither creates nor removes. Modules of others may not tell, so the ledger must know."""
+        ours = bool(traits_of(self._task.resolved_action).name)
+        if not ours and not (resources and self._witness):
+            raise ActionRefused(f"ignore_changes on {self._task.action} needs a ledger and an entry in resources.yml")
+        stays = all(each.change in (Change.NONE, Change.UPDATE) and each.after is not None for each in resources)
+        return bool(resources and stays and (ours or entries))
+
+    def _applied(self, entries: Sequence[Entry]) -> Mapping[str, Any] | None:
+        """Return the arguments with which the resource was applied last; those of this task, if it has a claim."""
+        claims = [claim for entry in entries for claim in entry.claims if claim.action == self._task.resolved_action]
+        claims.sort(key=lambda claim: (claim.address == self._task.address, claim.order))
+        return self._witness.ledger.arguments(claims[-1].arguments) if self._witness and claims else None
+
+    # -- triggers ------------------------------------------------------------------------------------------------
+
+    def _events_of(self, seen: Finding, entries: Sequence[Entry]) -> Mapping[str, bool | Unknown]:
+        """Return what is about to happen. A tainted resource is applied anew, which counts as creating it."""
+        changes = {each.change for each in _managed(seen)} | {Change.CREATE for entry in entries if entry.tainted}
+        return {change.value: True for change in changes & {Change.CREATE, Change.UPDATE}}
+
+    async def _trigger(self, moment: str, own: Mapping[str, Any]) -> None:
+        happening = {f"{moment}_{event}": happens for event, happens in self._events.items()}
+        for trigger in self._rules.action_trigger if happening else ():
+            fires = triggers.fires(self.templar(), trigger, happening)
+            for action in () if fires is False else trigger.actions:
+                variables = {**self._loop_state.overlay, **self._item_vars, **own, triggers.FIRES: fires}
+                ended = await triggers.run_action(
+                    self._mode, self._context, self._host, trigger, action, variables=variables
+                )
+                self._take_action(ended, moment, action.label)
+                if (ended.failed or ended.unreachable) and not ended.ignored:
+                    self._action_failed(trigger, ended, action.label)
+
+    def _take_action(self, ended: TaskResult, moment: str, name: str) -> None:
+        if moment == "before":
+            self._outcome.steps += ended.steps
+        else:
+            self._steps_after += ended.steps
+        values = {ended.register: outcome.public(ended.result)} if ended.register else ended.projected or {}
+        self._loop_state.store.merge(ended.store)
+        self._loop_state.store.merge({"set_facts": {self._host: values}})
+        self._loop_state.overlay.update(ended.store.get("set_facts", {}).get(self._host, {}), **values)
+        self._notified += ended.notify
+        if not self._context.options.planning and not ended.skipped:
+            shown = ItemResult(host=self._host, task_id=self._task.id, result=ended.result, label=f"{moment}: {name}")
+            self._context.emit(replace(shown, private=ended.private or self._outcome.private, action=ended.action))
+
+    def _action_failed(self, trigger: Trigger, ended: TaskResult, name: str) -> None:
+        if ended.halts or ended.unreachable:
+            self._outcome.halts = ended.halts
+            self._outcome.private |= ended.private
+            raise _StopError(ended.result["results"][-1] if ended.looped else ended.result)
+        consequence = triggers.on_failure(self.templar(), trigger)
+        if consequence != "continue":
+            self._tainted = consequence == "taint"
+            why = "" if ended.private else f": {ended.result.get('msg')}"
+            raise _StopError(outcome.failure(f"The action '{name}' failed{why}"))
+
+
+def _managed(finding: Finding) -> list[Resource]:
+    return [each for each in finding.resources if each.change is not Change.READ and not each.implied]
+
+
+def _unchanged(finding: Finding) -> Finding:
+    resources = [
+        replace(each, change=Change.NONE, after=each.before, unknown=(), moving=()) for each in _managed(finding)
+    ]
+    result = {key: value for key, value in finding.result.items() if key != "diff"}
+    return replace(finding, result={**result, "changed": False}, resources=tuple(resources))

@@ -1,0 +1,76 @@
+"""`action_trigger`: tasks that run before or after a resource is created or updated."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from pyplay.diagnostics.errors import PlaybookError
+from pyplay.plan.model import Step, Verdict
+from pyplay.playbook.lifecycle.rules import EVENTS, ON_FAILURE, Trigger
+from pyplay.source.shapes import is_list
+from pyplay.source.text import Trusted, origin_of
+from pyplay.startup.dataclass import dataclass, replace
+from pyplay.workers.planning.conditions import any_of
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.playbook.model import Play, Task
+    from pyplay.templating.templar import Templar
+    from pyplay.templating.unknowns.value import Unknown
+    from pyplay.workers.contract.messages import TaskResult
+    from pyplay.workers.task.context import TaskContext, Variables
+    from pyplay.workers.task.mode import RunMode
+
+FIRES = "pyplay_triggered"
+"""The variable that an action's first condition reads; in a plan it may be unknown."""
+
+
+def fires(templar: Templar, trigger: Trigger, happening: Mapping[str, bool | Unknown]) -> bool | Unknown:
+    """Whether one of the trigger's events is `happening`. Raises AuthorError."""
+    return any_of([happening.get(event, False) for event in _chosen(templar, trigger.events, EVENTS)])
+
+
+def on_failure(templar: Templar, trigger: Trigger) -> str:
+    """Return what a failed action leads to. Raises AuthorError."""
+    return _chosen(templar, [trigger.on_failure], ON_FAILURE)[0]
+
+
+async def run_action(
+    mode: RunMode, context: TaskContext, host: str, trigger: Trigger, action: Task, *, variables: Mapping[str, Any]
+) -> TaskResult:
+    """Run one action, which sees `variables`. It manages nothing, so the ledger does not hear of it."""
+    context = replace(context, variables=_WithVariables(context.variables, variables), emit=_drop, witness=None)
+    task = replace(action, when=(Trusted(FIRES), *trigger.condition, *action.when))
+    result = await mode.task_run(context, task, host).run()
+    return replace(result, steps=tuple(map(_as_action, result.steps)))
+
+
+def _as_action(step: Step) -> Step:
+    verdict = Verdict.ACTION if step.verdict in (Verdict.NONE, Verdict.CHANGE, Verdict.READ) else step.verdict
+    return replace(step, verdict=verdict, calls=(), answer=None)
+
+
+def _chosen(templar: Templar, raw: Any, choices: tuple[str, ...]) -> list[str]:
+    value = templar.resolve(raw)
+    values = value if is_list(value) else [value]
+    for each in values:
+        if each not in choices:
+            mend = f"there are {', '.join(choices)}"
+            raise PlaybookError.of(
+                "bad-lifecycle", f"'action_trigger' does not take {each!r}", origin_of(raw), help=mend
+            )
+    return values
+
+
+def _drop(_: object) -> None:
+    """Drop the report of an action's item: the engine knows only the task that triggered it."""
+
+
+@dataclass(frozen=True, slots=True)
+class _WithVariables:
+    base: Variables
+    extra: Mapping[str, Any]
+
+    def templar(self, host: str, play: Play, task: Task | None) -> Templar:
+        return self.base.templar(host, play, task).with_vars(self.extra)

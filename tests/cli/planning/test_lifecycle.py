@@ -1,0 +1,108 @@
+"""Lifecycle rules in plain runs, plans and applies."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+import pytest
+
+RUN, APPLY = ("site.yml",), ("apply", "--auto-approve", "site.yml")
+BOTH = pytest.mark.parametrize("words", [RUN, APPLY], ids=["run", "apply"])
+
+
+def run(pyplay: Any, words: tuple[str, ...], *tasks: dict[str, Any], code: int = 0) -> str:
+    play = {"hosts": "localhost", "gather_facts": False, "vars": {"d": str(pyplay.root)}, "tasks": tasks}
+    pyplay.write({"site.yml": json.dumps([play], indent=1)})
+    done = pyplay(*words)
+    assert done.code == code, done.out + done.err
+    return done.out + done.err
+
+
+def copy(name: str, content: str = "x", mode: str = "0644", **rules: Any) -> dict[str, Any]:
+    return {"name": name, "copy": {"dest": "{{ d }}/" + name, "content": content, "mode": mode}, "lifecycle": rules}
+
+
+def logs(event: str, text: str, **more: Any) -> dict[str, Any]:
+    return {"events": [event], "actions": [{"shell": f"echo {text} >> {{{{ d }}}}/log"}], **more}
+
+
+def test_mistakes_are_told_together_with_their_places(pyplay: Any) -> None:
+    mistakes = {
+        "did you mean 'prevent_destroy'": {"prevent_destory": True},
+        "takes true or false": {"destroy": "perhaps"},
+        "'become' is a keyword": {"ignore_changes": ["become"]},
+        "needs 'error_message'": {"precondition": [{"condition": "true"}]},
+        "did you mean 'after_create'": {"action_trigger": [logs("after_creat", "")]},
+        "pyplay does not replace": {"create_before_destroy": True},
+    }
+    said = run(pyplay, RUN, *(copy("f", **rules) for rules in mistakes.values()), code=4)
+    assert [text for text in mistakes if text not in said] == []
+    assert said.count("site.yml:") == len(mistakes)
+
+
+@pytest.mark.parametrize(("words", "code"), [(RUN, 2), (("plan", "site.yml"), 1)])
+def test_a_precondition_speaks_per_item_before_the_arguments(pyplay: Any, words: tuple[str, ...], code: int) -> None:
+    check = {"condition": "item > 0", "error_message": "No {{ item }}."}
+    said = run(pyplay, words, copy("f", "{{ 1 / item }}", precondition=[check]) | {"loop": [1, 0]}, code=code)
+    assert "The precondition `item > 0` failed: item is 0. No 0." in said
+
+
+@BOTH
+def test_a_postcondition_sees_the_result(pyplay: Any, words: tuple[str, ...]) -> None:
+    rules = {"postcondition": [{"condition": "self.mode == '0600'", "error_message": "Too open."}]}
+    block = {"block": [copy("own", postcondition=[]), copy("f", mode="0777")], "vars": {"pyplay_lifecycle": rules}}
+    assert "self.mode is '0777'. Too open." in run(pyplay, words, block, code=2)
+    assert ("tainted" in pyplay("ledger", "list").out) == (words == APPLY)
+
+
+@BOTH
+def test_ignored_options_count_only_at_creation(pyplay: Any, words: tuple[str, ...]) -> None:
+    names = ("content", "mode", "all")
+    run(pyplay, words, *(copy(name, "1", "0644", ignore_changes=[name]) for name in names))
+    if words == APPLY:
+        (pyplay.root / "mode").chmod(0o640)
+        assert json.loads(pyplay("drift", "--json").out)["totals"]["drifted"] == 0
+        (pyplay.root / "mode").chmod(0o644)
+    run(pyplay, words, *(copy(name, "2", "0600", ignore_changes=[name]) for name in names))
+    states = [(path.read_text(), path.stat().st_mode & 0o777) for path in map(pyplay.root.joinpath, names)]
+    assert states == [("1", 0o600), ("2", 0o644), ("1", 0o644)]
+
+
+def test_an_ignored_required_option_keeps_the_applied_value(pyplay: Any) -> None:
+    for line in ("a=1", "a=2"):
+        args = {"path": "{{ d }}/f", "regexp": "^a=", "line": line, "create": True}
+        run(pyplay, APPLY, {"name": "a", "lineinfile": args, "lifecycle": {"ignore_changes": "line"}})
+    assert (pyplay.root / "f").read_text() == "a=1\n"
+
+
+@BOTH
+def test_triggers_run_in_order_on_their_events(pyplay: Any, words: tuple[str, ...]) -> None:
+    triggers = [
+        logs("after_create", "made {{ self.size }}"),
+        logs("before_create", "making"),
+        logs("before_update", "was $(cat {{ d }}/f)"),
+        logs("after_update", "never", condition="1 > 2"),
+        {"events": "after_update", "actions": [{"command": "false"}], "on_failure": "continue"},
+    ]
+    for content in ("a", "a", "bb"):
+        assert "Not applied on localhost: shell" not in run(pyplay, words, copy("f", content, action_trigger=triggers))
+    assert (pyplay.root / "log").read_text().splitlines() == ["making", "made 1", "was a"]
+
+
+def test_a_tainted_resource_is_applied_anew_once(pyplay: Any) -> None:
+    failing = {"events": "after_create", "actions": [{"command": "false"}], "on_failure": "taint"}
+    run(pyplay, APPLY, copy("f", action_trigger=[failing]), code=2)
+    for _ in range(2):
+        run(pyplay, APPLY, copy("f", action_trigger=[logs("after_create", "again")]))
+    assert (pyplay.root / "log").read_text() == "again\n"
+
+
+def test_protection_outlasts_its_task(pyplay: Any) -> None:
+    prune = (*APPLY, "--prune")
+    run(pyplay, APPLY, copy("data", prevent_destroy="{{ 1 < 2 }}"), copy("left", destroy=False), copy("stays"))
+    assert "prevent_destroy" in run(pyplay, prune, copy("stays"), code=1)
+    assert "prevent_destroy" in run(pyplay, APPLY, {"file": {"path": "{{ d }}/data", "state": "absent"}}, code=1)
+    run(pyplay, APPLY, copy("data", prevent_destroy=False), copy("stays"))
+    run(pyplay, prune, copy("stays"))
+    assert [(pyplay.root / name).exists() for name in ("data", "left")] == [False, True]

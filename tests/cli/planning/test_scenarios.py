@@ -1,0 +1,48 @@
+"""What a plan says of each kind of playbook, and that its apply goes through."""
+
+from __future__ import annotations
+
+import json
+import re
+from pathlib import Path
+from typing import Any
+
+import pytest
+import yaml
+
+SCENARIOS = yaml.safe_load(Path(__file__).with_name("scenarios.yml").read_text())
+SIGNS = {
+    "create": "+", "update": "~", "remove": "-", "none": "=", "read": "<", "action": "!", "undecided": "?",
+    "contingent": "R", "failure": "x",
+}  # fmt: skip
+NAME = re.compile(r"""name"?: ["']((?:[-+~=<!?Rx0]\*?,?)+ [^"']+)""")
+
+
+def sign(step: dict[str, Any]) -> str:
+    changes = [each["change"] for each in step["resources"] if each["change"] != "none"]
+    mark = SIGNS[changes[-1] if step["verdict"] == "change" else step["verdict"]]
+    return mark if step["settled"] or mark in "?R" else f"{mark}*"
+
+
+def files_in(directory: Path) -> dict[str, str]:
+    return {str(path.relative_to(directory)): path.read_text() for path in directory.rglob("*") if path.is_file()}
+
+
+@pytest.mark.parametrize("title", SCENARIOS)
+def test_scenario(pyplay: Any, title: str) -> None:
+    scenario, directory = SCENARIOS[title], pyplay.root / "d"
+    plays = scenario.get("plays") or [{"hosts": "a", "tasks": scenario["tasks"], "handlers": scenario.get("handlers")}]
+    files = {"site.yml": json.dumps([{**play, "gather_facts": False} for play in plays]), **scenario.get("files", {})}
+    pyplay.write({**files, "d/old": "o"})
+
+    planned = pyplay("plan", "-i", "a,b,", "-c", "local", "-e", f"d={directory}", "site.yml", "--json", "-o", "x.plan")
+    assert planned.code == scenario.get("code", 0), planned.out + planned.err
+    assert files_in(directory) == {"old": "o"}
+    steps = json.loads(planned.out)["groups"][0]["steps"]
+    names = NAME.findall(" ".join(files.values()))
+    said = {name: ",".join(sign(step) for step in steps if step["task"].endswith(name)) or "0" for name in names}
+    assert said == {name: name.split()[0] for name in names}
+
+    applied = pyplay("apply", "x.plan")
+    assert applied.code == (2 if planned.code else 0), applied.out + applied.err
+    assert files_in(directory) == scenario["after"]
