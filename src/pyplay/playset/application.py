@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from typing import Any
+
+from pyplay.startup.dataclass import dataclass
 
 Spec = Mapping[str, Any]
 """A rendered template, as JSON.

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
@@ -15,6 +14,7 @@ from pyplay.playset.render import render
 from pyplay.playset.rollout.transitions import desire, remove
 from pyplay.playset.values import digest
 from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping, Sequence

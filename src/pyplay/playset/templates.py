@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import os
 import re
-from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.errors import PlaysetError
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import Trusted, may_be_evaluated, origin_of
+from pyplay.startup.dataclass import dataclass
 from pyplay.templating.syntax import has_template
 
 if TYPE_CHECKING:

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.argo.templates import translated
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping

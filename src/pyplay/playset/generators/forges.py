@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import quote
 
@@ -11,6 +11,7 @@ from pyplay.content.network.web import HttpWeb
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.source.shapes import is_list, is_map
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping

@@ -5,10 +5,11 @@ Nothing here is stored. It is worked out again from the members after every even
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import TYPE_CHECKING
 
 from pyplay.playset.rollout.state import Job, Member, Override, Phase, Rollout
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

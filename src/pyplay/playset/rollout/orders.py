@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.rollout.gates import survey
 from pyplay.playset.rollout.state import Member, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import restarted
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from pyplay.playset.rollout.gates import Survey, survey
 from pyplay.playset.rollout.state import QUEUED, Health, Job, Member, Override, Phase, Rollout
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator

@@ -6,7 +6,6 @@ import json
 import os
 import re
 import tempfile
-from dataclasses import dataclass
 from functools import cached_property
 from typing import IO, TYPE_CHECKING, Any
 
@@ -18,6 +17,7 @@ from pyplay.playset.sync.outcomes import of_plan, of_run
 from pyplay.playset.values import digest, encode, to_yaml
 from pyplay.report.output import Output
 from pyplay.report.plan_text import PlanText
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence

@@ -9,7 +9,7 @@ import queue
 import time
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import field
 from functools import partial
 from typing import TYPE_CHECKING, Protocol
 
@@ -19,6 +19,7 @@ from pyplay.playset.rollout.schedule import busy_hosts, schedule
 from pyplay.playset.rollout.transitions import finish
 from pyplay.playset.rollout.verdict import Standing, Verdict, verdict
 from pyplay.playset.sync.events import Event, events_between
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, dataclass
+from dataclasses import asdict
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.definition.model import EventKind, Playset
 from pyplay.playset.rollout.state import LEAVING, NEW_APPLICATION, NEW_REVISION, QUEUED, Member, Rollout
+from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
