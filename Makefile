@@ -9,14 +9,19 @@ PYTEST = $(BIN)/python -m pytest
 OF_LAB = -o cache_dir=.pytest_cache/lab
 UNIT_TESTS = $(addprefix tests/,diagnostics engine inventory playbook report source templating variables workers/task \
 	workers/processes/test_handover.py workers/processes/test_pool.py)
+TIER = and not slow
 AGAIN = --last-failed --last-failed-no-failures none
 
-.PHONY: demo test lint unit plain-start bench bench-full wheel clean
+.PHONY: demo test test-all lint unit plain-start bench bench-full wheel clean
 
 demo: $(VENV)/.installed
 	$(BIN)/python examples/demo.py --dir $(DEMO)
 
 test: lint unit plain-start
+
+# Also the long sweeps, and every comparison with ansible-core.
+test-all:
+	$(MAKE) test TIER=
 
 lint: $(VENV)/.installed-dev
 	$(BIN)/ruff check .
@@ -26,13 +31,13 @@ lint: $(VENV)/.installed-dev
 unit: $(VENV)/.installed-dev
 	# Tests of real hosts run one after another, since some cut off or kill hosts that others need; the rest beside them,
 	# on all cores. What fails so, on a busy machine, must pass alone.
-	@$(PYTEST) -m lab $(OF_LAB) > $(VENV)/lab.log 2>&1 & lab=$$!; \
-	$(PYTEST) -m 'not lab' -n auto --dist worksteal; others=$$?; wait $$lab; lab=$$?; cat $(VENV)/lab.log; \
-	{ [ $$lab = 0 ] || $(PYTEST) -m lab $(OF_LAB) $(AGAIN); } && { [ $$others = 0 ] || $(PYTEST) -m 'not lab' $(AGAIN); }
+	@$(PYTEST) -m 'lab $(TIER)' $(OF_LAB) > $(VENV)/lab.log 2>&1 & lab=$$!; \
+	$(PYTEST) -m 'not lab $(TIER)' -n auto --dist worksteal; others=$$?; wait $$lab; lab=$$?; cat $(VENV)/lab.log; \
+	{ [ $$lab = 0 ] || $(PYTEST) -m 'lab $(TIER)' $(OF_LAB) $(AGAIN); } && { [ $$others = 0 ] || $(PYTEST) -m 'not lab $(TIER)' $(AGAIN); }
 
 plain-start: $(VENV)/.installed-dev
 	# The unit tests once more, without the start-up tricks.
-	PYPLAY_PLAIN_START=all $(PYTEST) -q -m 'not lab and not parity' -n auto -p no:cacheprovider $(UNIT_TESTS)
+	PYPLAY_PLAIN_START=all $(PYTEST) -q -m 'not lab and not parity $(TIER)' -n auto -p no:cacheprovider $(UNIT_TESTS)
 
 bench: $(VENV)/.installed-bench
 	$(BIN)/python benchmarks/run.py

@@ -62,7 +62,7 @@ GENERAL = {
 """Files that read by a name which is not spelled there, and what the name is."""
 
 
-def calls() -> Iterator[tuple[str, ast.expr]]:
+def find_calls() -> Iterator[tuple[str, ast.expr]]:
     """Yield file and argument of each call in our code that reads a variable by name."""
     for path in sorted(SOURCE.rglob("*.py")):
         place = path.relative_to(SOURCE).as_posix()
@@ -88,6 +88,9 @@ def words_of(call: ast.Call, place: str) -> list[ast.expr]:
     return list(call.args) if reads_names else []
 
 
+CALLS = list(find_calls())
+
+
 def named_in_expressions() -> Iterator[tuple[str, str]]:
     """Yield the names in expressions that our code has evaluated: `ansible_x | default(…)`, `hostvars[…].ansible_x`."""
     for path in sorted(SOURCE.rglob("*.py")):
@@ -100,7 +103,7 @@ def named_in_expressions() -> Iterator[tuple[str, str]]:
 
 def names() -> Iterator[tuple[str, str]]:
     """Yield the names that calls spell, made whole where a method or a program's name is a part of them."""
-    for place, word in calls():
+    for place, word in CALLS:
         if isinstance(word, ast.Constant) and isinstance(word.value, str):
             yield place, word.value
         elif isinstance(word, ast.JoinedStr):
@@ -115,7 +118,7 @@ READ_BY_NAME = sorted({(place, name) for place, name in (*names(), *named_in_exp
 
 
 def test_reads_of_names_that_are_not_spelled_are_known() -> None:
-    unseen = {place for place, word in calls() if not isinstance(word, (ast.Constant, ast.JoinedStr))}
+    unseen = {place for place, word in CALLS if not isinstance(word, (ast.Constant, ast.JoinedStr))}
     assert unseen == set(GENERAL)
 
 
