@@ -45,6 +45,7 @@ class PlaybookLoader:
         self._tasks = self._roles.tasks
         self._plays = PlayParser(self._space, self._tasks, self._roles)
         self.tasks: dict[int, Task] = self._space.tasks
+        self.rescues = self._space.rescues
         self.roles: dict[int, Role] = self._space.roles
         self.plays: dict[int, Play] = self._space.plays
 

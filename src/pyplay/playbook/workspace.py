@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Origin
-    from pyplay.playbook.model import Play, Role, Task
+    from pyplay.playbook.model import Block, Play, Role, Task
     from pyplay.playbook.services import LoaderServices
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
@@ -51,6 +51,7 @@ class Workspace:
         self.settings, self.services, self.extra_vars, self.vault = settings, services, extra_vars, vault
         self.collections = services.collections
         self.tasks: dict[int, Task] = {}
+        self.rescues: list[Task | Block] = []
         self.roles: dict[int, Role] = {}
         self.plays: dict[int, Play] = {}
         self._ids = count(1)

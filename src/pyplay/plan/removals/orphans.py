@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from functools import cached_property
 from typing import TYPE_CHECKING
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Claim, Entry
 
 _WHOLE_FILES = ("copy", "template", "assemble")
+_NUMBER = re.compile(r"#\d+")  # among tasks of one name; it changes when an earlier one is deleted
 _SEPARATOR = " > "
 
 
@@ -31,6 +33,7 @@ class Sight:
 
     Attributes:
         covers: Whether the host of a claim would be in the plan if any play were for it.
+        idle: Returns steps for the tasks that the plan passed over on a host, and whose claims stand.
         dormant: The addresses of tasks that are in the playbook and that a plan passes over: handlers, `never`.
         handler_actions: The modules of the playbook's handlers.
     """
@@ -38,6 +41,7 @@ class Sight:
     plan: Plan
     stack: str
     covers: Callable[[Claim], bool]
+    idle: Callable[[str], Iterable[Step]]
     dormant: Collection[str] = ()
     handler_actions: Collection[str] = ()
 
@@ -92,7 +96,7 @@ class ScopeView:
         ):
             return False
         doubts = [step for step in self._open_steps(claim.host) if self._may_make(step, entry, claim)]
-        self.undecided.update(step.name for step in doubts if lasting(step.address) != address)
+        self.undecided.update(step.name for step in doubts if not _is_in(address, lasting(step.address)))
         return not doubts
 
     def _is_held(self, entry: Entry, claim: Claim) -> bool:
@@ -106,7 +110,7 @@ class ScopeView:
 
     def _open_steps(self, host: str) -> list[Step]:
         if host not in self._open:
-            self._open[host] = list(filter(_is_open, self._steps(host)))
+            self._open[host] = [*filter(_is_open, self._steps(host)), *self._sight.idle(host)]
         return self._open[host]
 
     @cached_property
@@ -121,7 +125,8 @@ class ScopeView:
         """Whether a step with unknown resources may be the task of `claim`, also under a new name."""
         if step.open_ended or _is_in(lasting(claim.address), lasting(step.address)):
             return True
-        if step.action != claim.action or lasting(step.address) in self._recorded[claim.host]:
+        renumbered = _NUMBER.sub("", lasting(step.address)) == _NUMBER.sub("", lasting(claim.address))
+        if step.action != claim.action or (not renumbered and lasting(step.address) in self._recorded[claim.host]):
             return False
         arguments = step.arguments or {}
         subject = arguments.get("dest") or arguments.get("path") or arguments.get("name")

@@ -54,3 +54,24 @@ def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> N
     assert "! shell echo ran >>t/log  [handler: restart]" in apply(pyplay, tasks, handlers=handlers).out
     apply(pyplay, tasks, handlers=handlers)
     assert tree(pyplay)["log"] == "ran\n"
+
+
+def test_a_task_that_has_done_its_work_keeps_what_it_made(pyplay: CommandLine) -> None:
+    pyplay.write({"t/other": "", "more.yml": json.dumps([copy("included")])})
+    tasks = [
+        {"stat": {"path": "t/first"}, "register": "found"},
+        {"block": [{"slurp": {"src": "t/first"}}], "rescue": [copy("rescued")]},
+        copy("first", register="first"),
+        copy("changed", when="first is changed"),
+        copy("{{ item }}.item", loop="{{ [] if found.stat.exists else [1] }}"),
+        {"set_fact": {"needed": "{{ missing }}"}},
+        {"include_tasks": "more.yml", "when": "needed"},
+        copy("switched", when="off is undefined"),
+    ]
+    variables = {"missing": "{{ not found.stat.exists }}"}
+    guarded = copy("renamed", when="missing")
+    twins = [copy(name, when="missing") | {"name": "twin"} for name in ("one", "two")]
+    apply(pyplay, [*tasks, *twins, guarded, copy("deleted", when="missing")], vars=variables)
+    before = tree(pyplay)
+    assert apply(pyplay, [*tasks, twins[1], guarded | {"name": "new"}], "--prune", "-eoff=1", vars=variables).code == 0
+    assert before.keys() - tree(pyplay).keys() == {"switched", "deleted"}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning.removing.remover import Remover, grouped
@@ -22,6 +23,7 @@ from pyplay.playbook.compile import compile_handlers, role_handlers
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
+    from pyplay.cli.planning.removing.idle import IdleTasks
     from pyplay.cli.running.session import Session
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.ledger.base import Ledger
@@ -72,7 +74,7 @@ def orphans_of(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Or
         return Orphans(removals=tuple(removals), notes=remover.notes())
     refuse(faults)
     _check_number(session, removals)
-    notes = [f"What the undecided task '{name}' may ask for is not pruned." for name in sorted(undecided)]
+    notes = [f"What the undecided or skipped task '{name}' may ask for is not pruned." for name in sorted(undecided)]
     return Orphans(removals=remover.probe(removals), prunes=True, notes=(*remover.notes(), *notes))
 
 
@@ -84,7 +86,21 @@ def _sight(remover: Remover, plan: Plan, stack: str) -> Sight:
         lasting(task.address) for task in (*handlers, *(each for each in tasks if "never" in flattened(each.tags)))
     }
     actions = {task.resolved_action for task in handlers}
-    return Sight(plan=plan, stack=stack, covers=remover.covers, dormant=dormant, handler_actions=actions)
+
+    @cache
+    def idle_tasks() -> IdleTasks:
+        from pyplay.cli.planning.removing import idle  # noqa: PLC0415  # only if a claim is not made
+
+        return idle.IdleTasks(remover.session, plan)
+
+    return Sight(
+        plan=plan,
+        stack=stack,
+        covers=remover.covers,
+        idle=lambda host: idle_tasks().steps(host),
+        dormant=dormant,
+        handler_actions=actions,
+    )
 
 
 def _names(machines: Mapping[str, Mapping[str, Any]]) -> dict[str, set[str]]:

@@ -1,0 +1,110 @@
+"""Idle tasks: a plan passes over them, and what they once made is still wanted.
+
+`when: not installed.stat.exists` is false because the task has done its work, not because its author has turned it off.
+"""
+
+from __future__ import annotations
+
+import re
+from functools import cached_property
+from typing import TYPE_CHECKING, Any
+
+from pyplay.cli.running.dependencies import survey_of
+from pyplay.engine.selection import walk
+from pyplay.graph.profiles import names_set_by
+from pyplay.graph.variables import PlayVariables, Reads, templates_in
+from pyplay.plan.approvals import lasting
+from pyplay.plan.model import HostPlan, Plan, Step
+from pyplay.playbook.model import Task, TaskKind
+from pyplay.templating.syntax import is_template
+
+if TYPE_CHECKING:
+    from pyplay.cli.running.session import Session
+
+_SEPARATOR = " > "
+_MEMBER = re.compile(r"ansible_facts\W{1,2}(\w+)")
+_STATE_FACTS = ("ansible_local", "ansible_mounts", "getent_", "ansible_facts.packages", "ansible_facts.services")
+
+
+class IdleTasks:
+    """Finds the idle tasks of `plan` among those that `session` has read."""
+
+    def __init__(self, session: Session, plan: Plan) -> None:
+        self._session, self._plan, self._loader = session, plan, session.loader
+        self._tasks = [task for task in self._loader.tasks.values() if not task.implicit]
+        self._variables: dict[int, PlayVariables] = {}
+
+    def steps(self, host: str) -> list[Step]:
+        """Return a step without resources for each task that is idle on `host`, wholly or for some of its items."""
+        planned = self._plan.hosts.get(host, HostPlan())
+        reached = _reached(planned)
+        idle = [task for task in self._guarded if task.loop is not None]
+        idle += [task for task in (*self._guarded, *self._occasional) if lasting(task.address) not in reached]
+        return [
+            _step(task)
+            for task in dict.fromkeys(idle)
+            if self._loader.plays[task.play_id].address in planned.plays or (task.run_once and task.delegate_to)
+        ]
+
+    @cached_property
+    def _guarded(self) -> list[Task]:
+        """The tasks whose condition or loop rests on the state of a host."""
+        return [task for task in self._tasks if _meets(self._reads(task, task.loop), self._results)]
+
+    @cached_property
+    def _occasional(self) -> list[Task]:
+        """Rescues, what follows a guarded `meta: end_host` or the like, and what another host runs once for all."""
+        tasks = list(walk(self._loader.rescues))
+        for end in self._guarded:
+            if end.kind is TaskKind.META and str(end.args.get("_raw_params")).startswith("end_"):
+                tasks += (task for task in self._tasks if task.play_id == end.play_id)
+        once = [task for task in self._tasks if task.run_once]
+        if once and not self._session.options.limit:
+            reached = {address for planned in self._plan.hosts.values() for address in _reached(planned)}
+            once = [task for task in once if lasting(task.address) in reached]
+        return tasks + once
+
+    @cached_property
+    def _results(self) -> set[str]:
+        """The variables that tasks register, and those that `set_fact` makes of them."""
+        names = {name for task in self._tasks if task.register for name in names_set_by(task)}
+        setters = [task for task in self._tasks if names_set_by(task) and not task.register]
+        waiting = {task: self._reads(task, [task.loop, dict(task.args)]) for task in setters}
+        while derived := [task for task, reads in waiting.items() if _meets(reads, names)]:
+            for task in derived:
+                names.update(names_set_by(task))
+                del waiting[task]
+        return names
+
+    def _reads(self, task: Task, value: Any) -> set[str]:
+        """Return the variables that the conditions of `task` and the raw `value` read, also through others."""
+        conditions = [each for each in task.when if isinstance(each, str)]
+        reads, members = Reads(), set[str]()
+        for text in (*conditions, *templates_in(value)):
+            self._variables_of(task).follow(text, task, reads, bare=not is_template(text))
+            members.update(_MEMBER.findall(text))
+        return {*reads.names, *members, *(f"ansible_facts.{name}" for name in members)}
+
+    def _variables_of(self, task: Task) -> PlayVariables:
+        if task.play_id not in self._variables:
+            survey = survey_of(self._session, list(self._loader.plays.values()))
+            self._variables[task.play_id] = survey.profiles(self._loader.plays[task.play_id]).variables
+        return self._variables[task.play_id]
+
+
+def _meets(reads: set[str], results: set[str]) -> bool:
+    return any(name in results or name.startswith(_STATE_FACTS) for name in reads)
+
+
+def _reached(planned: HostPlan) -> set[str]:
+    """Return the addresses of the steps of a host, and of all that they stand in."""
+    paths = {tuple(lasting(step.address).split(_SEPARATOR)) for step in planned.steps}
+    return {_SEPARATOR.join(path[: end + 1]) for path in paths for end in range(len(path))}
+
+
+def _step(task: Task) -> Step:
+    """Return the step of an idle task. Of an argument, it has the end that is known without rendering."""
+    ends = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
+    is_vague = task.run_once and not any(map(ends.get, ("dest", "path", "name")))
+    action = "" if is_vague else task.resolved_action  # or it would hold every claim of its module on other hosts
+    return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=ends)
