@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import shutil
 from pathlib import Path
 
@@ -9,6 +10,7 @@ import pytest
 
 pytestmark = pytest.mark.lab
 STORY = Path(__file__).parents[1] / "cli/planning/removing/story"
+REACHING = ("ansible_host", "ansible_user", "ansible_ssh_private_key_file", "ansible_ssh_common_args")
 TREES = "find /etc /srv /home /usr/bin /usr/lib/systemd/system /var/spool ! -name '*-' ! -name ld.so.cache"
 STATE = f"""{TREES} ! -name authorized_keys -printf '%p %y %m %u %g %l\\n'
 {TREES} -type f ! -path '/usr/bin/*' -exec md5sum {{}} +
@@ -38,3 +40,20 @@ def test_after_apply_and_destroy_the_host_is_as_before(lab) -> None:
     assert "it is not empty: theirs" in pyplay("destroy", "--with-data", "--auto-approve")
     lab.exec("h3", "rm /srv/uploads/theirs && rmdir /srv/uploads", check=True)
     assert set(lab.exec("h3", STATE).splitlines()) == before
+
+
+def test_what_is_wanted_under_another_name_of_the_machine_stays(lab) -> None:
+    def pyplay(hosts: str, *words: str) -> str:
+        twin = {"name": "twin", **{name: f"{{{{ {name} }}}}" for name in REACHING}}
+        copy = {"copy": {"dest": "/tmp/twice", "content": "x"}}
+        plays = [{"hosts": "h3", "tasks": [{"add_host": twin}]}, {"hosts": hosts, "tasks": [copy]}]
+        (lab.directory / "site.yml").write_text(json.dumps([play | {"gather_facts": False} for play in plays]))
+        run = lab.pyplay(*words, "-i", lab.inventory(hosts="h3"), "site.yml", "--auto-approve")
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    lab.exec("h3", "rm -f /tmp/twice", check=True)
+    pyplay("h3", "apply")
+    assert "to remove" not in pyplay("twin", "apply", "--prune")
+    pyplay("twin", "apply", "--stack=other")
+    assert "the stack other asks for it on twin" in pyplay("h3", "destroy")

@@ -26,6 +26,15 @@ def is_another(known: Machine | None, met: Machine | None) -> bool:
     return next((known[name] != met[name] for name in ("id", "host_key") if known.get(name) and met.get(name)), False)
 
 
+def aliases(machines: Mapping[str, Machine]) -> dict[str, set[str]]:
+    """Return all names of each machine. Clones have one id, too, so the address must be the same."""
+    by_marks: defaultdict[object, set[str]] = defaultdict(set)
+    for name, machine in machines.items():
+        words = machine.get("words", {})
+        by_marks[machine.get("id"), words.get("ansible_host", name), words.get("ansible_port")].add(name)
+    return {name: names for names in by_marks.values() for name in names}
+
+
 def recorded(ledger: Ledger, machines: Mapping[str, Machine]) -> Batch:
     """Return what records these machines. The entries of a replaced one are set aside until it is met again."""
     batch = Batch()

@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+from collections import Counter
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from pyplay.cli.planning.removing.remover import Remover, grouped
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
 from pyplay.ledger.errors import LedgerError
+from pyplay.ledger.machines import aliases
 from pyplay.plan.approvals import lasting
 from pyplay.plan.basis import hosts_by_scope
 from pyplay.plan.removals.fates import decide, describe
@@ -21,7 +22,7 @@ from pyplay.plan.removals.protection import against_removals, refuse
 from pyplay.playbook.compile import compile_handlers, role_handlers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Sequence
 
     from pyplay.cli.planning.removing.idle import IdleTasks
     from pyplay.cli.running.session import Session
@@ -60,10 +61,14 @@ def orphans_of(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Or
         return Orphans(notes=(f"Nothing is pruned: {why}.",) if prunes else ())
     remover, removals, undecided = Remover(session, ledger), list[Removal](), set[str]()
     faults: list[Diagnostic] = []
-    sight, users, names = _sight(remover, plan, basis.stack), hosts_by_scope(plan), _names(basis.machines)
+    sight, users, names = (
+        _sight(remover, plan, basis.stack),
+        hosts_by_scope(plan),
+        aliases({**remover.machines, **basis.machines}),
+    )
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
-        entries, aliases = ledger.entries(scope), names.get(scope, {scope})
-        view = ScopeView(sight, aliases, {host for name in aliases for host in users.get(name, ())}, entries.values())
+        entries, own = ledger.entries(scope), names.get(scope, {scope})
+        view = ScopeView(sight, own, {host for name in own for host in users.get(name, ())}, entries.values())
         decided = decide(
             entries.values(), view.ends, view.wanted, remover.rule, with_data=bool(session.words.with_data)
         )
@@ -101,15 +106,6 @@ def _sight(remover: Remover, plan: Plan, stack: str) -> Sight:
         dormant=dormant,
         handler_actions=actions,
     )
-
-
-def _names(machines: Mapping[str, Mapping[str, Any]]) -> dict[str, set[str]]:
-    """Return all names of each machine. Clones have one id, too, so the address must be the same."""
-    by_marks: defaultdict[object, set[str]] = defaultdict(set)
-    for name, machine in machines.items():
-        words = machine.get("words", {})
-        by_marks[machine.get("id"), words.get("ansible_host", name), words.get("ansible_port")].add(name)
-    return {name: names for names in by_marks.values() for name in names}
 
 
 def _check_number(session: Session, removals: Sequence[Removal]) -> None:

@@ -12,6 +12,7 @@ from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import MACHINE, new_run, update
 from pyplay.ledger.errors import StaleError
 from pyplay.ledger.locks import now
+from pyplay.ledger.machines import aliases
 from pyplay.plan.model import CONTROLLER
 from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
@@ -88,9 +89,26 @@ class Remover:
         names = ", ".join(sorted(self.unknown)[:5]) + (" …" if len(self.unknown) > 5 else "")
         return (f"In the ledger but not in the inventory, and left alone: {names}.",) if names else ()
 
+    @cached_property
+    def machines(self) -> dict[str, Any]:
+        """The machines of the ledger by name."""
+        return {document.name: document.body for document in self.ledger.documents(MACHINE)}
+
+    def _unless_shared(self, removal: Removal, names: Iterable[str]) -> Removal:
+        """Return `removal`, or one that keeps what another stack asks for under one of the machine's `names`."""
+        keys = [removal.key._replace(scope=name) for name in sorted(names) if name != removal.key.scope]
+        for entry in self.ledger.find(keys).values() if keys and removal.changes else ():
+            for claim in entry.claims:
+                if claim.present and claim.stack != removal.claim.stack:
+                    reason = f"the stack {claim.stack} asks for it on {entry.key.scope}, which is the same machine"
+                    return replace(removal, fate=Fate.KEEP, reason=reason)
+        return removal
+
     def probe(self, removals: Sequence[Removal]) -> tuple[Removal, ...]:
         """Return `removals` as their hosts say that they would go. Nothing is changed."""
         outcomes: dict[Key, Outcome] = {}
+        names = aliases(self.machines)
+        removals = [self._unless_shared(each, names.get(each.key.scope, ())) for each in removals]
 
         def take(asked: Sequence[Removal], answers: Sequence[Outcome]) -> None:
             missing = answers[-1] if answers[-1].status is Status.FAILED else Outcome(Status.FAILED, "no answer")
