@@ -106,6 +106,8 @@ def _resource(resource: Resource, hide: Callable[[Any], Any] | None) -> dict[str
 def _subject(arguments: Mapping[str, Any]) -> str:
     value: Any = next((arguments[name] for name in _SUBJECTS if arguments.get(name)), "")
     words: list[Any] = value if value.__class__ is list else [value]
+    if words != [""] and isinstance(arguments.get("state"), str):
+        words = [*words, f"({arguments['state']})"]
     return " ".join(word.text if isinstance(word, Pending) else str(word) for word in words).strip()
 
 
