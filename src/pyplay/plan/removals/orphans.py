@@ -140,4 +140,7 @@ def _is_open(step: Step) -> bool:
 
 
 def _is_in(address: str, outer: str) -> bool:
-    return address == outer or address.startswith(outer + _SEPARATOR)
+    """Whether `address` is `outer` or was included by it, also before its play or role had a new name."""
+    last = outer.rpartition(_SEPARATOR)[2]
+    moved = "@" in last and last in address.split(_SEPARATOR)[:-1]  # an include's step has a digest of its arguments
+    return moved or address == outer or address.startswith(outer + _SEPARATOR)

@@ -75,3 +75,5 @@ def test_a_task_that_has_done_its_work_keeps_what_it_made(pyplay: CommandLine) -
     before = tree(pyplay)
     assert apply(pyplay, [*tasks, twins[1], guarded | {"name": "new"}], "--prune", "-eoff=1", vars=variables).code == 0
     assert before.keys() - tree(pyplay).keys() == {"switched", "deleted"}
+    apply(pyplay, [*tasks, twins[1], guarded], "--prune", "-eoff=1", name="a renamed play", vars=variables)
+    assert before.keys() - tree(pyplay).keys() == {"switched", "deleted", "one"}
