@@ -88,6 +88,14 @@ rescue after what may fail:
       always: [{name: + always, copy: {dest: "{{ d }}/always", content: a}}]
     - {name: "? later", copy: {dest: "{{ d }}/later", content: l}, when: not works}
   after: {old: o, mended: m, always: a, later: l}
+rescue after conditions that a plan cannot judge:
+  tasks:
+    - {name: "! probe", command: "true", register: r, changed_when: false}
+    - block: [{name: < judged, ping: {}, failed_when: r.rc == 0}]
+      rescue: [{name: R first, copy: {dest: "{{ d }}/a", content: a}}]
+    - block: [{debug: {}, until: false, retries: 1, delay: 0}]
+      rescue: [{name: R second, copy: {dest: "{{ d }}/b", content: b}}]
+  after: {old: o, a: a, b: b}
 rescue after what surely fails:
   tasks:
     - block: [{name: x read, slurp: {src: "{{ d }}/none"}}, {name: 0 not reached, command: "false"}]

@@ -93,7 +93,7 @@ class Planner(Observer):
             self._builder.add(
                 host, _step(task, Verdict.FAILURE, "" if result.private else str(result.result.get("msg")))
             )
-        if state.guarded and any(map(_may_fail, result.steps)):
+        if state.guarded and (MAY_NOT_CHANGE in result.result or any(map(_may_fail, result.steps))):
             iterator.commit(host, self._doubts.with_rescues(state))
         doubt = _doubt_of(result)
         if doubt is not None and result.includes:

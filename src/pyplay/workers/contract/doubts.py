@@ -6,7 +6,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.messages import Round
 
 MAY_NOT_CHANGE = "_ansible_may_not_change"
-"""The key of a planned result which says that it counts as changed only because it may change."""
+"""Only results that are not wholly known have this key. It is true unless the task surely changes something."""
 
 
 @dataclass(frozen=True, slots=True)
