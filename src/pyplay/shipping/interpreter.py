@@ -30,7 +30,9 @@ LAST_RESORT = "/usr/bin/python3"
 _PLAIN = re.compile(r"~?[A-Za-z0-9_./+@:-]+")
 AUTOMATIC = frozenset({"", "auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
 
-_NO_PROCESS = re.compile(r"[Cc]annot fork|fork: (?:retry: )?Resource|BlockingIOError.*Resource temporarily unavailable")
+_NO_PROCESS = re.compile(
+    r"[Cc]annot fork|fork: (?:retry: )?Resource|BlockingIOError.{0,40}Resource temporarily unavailable"
+)
 _NO_SHELL = (126, 127)  # what a shell says that cannot start ours
 _BY_SIGNAL = (129, 130, 137, 143)
 
