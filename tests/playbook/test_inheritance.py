@@ -39,6 +39,7 @@ def test_the_table_and_these_tests_agree() -> None:
         "collections",
         "depends_on",
         "environment",
+        "lifecycle",
         "module_defaults",
         "tags",
         "when",

@@ -9,6 +9,7 @@ import shutil
 import socket
 import subprocess
 import tempfile
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -70,8 +71,11 @@ def test_a_password_is_given_without_being_seen(tmp_path: Path) -> None:
 def told_of_processes() -> list[bytes]:
     """Return the words and the environments of this process's children."""
     found = subprocess.run(["pgrep", "-P", str(os.getpid())], capture_output=True, text=True, check=False).stdout
-    there = [Path("/proc", pid) for pid in found.split() if Path("/proc", pid).exists()]
-    return [(process / name).read_bytes() for process in there for name in ("cmdline", "environ")]
+    texts: list[bytes] = []
+    for pid in found.split():
+        with suppress(FileNotFoundError, ProcessLookupError):  # it has ended meanwhile
+            texts += [Path("/proc", pid, name).read_bytes() for name in ("cmdline", "environ")]
+    return texts
 
 
 def test_a_runner_runs_over_it(tmp_path: Path) -> None:
