@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from functools import partial, reduce
+from functools import reduce
 from itertools import groupby
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
@@ -11,45 +11,25 @@ from typing import TYPE_CHECKING, Any
 import pyplay
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.ledger.machines import is_another
-from pyplay.plan.removals.fates import own_fate
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
 from pyplay.resources.kept import merged
 from pyplay.resources.observation import request
 from pyplay.source.shapes import is_list, is_map
 from pyplay.workers.planning.examine import Terms, examine
 from pyplay.workers.planning.removals.by_module import LONGEST_REASON, ModuleUndo, failure
-from pyplay.workers.planning.removals.rules import bare_name, rule_of
+from pyplay.workers.planning.removals.rules import bare_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
 
     from pyplay.actions.base import Remote
     from pyplay.ledger.base import Ledger
-    from pyplay.ledger.model import Entry
-    from pyplay.resources.declarations import Declarations
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.workers.planning.visits import Connect
 
 _MODULE = Path(pyplay.__file__).parent / "remote/module_utils/undo/take_back.py"
 _MOST_BYTES = 4_000_000  # of items in one call
 _STOPS = (Status.LEFT, Status.FAILED)
-
-
-async def remove_resource(
-    remote: Remote, ledger: Ledger, declarations: Declarations, entry: Entry, *, check: bool
-) -> Outcome:
-    """Remove the resource of `entry` if pyplay made it, or put it back if pyplay changed it.
-
-    `remote` is a task's own, not an examined one. The caller sees to other claims, `prevent_destroy` and the ledger.
-    """
-    removal = own_fate(entry, entry.claims, partial(rule_of, ledger, declarations), with_data=False)
-    if not removal.changes:
-        return Outcome(Status.GONE if removal.fate is Fate.RELEASE else Status.LEFT, removal.reason)
-
-    def connect(*_: Any, **__: Any) -> Remote:
-        return remote
-
-    return (await TakingBack(ledger, [removal], check=check)(connect))[0]
 
 
 class TakingBack:
