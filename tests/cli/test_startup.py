@@ -84,8 +84,7 @@ def test_a_listing_loads_the_template_engine_for_a_name_that_is_a_template(tmp_p
 
 def test_a_syntax_check_reads_tables_without_what_ships_modules(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
-    plain = PLAYBOOK.replace("{{ inventory_hostname }}", "x")  # templates are judged, too: they need the engine
-    path.write_text(plain + "    - ansible.builtin.copy: {content: x, dest: /x}\n")
+    path.write_text(PLAYBOOK + "    - ansible.builtin.copy: {content: x, dest: /x}\n      when: x | default(true)\n")
     names = imported("-i", "away.example.com,", "--syntax-check", str(path))
     heavy = {"jinja2", "asyncio", "asyncssh", "cryptography", "rich", "json", "zipfile", "hashlib", "shutil"}
     assert not packages(names) & heavy
@@ -95,7 +94,7 @@ def test_a_syntax_check_reads_tables_without_what_ships_modules(tmp_path: Path) 
 @pytest.mark.parametrize("option", ["--syntax-check", "--list-tasks"])
 def test_the_controller_loads_jinja_the_quick_way(tmp_path: Path, option: str) -> None:
     path = tmp_path / "site.yml"
-    path.write_text(PLAYBOOK + "  name: '{{ 1 + 1 }}'\n")
+    path.write_text(PLAYBOOK + "  name: '{{ 1 + 1 }}'\n  vars: {x: '{{ 1 if y else 2 }}'}\n")
     names = imported("-i", "away.example.com,", option, str(path))
     assert "jinja2.environment" in names
     assert not names & {"hashlib", "tempfile", "inspect", "ipaddress"}

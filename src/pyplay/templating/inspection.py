@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any, cast
+from typing import TYPE_CHECKING, Any
 
 import jinja2
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
-from pyplay.source.shapes import is_list, is_map
 from pyplay.source.splitter import is_one_template
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import replace
@@ -20,43 +19,30 @@ from pyplay.templating.syntax import has_template
 from pyplay.templating.templar import Templar
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
 
     from pyplay.templating.environment import TemplateEnvironment
 
 
 class Inspector:
-    """Finds syntax errors and unknown filters and tests in user-written values."""
+    """Finds syntax errors and unknown filters and tests in user-written texts."""
 
     def __init__(self, environment: TemplateEnvironment) -> None:
         self._environment = environment
         self._templar = Templar(environment, MapScope({}))
         self._sound: set[tuple[str, bool]] = set()  # texts without faults: a role may be used in hundreds of plays
 
-    def of_value(self, value: Any) -> Iterator[Diagnostic]:
-        """Yield the faults of all templates in a raw value, however deep."""
-        if isinstance(value, Trusted):
-            if has_template(value):
-                yield from self._of_text(value, origin_of(value))
-        elif is_map(value):
-            members = cast("Mapping[Any, Any]", value)
-            for member in members.values():
-                yield from self.of_value(member)
-        elif is_list(value) or isinstance(value, tuple):
-            for member in cast("list[Any]", value):
-                yield from self.of_value(member)
+    def of_template(self, text: str) -> list[Diagnostic]:
+        """Return the faults of the templates in `text`."""
+        return self._faults_in_text(text, origin_of(text), expression=False) if isinstance(text, Trusted) else []
 
-    def of_condition(self, condition: Any) -> Iterator[Diagnostic]:
-        """Yield the faults of one condition, which is an expression."""
+    def of_condition(self, condition: str) -> list[Diagnostic]:
+        """Return the faults of one condition, which is an expression."""
         if not isinstance(condition, Trusted) or not condition.strip():
-            return
+            return []
         if has_template(condition) and (is_one_template(condition.strip()) or self._environment.takes_old):
-            yield from self._of_text(condition, origin_of(condition))
-            return
-        yield from self._faults_in_text(condition, origin_of(condition), expression=True)
-
-    def _of_text(self, text: str, origin: Origin | None) -> Iterator[Diagnostic]:
-        yield from self._faults_in_text(text, origin, expression=False)
+            return self.of_template(condition)
+        return self._faults_in_text(condition, origin_of(condition), expression=True)
 
     def _faults_in_text(self, text: str, origin: Origin | None, *, expression: bool) -> list[Diagnostic]:
         if (text, expression) in self._sound:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import cached_property
+from functools import cache, cached_property
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.checks.plays import EarlyCheck
@@ -16,7 +16,7 @@ from pyplay.engine.render import Renderer, flattened
 from pyplay.inventory.patterns import select
 from pyplay.playbook.places import search_path
 from pyplay.playbook.unused_plugins import unused_plugins
-from pyplay.source.shapes import is_list, is_map
+from pyplay.source.shapes import is_map
 from pyplay.startup.worker_libraries import load_quickly
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
@@ -119,10 +119,14 @@ def _refusal(session: Session, task: Task) -> Diagnostic | None:
 
 
 class _Templates:
-    """Checks templates and conditions; the template engine is loaded for the first one."""
+    """Checks templates and conditions. The template engine is loaded for the first one that has no common form."""
 
     def __init__(self, session: Session) -> None:
+        from pyplay.templating import common_forms  # noqa: PLC0415  # runs check templates when they render them
+
         self._session = session
+        self._is_common_template = cache(common_forms.is_common_template)
+        self._is_common_expression = cache(common_forms.is_common_expression)
 
     @cached_property
     def _inspector(self) -> Inspector:
@@ -133,19 +137,20 @@ class _Templates:
 
     def of_value(self, value: Any) -> Iterable[Diagnostic]:
         """Return the faults of all templates in a raw value."""
-        return self._inspector.of_value(value) if _holds_template(value) else ()
+        if isinstance(value, str):
+            is_valid = not has_template(value) or self._is_common_template(value)
+            return () if is_valid else self._inspector.of_template(value)
+        if not isinstance(value, (dict, list, tuple)):
+            return ()
+        container = cast("Iterable[Any]", value)
+        members = container.values() if is_map(container) else container
+        return [fault for member in members for fault in self.of_value(member)]
 
     def of_condition(self, condition: Any) -> Iterable[Diagnostic]:
         """Return the faults of one condition."""
-        return self._inspector.of_condition(condition) if isinstance(condition, str) else ()
-
-
-def _holds_template(value: Any) -> bool:
-    if isinstance(value, str):
-        return has_template(value)
-    if is_map(value):
-        return any(map(_holds_template, value.values()))
-    return (is_list(value) or isinstance(value, tuple)) and any(map(_holds_template, cast("list[Any]", value)))
+        if not isinstance(condition, str) or (not has_template(condition) and self._is_common_expression(condition)):
+            return ()
+        return self._inspector.of_condition(condition)
 
 
 class _Plays:
