@@ -8,11 +8,12 @@ from collections import defaultdict
 from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.graph.algorithms import ancestors
-from pyplay.graph.kinds import PACKAGES, kind_of
+from pyplay.graph.footprints import footprint_of
 from pyplay.graph.links import Links, through
 from pyplay.graph.preview import UNKNOWN
 from pyplay.graph.resources import PATH, Use, path_key
 from pyplay.graph.variables import templates_in
+from pyplay.playbook.footprint import PACKAGES
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -84,27 +85,27 @@ def _sharing_words(clues: Mapping[Task, Iterable[_Clue]]) -> Iterator[Finding]:
 
 
 def _texts(task: Task, group: HostGroup) -> list[str]:
-    """Return the texts in which `task` may name things that the table of kinds does not know of."""
-    kind = kind_of(task)
+    """Return the texts in which `task` may name things that the action table does not know of."""
+    footprint = footprint_of(task)
     lookups = [text for text in templates_in((task.args, task.loop, task.vars)) if "lookup" in text or "query" in text]
     values = [
         value
         for option, value in task.args.items()
-        if option == "validate" or not (kind.independent or option in kind.reads)
+        if option == "validate" or not (footprint.independent or option in footprint.reads)
     ]
     return [*lookups, *group.preview.texts(values, task)]
 
 
 def _uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
-    kind = kind_of(task)
+    footprint = footprint_of(task)
     yield from (use for use in group.uses[task] if not use.assumed)
-    writes = task.changed_when != (False,) and not kind.independent
+    writes = task.changed_when != (False,) and not footprint.independent
     mentioned = (path for text in _texts(task, group) for path in _PATH.findall(text))
     paths = {path: writes and not path.startswith(_HARMLESS) for path in mentioned}
     for resource in (each for step in steps for each in step.resources if not each.implied):
         paths.update(dict.fromkeys(resource.writes, True))
         if resource.id.kind == PATH:
-            paths.setdefault(resource.id.identity, bool(kind.writes))
+            paths.setdefault(resource.id.identity, bool(footprint.writes))
         else:
             yield Use(tuple(resource.id), resource.changes, task.origin)
     yield from (Use(path_key(path)[0], writes, task.origin) for path, writes in paths.items())
@@ -112,11 +113,11 @@ def _uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
 
 def _names(task: Task, group: HostGroup) -> Iterator[_Clue]:
     """Yield the names of files, packages, services and accounts that `task` makes or mentions."""
-    kind, texts = kind_of(task), _texts(task, group)
+    footprint, texts = footprint_of(task), _texts(task, group)
     written = [use.key[1:] for use in group.uses[task] if use.key[0] == PATH and use.writes and not use.assumed]
     made = [name for text in texts for name in _REDIRECTION.findall(text)]
-    made += group.preview.texts([task.args.get(option) for option in kind.writes], task)
-    if kind.resource or kind.database == PACKAGES:
+    made += group.preview.texts([task.args.get(option) for option in footprint.writes], task)
+    if footprint.resource or footprint.database == PACKAGES:
         names = [name.removesuffix(".service") for name in group.preview.texts(task.args.get("name"), task)]
         made += names
         yield from (_Clue(_PRODUCT, name, provides=True) for name in names if UNKNOWN not in name)

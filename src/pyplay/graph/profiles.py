@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.diagnostics.model import Origin
 from pyplay.graph.expressions import PURE_LOOKUPS
-from pyplay.graph.kinds import kind_of
+from pyplay.graph.footprints import footprint_of
 from pyplay.graph.preview import UNKNOWN, texts_on_any_host
 from pyplay.graph.units import is_include
 from pyplay.graph.variables import PlayVariables, Reads, templates_in
@@ -171,8 +171,8 @@ def fence_of(task: Task) -> str:
 
 
 def _barrier_of(task: Task) -> str:
-    kind = kind_of(task)
-    if not kind.independent:
+    footprint = footprint_of(task)
+    if not footprint.independent:
         return f"it runs {task.action}"
     if RAW in task.args or VARIABLE in task.args or any(_may_default(each, task) for each in task.module_defaults):
         return "its options are not known beforehand"
@@ -182,7 +182,7 @@ def _barrier_of(task: Task) -> str:
         return "it may be replaced"
     if task.async_seconds or "validate" in task.args or _actions(task):
         return "it runs other programs or tasks"
-    waits = (task.until or task.retries) and not (kind.writes or kind.database)
+    waits = (task.until or task.retries) and not (footprint.writes or footprint.database)
     return "it checks something" if waits or any(each is not False for each in task.failed_when) else ""
 
 

@@ -6,10 +6,11 @@ import posixpath
 import re
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.graph.kinds import LOGIN_FILES, NETWORK_FILES, PACKAGE_TREES, PACKAGES, Kind, kind_of
+from pyplay.graph.footprints import LOGIN_FILES, NETWORK_FILES, PACKAGE_TREES, footprint_of
 from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.preview import FACT, UNKNOWN, Preview
 from pyplay.playbook.action_table import traits_of
+from pyplay.playbook.footprint import PACKAGES, Footprint
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping, Sequence
@@ -51,25 +52,25 @@ class Use(NamedTuple):
 
 
 def uses_of(task: Task, preview: Preview) -> list[Use]:
-    """Return what `task` touches, as far as its options and the table of kinds say."""
-    kind = kind_of(task)
-    uses = [*_paths(task, kind, preview), *_accounts(task, kind, preview)]
-    if kind.resource:
+    """Return what `task` touches, as far as its options and the action table say."""
+    footprint = footprint_of(task)
+    uses = [*_paths(task, footprint, preview), *_accounts(task, footprint, preview)]
+    if footprint.resource:
         names = preview.texts(task.args.get("name", UNKNOWN), task)
-        uses += (_named(kind.resource, name.removesuffix(".service"), task.origin, writes=True) for name in names)
-    if kind.database or kind.programs:
-        uses.append(Use((kind.database or PACKAGES,), bool(kind.database), task.origin, assumed=True))
-    if kind.database == PACKAGES:
+        uses += (_named(footprint.resource, name.removesuffix(".service"), task.origin, writes=True) for name in names)
+    if footprint.database or footprint.programs:
+        uses.append(Use((footprint.database or PACKAGES,), bool(footprint.database), task.origin, assumed=True))
+    if footprint.database == PACKAGES:
         keys = [("user",), ("group",), ("service",), *(path_key(tree)[0] for tree in PACKAGE_TREES)]
         uses += (Use(key, writes=True, origin=task.origin, assumed=True) for key in keys)
-    return [*uses, *_implied(task, kind, preview, uses)]
+    return [*uses, *_implied(task, footprint, preview, uses)]
 
 
-def _implied(task: Task, kind: Kind, preview: Preview, uses: Sequence[Use]) -> Iterator[Use]:
+def _implied(task: Task, footprint: Footprint, preview: Preview, uses: Sequence[Use]) -> Iterator[Use]:
     """Yield what `task` needs or changes without naming it: the network, logins, a home, the files of packages."""
     reads, writes = (Use(_NETWORK, each, task.origin, assumed=True) for each in (False, True))
-    if kind.downloads or (kind.programs and "remote_src" in task.args) or kind.database == PACKAGES:
-        names = preview.texts(task.args.get("name"), task) if kind.database else ()
+    if footprint.downloads or (footprint.programs and "remote_src" in task.args) or footprint.database == PACKAGES:
+        names = preview.texts(task.args.get("name"), task) if footprint.database else ()
         yield writes if any("ca-cert" in name for name in names) else reads
     for use in uses:
         if use.key[:2] == (PATH, "var") and use.key[2:3] != ("tmp",):
@@ -84,12 +85,12 @@ def _implied(task: Task, kind: Kind, preview: Preview, uses: Sequence[Use]) -> I
                 yield writes
 
 
-def _paths(task: Task, kind: Kind, preview: Preview) -> Iterator[Use]:
-    options = [option for option in (*kind.writes, *kind.reads) if option in task.args]
-    on_host = "remote_src" in task.args or "copy" in task.args or not (kind.writes or kind.database)
+def _paths(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
+    options = [option for option in (*footprint.writes, *footprint.reads) if option in task.args]
+    on_host = "remote_src" in task.args or "copy" in task.args or not (footprint.writes or footprint.database)
     for option in options:
-        writes = option in kind.writes
-        parents = writes and _makes_parents(task, kind)
+        writes = option in footprint.writes
+        parents = writes and _makes_parents(task, footprint)
         for text in preview.texts(task.args[option], task):
             path = text.removeprefix("file://")
             if writes or path.startswith(("/", "~", "$", UNKNOWN, FACT)) or (on_host and "://" not in path):
@@ -101,16 +102,18 @@ def _paths(task: Task, kind: Kind, preview: Preview) -> Iterator[Use]:
 
 
 def _relative_source(task: Task, path: str, preview: Preview) -> Iterator[Use]:
-    module = traits_of(task.resolved_action).name
-    on_host = module in ("assemble", "file")  # the target of a link is relative to the link
-    for place in ["/"] if on_host else preview.sources(path, task, "templates" if module == "template" else "files"):
+    row = traits_of(task.resolved_action)
+    on_host = row.name in ("assemble", "file")  # the target of a link is relative to the link
+    for place in ["/"] if on_host else preview.sources(path, task, row.subdir):
         yield Use(path_key(place)[0], writes=False, origin=task.origin, assumed=True)
 
 
-def _makes_parents(task: Task, kind: Kind) -> bool:
+def _makes_parents(task: Task, footprint: Footprint) -> bool:
     state = task.args.get("state")
     copies_tree = str(task.args.get("src")).endswith("/")
-    return kind.parents or copies_tree or bool(task.args.get("create")) or state == "directory" or "{" in str(state)
+    return (
+        footprint.parents or copies_tree or bool(task.args.get("create")) or state == "directory" or "{" in str(state)
+    )
 
 
 def _may_fail(task: Task) -> bool:
@@ -140,9 +143,9 @@ def path_key(path: str) -> tuple[tuple[str, ...], bool]:
     return (PATH, *(steps[1:] if steps[:2] == ["var", "run"] else steps)), not rest
 
 
-def _accounts(task: Task, kind: Kind, preview: Preview) -> Iterator[Use]:
+def _accounts(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
     written = [("user", user, task.origin) for user in (task.become_user, task.remote_user)]
-    if kind.writes:
+    if footprint.writes:
         options = [name for name in _ACCOUNTS if name in task.args]
         written += [(_ACCOUNTS[name], task.args[name], task.arg_origins.get(name, task.origin)) for name in options]
     for what, raw, origin in written:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Literal
 
+from pyplay.playbook.footprint import BARRIER, PACKAGES, Footprint
 from pyplay.source.prefixes import BUILTIN_COLLECTION, CORE_PREFIXES, OVERRIDE_PREFIX, POSIX_COLLECTION
 from pyplay.startup.dataclass import dataclass
 
@@ -53,6 +54,7 @@ class ActionTraits:
         passes_async: Its controller side lets the module run in the background.
         ahead: The one module that it calls, once, if that call may be sent ahead of its turn.
         harmless: Its controller side only chooses a module or prints something, so a host's data may name it.
+        detects: It runs the module that a fact names, such as the host's package manager.
         writes_here: It creates files on the controller.
         layer: The variable layer that receives the `ansible_facts` of its result; None drops them.
         facts: What the built-in module may return as facts. A host could use others to replace users' variables.
@@ -66,6 +68,8 @@ class ActionTraits:
         expression: The option that takes an expression without delimiters.
         regroups: It changes the inventory.
         loads_variables: Its purpose is to set variables whose names are not in the playbook.
+        touches: What the graph strategy assumes it reads and writes on its host.
+        surveys: The kinds of resources, and the absolute paths, that it reads without naming them in its options.
         fence: The graph strategy runs nothing else on any host at the same time.
         waits: It waits for something on its host, which a plan never does.
         may_stop: It exists to stop or steer hosts, so a plan shows it when it is undecided.
@@ -90,6 +94,7 @@ class ActionTraits:
     passes_async: bool = False
     ahead: str = ""
     harmless: bool = False
+    detects: bool = False
     writes_here: bool = False
     layer: Literal["facts", "set_facts", "include_vars"] | None = "facts"
     facts: FactNames = NO_FACTS
@@ -103,6 +108,8 @@ class ActionTraits:
     expression: str = ""
     regroups: bool = False
     loads_variables: bool = False
+    touches: Footprint = BARRIER
+    surveys: tuple[str, ...] = ()
     fence: bool = False
     waits: bool = False
     may_stop: bool = False
@@ -156,13 +163,28 @@ DATA = "pyplay.builtin.data"
 _PATH = ("path", "dest", "destfile", "name")
 _HOST_NAMES = FactNames(("ansible_domain", "ansible_fqdn", "ansible_hostname", "ansible_nodename"))
 _GATHERED = FactNames(("gather_subset", "module_setup"), ("ansible_", "facter_", "ohai_"))
-_DEST = ("dest",)
+_DEST, _SRC = ("dest",), ("src",)
 _OUTPUT = ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines")
 _COMMAND = (*_OUTPUT, "cmd", "start", "end", "delta")
 _KUBERNETES = (
     "helm", "helm_info", "helm_plugin", "helm_plugin_info", "helm_repository", "k8s", "k8s_cluster_info", "k8s_cp",
     "k8s_drain", "k8s_exec", "k8s_info", "k8s_json_patch", "k8s_log", "k8s_rollback", "k8s_scale", "k8s_service",
 )  # fmt: skip
+
+_NOTHING = Footprint(independent=True)
+_READS_FILES = Footprint(independent=True, reads=(*_PATH, "paths", "src"))
+_EDITS_FILE = Footprint(independent=True, writes=_PATH)
+_WRITES_FILE = Footprint(independent=True, writes=_DEST, reads=_SRC)
+_CHECKS_OUT = Footprint(
+    independent=True, writes=("dest", "archive", "separate_git_dir"), parents=True, programs=True, downloads=True,
+    reads=("repo", "name", "repository", "key_file", "reference", "executable"),
+)  # fmt: skip
+_INSTALLS = Footprint(
+    independent=True, writes=("installroot", "download_dir"), reads=("name", "pkg", "deb"), database=PACKAGES
+)
+_PACKAGE_SETTINGS = Footprint(database=PACKAGES)
+_RUNS_COMMAND = Footprint(writes=("creates", "removes"), reads=("chdir",))
+_SERVICE = Footprint(resource="service")
 
 TABLE: tuple[ActionTraits, ...] = (
     _local(
@@ -173,29 +195,47 @@ TABLE: tuple[ActionTraits, ...] = (
         regroups=True,
         loads_variables=True,
     ),
-    _module("apt"),
-    _module("apt_key"),
-    _module("apt_repository"),
-    _action("assemble", makes=_DEST, whole_file=True),
+    _module("apt", touches=_INSTALLS),
+    _module("apt_key", touches=_PACKAGE_SETTINGS),
+    _module("apt_repository", touches=_PACKAGE_SETTINGS),
+    _action("assemble", makes=_DEST, whole_file=True, touches=_WRITES_FILE),
     _local("assert", file="assert_", computes=True, harmless=True, layer=None, expression="that", may_stop=True),
     _action("async_status", harmless=True, makes=(), waits=True),
-    _module("blockinfile", makes=_PATH, exact_check=True),
-    _module("command", text="command", shown="output", result_keys=_COMMAND),
-    _action("copy", ahead="copy", local_file=("src",), makes=_DEST, whole_file=True, exact_check=True),
-    _module("cron", makes=()),
-    _module("deb822_repository"),
-    _module("debconf", makes=()),
-    _local("debug", bare=True, computes=True, harmless=True, layer=None, shown="message", expression="var"),
-    _module("dnf"),
-    _module("dnf5"),
-    _module("dpkg_selections", makes=()),
-    _module("expect", text="command", result_keys=_COMMAND),
+    _module("blockinfile", makes=_PATH, exact_check=True, touches=_EDITS_FILE),
+    _module("command", text="command", shown="output", result_keys=_COMMAND, touches=_RUNS_COMMAND),
+    _action(
+        "copy", ahead="copy", local_file=("src",), makes=_DEST, whole_file=True, exact_check=True, touches=_WRITES_FILE
+    ),
+    _module("cron", makes=(), touches=Footprint(database="crontabs")),
+    _module("deb822_repository", touches=_PACKAGE_SETTINGS),
+    _module("debconf", makes=(), touches=_PACKAGE_SETTINGS),
+    _local(
+        "debug",
+        bare=True,
+        computes=True,
+        harmless=True,
+        layer=None,
+        shown="message",
+        expression="var",
+        touches=_NOTHING,
+    ),
+    _module("dnf", touches=_INSTALLS),
+    _module("dnf5", touches=_INSTALLS),
+    _module("dpkg_selections", makes=(), touches=_PACKAGE_SETTINGS),
+    _module("expect", text="command", result_keys=_COMMAND, touches=_RUNS_COMMAND),
     _local("fail", terse_errors=True, harmless=True, layer=None, may_stop=True),
-    _action("fetch", writes_here=True, makes=(), reads=True),
-    _module("file", makes=_PATH, exact_check=True),
-    _module("find", makes=(), reads=True, result_keys=("files", "matched", "examined")),
+    _action("fetch", writes_here=True, makes=(), reads=True, touches=Footprint(reads=_SRC)),
+    _module("file", makes=_PATH, exact_check=True, touches=Footprint(independent=True, writes=_PATH, reads=_SRC)),
+    _module("find", makes=(), reads=True, result_keys=("files", "matched", "examined"), touches=_READS_FILES),
     _action("gather_facts", bare=True, harmless=True, makes=(), shown="facts", loads_variables=True),
-    _module("get_url", makes=_DEST, moving_source=True),
+    _module(
+        "get_url",
+        makes=_DEST,
+        moving_source=True,
+        touches=Footprint(
+            independent=True, writes=_DEST, reads=("url", "tmp_dest", "client_cert", "client_key"), downloads=True
+        ),
+    ),
     _builtin(
         "getent",
         facts=FactNames(prefixes=("getent_",)),
@@ -203,9 +243,10 @@ TABLE: tuple[ActionTraits, ...] = (
         makes=(),
         reads=True,
         loads_variables=True,
+        surveys=("user", "group", "/etc/"),
     ),
-    _module("git", moving_source=True),
-    _module("group"),
+    _module("git", moving_source=True, touches=_CHECKS_OUT),
+    _module("group", touches=Footprint(resource="group", database="accounts")),
     _local("group_by", terse_errors=True, ordered=True, sets_variables=True, regroups=True, loads_variables=True),
     _builtin("hostname", facts=_HOST_NAMES, makes=(), fence=True),
     _statement("import_playbook"),
@@ -222,17 +263,18 @@ TABLE: tuple[ActionTraits, ...] = (
         loads_variables=True,
         sets_variables=True,
     ),
-    _module("iptables"),
-    _module("known_hosts", makes=("path",)),
-    _module("lineinfile", makes=_PATH, exact_check=True),
+    _module("iptables", touches=Footprint(database="firewall")),
+    _module("known_hosts", makes=("path",), touches=Footprint(writes=("path",))),
+    _module("lineinfile", makes=_PATH, exact_check=True, touches=_EDITS_FILE),
     _statement("meta", talks=False, makes=(), may_stop=True),
     _builtin(
         "mount_facts",
         facts=FactNames(("aggregate_mounts", "mount_points")),
         sets_variables=True,
         sure_facts=("mount_points",),
+        surveys=("mount", "/etc/fstab"),
     ),
-    _action("package", passes_async=True, harmless=True),
+    _action("package", passes_async=True, harmless=True, touches=_INSTALLS, detects=True),
     _builtin(
         "package_facts",
         facts=FactNames(("packages",)),
@@ -240,49 +282,100 @@ TABLE: tuple[ActionTraits, ...] = (
         makes=(),
         reads=True,
         sure_facts=("packages",),
+        surveys=("package",),
     ),
     _local("pause", once_per_batch=True, result_keys=("user_input",), fence=True),
     _module("ping", bare=True, makes=()),
-    _module("pip"),
+    _module(
+        "pip",
+        touches=Footprint(writes=("virtualenv",), reads=("requirements", "chdir"), parents=True, database=PACKAGES),
+    ),
     _action("raw", text="command", harmless=True, shown="output", result_keys=_OUTPUT),
     _action("reboot", terse_errors=True, makes=(), fence=True),
-    _module("replace", makes=_PATH, exact_check=True),
-    _module("rpm_key"),
-    _action("script", text="command", local_file=("_raw_params", "cmd"), shown="output", result_keys=_OUTPUT),
-    _action("service", passes_async=True, harmless=True, makes=()),
-    _builtin("service_facts", facts=FactNames(("services",)), sets_variables=True, makes=(), sure_facts=("services",)),
-    _local("set_fact", computes=True, layer="set_facts", sets_variables=True, args_are_variables=True),
+    _module("replace", makes=_PATH, exact_check=True, touches=_EDITS_FILE),
+    _module("rpm_key", touches=_PACKAGE_SETTINGS),
+    _action(
+        "script",
+        text="command",
+        local_file=("_raw_params", "cmd"),
+        shown="output",
+        result_keys=_OUTPUT,
+        touches=_RUNS_COMMAND,
+    ),
+    _action("service", passes_async=True, harmless=True, makes=(), touches=_SERVICE, detects=True),
+    _builtin(
+        "service_facts",
+        facts=FactNames(("services",)),
+        sets_variables=True,
+        makes=(),
+        sure_facts=("services",),
+        surveys=("service", "/etc/systemd/", "/usr/lib/systemd/", "/lib/systemd/", "/etc/init.d/"),
+    ),
+    _local(
+        "set_fact", computes=True, layer="set_facts", sets_variables=True, args_are_variables=True, touches=_NOTHING
+    ),
     _local("set_stats", terse_errors=True, ordered=True, fence=True),
     _builtin("setup", facts=_GATHERED, bare=True, makes=(), shown="facts", loads_variables=True),
     _action(
-        "shell", text="command", passes_async=True, ahead="command", harmless=True, shown="output", result_keys=_COMMAND
+        "shell",
+        text="command",
+        passes_async=True,
+        ahead="command",
+        harmless=True,
+        shown="output",
+        result_keys=_COMMAND,
+        touches=_RUNS_COMMAND,
     ),
-    _module("slurp", makes=(), reads=True, result_keys=("content", "source", "encoding")),
-    _module("stat", makes=(), reads=True, result_keys=("stat",)),
-    _module("subversion", moving_source=True),
-    _module("systemd", makes=()),
-    _module("systemd_service", makes=()),
-    _module("sysvinit", makes=()),
+    _module("slurp", makes=(), reads=True, result_keys=("content", "source", "encoding"), touches=_READS_FILES),
+    _module("stat", makes=(), reads=True, result_keys=("stat",), touches=_READS_FILES),
+    _module("subversion", moving_source=True, touches=_CHECKS_OUT),
+    _module("systemd", makes=(), touches=_SERVICE),
+    _module("systemd_service", makes=(), touches=_SERVICE),
+    _module("sysvinit", makes=(), touches=_SERVICE),
     _module("tempfile", result_keys=("path",)),
-    _action("template", ahead="copy", local_file=("src",), subdir="templates", makes=_DEST, whole_file=True),
-    _action("unarchive", local_file=("src",)),
-    _action("uri", passes_async=True, result_keys=("status", "url", "msg")),
-    _module("user"),
+    _action(
+        "template",
+        ahead="copy",
+        local_file=("src",),
+        subdir="templates",
+        makes=_DEST,
+        whole_file=True,
+        touches=_WRITES_FILE,
+    ),
+    _action(
+        "unarchive",
+        local_file=("src",),
+        touches=Footprint(independent=True, writes=_DEST, reads=("src", "creates"), programs=True),
+    ),
+    _action(
+        "uri", passes_async=True, result_keys=("status", "url", "msg"), touches=Footprint(writes=_DEST, reads=_SRC)
+    ),
+    _module("user", touches=Footprint(writes=("home",), resource="user", database="accounts")),
     _local("validate_argument_spec", fence=True),
     _module("wait_for", makes=(), waits=True),
     _action("wait_for_connection", terse_errors=True, makes=(), waits=True),
-    _module("yum_repository"),
-    ActionTraits("acl", POSIX_COLLECTION, makes=("path",)),
+    _module("yum_repository", touches=_PACKAGE_SETTINGS),
+    ActionTraits("acl", POSIX_COLLECTION, makes=("path",), touches=Footprint(writes=("path",))),
     ActionTraits("at", POSIX_COLLECTION),
-    ActionTraits("authorized_key", POSIX_COLLECTION, makes=("path",)),
-    ActionTraits("firewalld", POSIX_COLLECTION),
+    ActionTraits("authorized_key", POSIX_COLLECTION, makes=("path",), touches=Footprint(database="accounts")),
+    ActionTraits("firewalld", POSIX_COLLECTION, touches=Footprint(database="firewall")),
     ActionTraits("firewalld_info", POSIX_COLLECTION),
-    ActionTraits("mount", POSIX_COLLECTION),
-    ActionTraits("patch", POSIX_COLLECTION, file="patch", makes=_DEST),
+    ActionTraits(
+        "mount",
+        POSIX_COLLECTION,
+        touches=Footprint(writes=("path", "name"), reads=_SRC, parents=True, database="mounts"),
+    ),
+    ActionTraits("patch", POSIX_COLLECTION, file="patch", makes=_DEST, touches=Footprint(writes=_DEST, reads=_SRC)),
     ActionTraits("seboolean", POSIX_COLLECTION, makes=()),
     ActionTraits("selinux", POSIX_COLLECTION, makes=()),
-    ActionTraits("synchronize", POSIX_COLLECTION, file="synchronize"),
-    ActionTraits("sysctl", POSIX_COLLECTION, makes=()),
+    ActionTraits(
+        "synchronize",
+        POSIX_COLLECTION,
+        file="synchronize",
+        touches=Footprint(writes=_DEST, reads=_SRC),
+        writes_here=True,
+    ),
+    ActionTraits("sysctl", POSIX_COLLECTION, makes=(), touches=Footprint(database="sysctl")),
     ActionTraits("data", "pyplay.builtin", file="local/data", sets_variables=False, makes=()),
     ActionTraits("shutdown", "community.general", file="shutdown", fence=True),
     *(ActionTraits(name, "kubernetes.core", file="kubernetes", passes_async=True) for name in _KUBERNETES),

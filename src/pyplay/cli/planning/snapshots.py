@@ -117,4 +117,5 @@ def _may_write_here(step: Step) -> bool:
     if step.verdict is Verdict.READ or (step.verdict is Verdict.NONE and step.settled):
         return False
     unsure = step.verdict in (Verdict.UNDECIDED, Verdict.CONTINGENT)  # then its delegate is uncertain, too
-    return unsure or step.scope == CONTROLLER or traits_of(step.action).name in ("fetch", "synchronize", "")
+    row = traits_of(step.action)
+    return unsure or step.scope == CONTROLLER or not row.name or (row.writes_here and not row.statement)

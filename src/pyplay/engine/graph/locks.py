@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.graph.kinds import PACKAGES, kind_of
+from pyplay.graph.footprints import footprint_of
 from pyplay.graph.preview import Preview
 from pyplay.graph.slots import Claim
 from pyplay.graph.variables import HERE
 from pyplay.inventory.model import LOCALHOST_NAMES
+from pyplay.playbook.footprint import PACKAGES
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,8 +29,10 @@ class Locks:
     def claims(self, task: Task, host: str, group: HostGroup) -> list[Claim]:
         """Return the locks that `task` holds while it runs for `host`."""
         if task not in self._databases:
-            kind = kind_of(task)
-            self._databases[task] = kind.database or (PACKAGES if not kind.independent and self._finishes(task) else "")
+            footprint = footprint_of(task)
+            self._databases[task] = footprint.database or (
+                PACKAGES if not footprint.independent and self._finishes(task) else ""
+            )
         keys = {use.key for use in group.uses[task] if use.writes and not use.assumed}
         if self._databases[task]:
             keys.add((self._databases[task],))

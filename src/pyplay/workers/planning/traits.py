@@ -14,13 +14,6 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
 
-_READ_BY = {  # the kinds of resources and the trees that a read looks at, besides the paths among its arguments
-    "getent": (("user", "group"), ("/etc/",)),
-    "mount_facts": (("mount",), ("/etc/fstab",)),
-    "package_facts": (("package",), ()),
-    "service_facts": (("service",), ("/etc/systemd/", "/usr/lib/systemd/", "/lib/systemd/", "/etc/init.d/")),
-}
-
 
 def is_read(task: Task) -> bool:
     """Whether `task` only looks. By convention, so do all modules whose names end in `_info` or `_facts`."""
@@ -86,12 +79,13 @@ def paths_in(args: Mapping[str, Any]) -> list[str]:
 
 def disturbance(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
     """Return an earlier task that may alter what `task` sees, for a task that reported no resources."""
-    name = traits_of(task.resolved_action).name
-    if not name:  # nobody knows what it looks at
+    row = traits_of(task.resolved_action)
+    if not row.name:  # nobody knows what it looks at
         return forecast.first
-    kinds, trees = _READ_BY.get(name, ((), ()))
+    kinds = [name for name in row.surveys if not name.startswith("/")]
+    trees = [name for name in row.surveys if name.startswith("/")]
     if any(isinstance(value, str) and value.startswith("~") for value in args.values()):
-        kinds = (*kinds, "user")
+        kinds.append("user")
     paths = (*trees, *map(_tree_of, paths_in(args)))
     return forecast.changes_kind(*kinds) or first_cause(map(forecast.writes, paths))
 

@@ -56,7 +56,6 @@ if TYPE_CHECKING:
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
-_DETECTING = ("package", "service")  # the actions that run the module which a fact names
 _CHUNK = 1 << 16
 _QUICK = 1 << 16  # bytes of a result that are read within a millisecond
 _ON_ERROR = "E-"  # before the marker on standard error
@@ -172,7 +171,7 @@ class TaskRemote:
     def _allowed_facts(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactNames:
         """Return the facts that a call may return. A host cannot widen them by choosing the module."""
         name = module.name.rpartition(".")[2]
-        detects = traits_of(self._request.task.resolved_action).name in _DETECTING
+        detects = traits_of(self._request.task.resolved_action).detects
         if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # no user wrote the name
             return traits_of(name).facts if name == "setup" else NO_FACTS  # setup detects the manager
         if not module.ours:
