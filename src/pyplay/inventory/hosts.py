@@ -72,7 +72,7 @@ class Hosts(MutableMapping[str, Host]):
             held[name] = kind
         if set(map(type, names)) - {str}:  # a name with an origin needs its own Host
             for name in names:
-                self._made(name, kind).name = name
+                held[name] = Host(name, NO_VARS, kind.groups, kind.source)
 
     def put_into(self, group: str, names: Sequence[str]) -> None:
         """Add `group` to the groups of the hosts `names`, all of which are there."""

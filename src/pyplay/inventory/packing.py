@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.inventory.hosts import Hosts, Kind
 from pyplay.inventory.members import NO_VARS, Group, Host
-from pyplay.startup.dataclass import dataclass
+from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -97,7 +97,7 @@ def unpack(packed: Packed) -> tuple[Hosts, dict[str, Group]]:
     for (start, groups, source), end in zip(packed.kinds, ends, strict=False):
         hosts.add_alike(names[start:end], Kind(groups, source))
     for number, values in packed.variables.items():
-        hosts[names[number]].vars = values
+        hosts[names[number]] = replace(hosts[names[number]], vars=values)
     return hosts, {
         name: Group(name, values, dict.fromkeys(_named(numbers, names)), children, parents, priority)
         for name, values, numbers, children, parents, priority in packed.groups

@@ -68,7 +68,7 @@ class TaskParser:
             )  # fmt: skip
         inner = context.inherit(values, values.get("vars"))
         lists = {key: self.parse_list(raw.get(key), inner, key, raw.key_origins.get(key)) for key in BLOCK_KEYS}
-        self.space.rescues += lists["rescue"]
+        self.space.rescues.extend(lists["rescue"])
         return Block(
             tasks=lists["block"], rescue=lists["rescue"], always=lists["always"], name=values.get("name"),
             implicit=False, role=context.role, origin=raw.origin,

@@ -139,9 +139,13 @@ class Templar:
 
     def with_vars(self, extra: Mapping[str, Any]) -> Templar:
         """Return a templar that sees the variables `extra`, raw, before all others."""
+        return self.with_scope(OverlayScope(extra, self.scope))
+
+    def with_scope(self, scope: Scope) -> Templar:
+        """Return a templar that sees the variables of `scope` instead."""
         return type(self)(
             self.environment,
-            OverlayScope(extra, self.scope),
+            scope,
             search_path=self.search_path,
             basedir=self.basedir,
             notices=self.notices,

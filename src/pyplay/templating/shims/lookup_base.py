@@ -255,8 +255,7 @@ class AnsiblePlugin:
         self, task_keys: Any = None, var_options: Any = None, direct: Mapping[str, Any] | None = None
     ) -> None:
         """Set options. Direct ones override variables, the environment, the ini file and defaults."""
-        self._table().keywords = task_keys or {}
-        self._table().use(direct or {}, var_options if var_options is not None else {})
+        self._table().use(direct or {}, var_options if var_options is not None else {}, task_keys or {})
         if self._display is not None:
             for deprecation in self._table().deprecations():
                 self._display.deprecated(deprecation)

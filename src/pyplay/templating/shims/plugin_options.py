@@ -82,8 +82,10 @@ class PluginOptions:
         """Return the names of all options."""
         return dict.fromkeys([*(name for name in self.definitions if not name.startswith("_")), *self.direct])
 
-    def use(self, direct: Mapping[str, Any], variables: Any) -> None:
-        """Set the options given in the template, and the variables to consult."""
+    def use(self, direct: Mapping[str, Any], variables: Any, keywords: Mapping[str, Any] | None = None) -> None:
+        """Set the options given in the template, and the variables and task keywords to consult."""
+        if keywords is not None:
+            self.keywords = keywords
         self.direct = self._by_name(direct)
         self.variables = variables
         for name, definition in self.definitions.items():

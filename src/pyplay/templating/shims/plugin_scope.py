@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import copy
 from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.scope import MISSING
@@ -15,9 +14,7 @@ if TYPE_CHECKING:
 
 def with_plugin_variables(templar: Any, variables: Mapping[str, Any], *, only: bool = False) -> Any:
     """Return a templar that sees `variables` first; with `only`, no others."""
-    other = copy.copy(templar)
-    other.scope = _PluginScope(variables, templar.scope, only=only)
-    return other
+    return templar.with_scope(_PluginScope(variables, templar.scope, only=only))
 
 
 class _PluginScope:

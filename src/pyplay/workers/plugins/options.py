@@ -36,9 +36,8 @@ def read_options(plugin: LoadedPlugin, words: OptionWords, keywords: Mapping[str
         for place in definition.get("vars") or ()
     }
     options = plugin.world.config.new_options(plugin.definitions)
-    options.keywords = keywords
     try:
-        options.use({}, variables)
+        options.use({}, variables, keywords)
         values = {name: as_data(options.get(name)[0]) for name in plugin.definitions}
     except AnsibleError as error:
         file = plugin.file

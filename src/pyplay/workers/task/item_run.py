@@ -81,6 +81,11 @@ class ItemOutcome:
     steps: tuple[Step, ...] = ()
     unjudged: dict[str, Any] | None = None  # the action's result, if an error in `until` has replaced it
 
+    def fail_condition(self, keyword: str, reason: str) -> None:
+        """Fail the item because the condition `keyword` cannot be evaluated. A failed item includes nothing."""
+        outcome.fail_condition(self.result, keyword, reason)
+        self.include = None
+
 
 def joined(outcomes: Sequence[ItemOutcome]) -> ItemOutcome:
     """Merge the display and notification fields of `outcomes`. The last delegate is the one shown."""
@@ -103,6 +108,11 @@ class LoopState:
     store: FactStore = field(default_factory=FactStore)
     lost: dict[str, HostUnreachable] = field(default_factory=dict[str, HostUnreachable])  # by unreachable host
     item_results: list[dict[str, Any]] | None = None  # of a loop whose task reads `_task`
+
+    def keep_results(self) -> list[dict[str, Any]]:
+        """Start keeping the results of items for `_task`, and return the list to append them to."""
+        self.item_results = []
+        return self.item_results
 
 
 class ItemRun:

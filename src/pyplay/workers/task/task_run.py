@@ -171,10 +171,9 @@ class TaskRun:
     async def _items(self, loop: Loop) -> dict[str, Any]:
         if not loop.items:
             return outcome.empty_loop()
-        results: list[dict[str, Any]] = []
         reads_results = TASK in self._loop_state.overlay
+        results: list[dict[str, Any]] = self._loop_state.keep_results() if reads_results else []
         if reads_results:
-            self._loop_state.item_results = results
             self._loop_state.overlay[TASK] = task_variable(None, results)
         earlier = dict(self._loop_state.overlay)
         async with aclosing(self._gate.items(self, loop)) as outcomes:
@@ -297,8 +296,7 @@ class TaskRun:
                 first_false, self._item_templar(item_vars), control.break_when, "break_when"
             )
         except AuthorError as error:
-            outcome.fail_condition(ended.result, "break_when", explain(error))
-            ended.include = None
+            ended.fail_condition("break_when", explain(error))
             return True
         ended.result["break_when_result"] = refused is None
         return refused is None
