@@ -92,6 +92,9 @@ class Keyword:
         on_include: It is allowed on include_tasks and include_role themselves, not only under `apply`.
         on_import: It means something on import_tasks and import_role although it is not inherited.
         described: `ansible_failed_task` holds it.
+        reads_result: It reads more of the task's result than `changed` and `failed`.
+        task_only: The actions of a lifecycle trigger do not inherit it from their task.
+        needs_playbook: An action on destroy cannot use it, because such actions run from the ledger alone.
         bad_value: A value of the wrong kind is treated as `usual` for that kind, is `dropped` with a warning, or is
             `fatal` even where the task would be skipped.
         allows: The shortcuts that stay safe in a task that sets it.
@@ -110,6 +113,9 @@ class Keyword:
     on_include: bool = False
     on_import: bool = False
     described: bool = True
+    reads_result: bool = False
+    task_only: bool = False
+    needs_playbook: bool = False
     bad_value: Literal["usual", "dropped", "fatal"] = "usual"
     allows: frozenset[Shortcut] = frozenset()
     harmless: Callable[[Any], bool] = _never
@@ -128,6 +134,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("args", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
             doc="Extra module arguments; arguments under the module's name override them."),
     Keyword("async", Takes.INT, TASKS, When.ITEM, attribute="async_seconds", allows=_WAITS, described=False,
+            needs_playbook=True,
             doc="Run the task in the background for at most this many seconds."),
     Keyword("always", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run after the block, whether or not it failed."),
     Keyword("become", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=AHEAD,
@@ -142,9 +149,9 @@ TABLE: tuple[Keyword, ...] = (
             doc="The user to become."),
     Keyword("block", Takes.TASKS, BLOCKS, When.NEVER, doc="A group of tasks that share keywords and error handling."),
     Keyword("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
-            harmless=lambda conditions: all(isinstance(condition, bool) for condition in conditions),
+            harmless=lambda conditions: all(isinstance(condition, bool) for condition in conditions), reads_result=True,
             doc="Conditions under which the task counts as changed."),
-    Keyword("check_mode", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
+    Keyword("check_mode", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL, needs_playbook=True,
             doc="Whether the task runs in check mode, regardless of --check."),
     Keyword("collections", Takes.TEXTS, COMMON, When.NEVER, inherited=True, adds=True, on_include=True, allows=_ALL,
             doc="Collections searched for short names."),
@@ -159,7 +166,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("delegate_to", Takes.TEXT, BELOW_PLAY, When.ITEM, inherited=True, allows=_WAITS,
             doc="The host that runs the task on behalf of the current host."),
     Keyword("depends_on", Takes.TASK_NAMES, BLOCKS | {TASK}, When.NEVER, inherited=True, adds=True, on_include=True,
-            allows=_ALL, described=False,
+            allows=_ALL, described=False, task_only=True,
             doc="Tasks, blocks and roles (role:NAME) that must finish first. Not in Ansible."),
     Keyword("diff", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
             doc="Whether differences are shown, regardless of --diff."),
@@ -168,6 +175,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("fact_path", Takes.TEXT, PLAYS, When.PLAY, doc="Directory of local facts on the hosts."),
     Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
             harmless=lambda conditions: all(condition is False for condition in conditions),
+            needs_playbook=True, reads_result=True,
             doc="Conditions under which the task counts as failed."),
     Keyword("force_handlers", Takes.BOOL, PLAYS, When.PLAY, doc="Notified handlers run on failed hosts, too."),
     Keyword("gather_facts", Takes.BOOL, PLAYS, When.PLAY, doc="Whether facts are gathered before the first task."),
@@ -178,17 +186,18 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("id", Takes.TEXT, TASKS, When.NEVER, attribute="own_id", on_include=True, allows=_ALL, described=False,
             doc="A stable identifier that keeps the task's address when it is renamed. Not in Ansible."),
     Keyword("ignore_errors", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
+            task_only=True,
             doc="Continue on the host after a failure."),
     Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_JUDGES,
             doc="Keep an unreachable host in the play."),
     Keyword("lifecycle", Takes.LIFECYCLE, BLOCKS | TASKS, When.ITEM, inherited=True, adds=True, described=False,
-            allows=frozenset({"same_destination"}),
+            allows=frozenset({"same_destination"}), task_only=True, reads_result=True,
             doc="Rules for how the task's resources are created, changed and removed. Not in Ansible."),
     Keyword("listen", Takes.TEXTS, HANDLERS, When.NEVER, on_include=True, allows=_ALL,
             doc="Topics that notify this handler."),
     Keyword("local_action", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
             doc="Like `action`, delegated to localhost."),
-    Keyword("loop", Takes.ANY, TASKS, When.TASK, on_include=True, allows=_ALL,
+    Keyword("loop", Takes.ANY, TASKS, When.TASK, on_include=True, allows=_ALL, needs_playbook=True,
             doc="A list; the task runs once for each of its items."),
     Keyword("loop_control", Takes.LOOP_CONTROL, TASKS, When.TASK, on_include=True, allows=_WAITS, described=False,
             harmless=lambda control: not (control.pause or control.break_when),
@@ -204,7 +213,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("no_log", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             doc="Hide arguments and results from all output."),
     Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_JUDGES,
-            harmless=lambda names: not any("{" in name for name in names),
+            harmless=lambda names: not any("{" in name for name in names), needs_playbook=True, task_only=True,
             doc="Handlers to run if the task changes something."),
     Keyword("order", Takes.TEXT, PLAYS, When.PLAY,
             doc="Order of the hosts: inventory, sorted, reverse_sorted, reverse_inventory, shuffle."),
@@ -215,16 +224,16 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("post_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks after the handlers of `tasks`."),
     Keyword("pre_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks before the roles."),
     Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_KEEPS_STEP,
-            harmless=lambda name: not str(name).startswith("ansible_"),
+            harmless=lambda name: not str(name).startswith("ansible_"), needs_playbook=True, reads_result=True,
             doc="Variable that keeps the result, or a mapping of variables to expressions over `_task.result`."),
     Keyword("remote_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to log in as."),
     Keyword("rescue", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run if a task in the block fails."),
-    Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_WAITS,
+    Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_WAITS, needs_playbook=True,
             doc="The number of retries for `until`."),
     Keyword("roles", Takes.ROLES, PLAYS, When.NEVER, doc="Roles that run between `pre_tasks` and `tasks`."),
     Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_KEEPS_STEP,
-            harmless=lambda value: not value,
+            harmless=lambda value: not value, task_only=True,
             doc="Run the task on one host of the batch, and apply its result to all."),
     Keyword("serial", Takes.LIST, PLAYS, When.PLAY,
             doc="How many hosts (numbers, percentages) go through the play at a time."),
@@ -237,7 +246,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="How many hosts run the task at the same time, at most."),
     Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_WAITS,
             doc="Seconds that the task may take."),
-    Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_WAITS,
+    Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_WAITS, needs_playbook=True, reads_result=True,
             doc="Retry the task until these conditions are true."),
     Keyword("validate_argspec", Takes.ANY, PLAYS, When.PLAY,
             doc="Whether variables are checked against the playbook's argument specification."),
@@ -247,6 +256,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="Files of variables; from a nested list, the first existing file is used."),
     Keyword("vars_prompt", Takes.MAPS, PLAYS, When.PLAY, doc="Variables to prompt for."),
     Keyword("when", Takes.CONDITIONS, BELOW_PLAY, When.ITEM, inherited=True, adds=True, on_include=True, allows=_ALL,
+            task_only=True,
             doc="Conditions under which it runs."),
 )  # fmt: skip
 
@@ -270,6 +280,9 @@ INHERITED: Mapping[str, Keyword] = {row.name: row for row in TABLE if row.inheri
 
 TASK_FIELDS = tuple(row for row in TABLE if row.on & TASKS and not row.is_call)
 """The keywords that are attributes of `Task`."""
+
+RESULT_READERS = tuple(row.field for row in TASK_FIELDS if row.reads_result)
+"""The attributes of `Task` that read its result."""
 
 DESTINATION = tuple(row for row in TASK_FIELDS if "same_destination" not in row.allows)
 """The keywords that may decide where and as whom a task runs."""

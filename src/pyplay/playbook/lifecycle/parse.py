@@ -10,7 +10,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.addresses import AddressScope
 from pyplay.playbook.fields import READERS, BadValueError, describe
-from pyplay.playbook.keywords import INHERITED, LIFECYCLE, TASK, Takes, keywords_of
+from pyplay.playbook.keywords import INHERITED, LIFECYCLE, TASK, TASK_FIELDS, Takes, keywords_of
 from pyplay.playbook.lifecycle.rules import (
     EVENTS,
     EVERYTHING,
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.context import Context
 
 _FOR_RESOURCES = ("prevent_destroy", "ignore_changes", "action_trigger", TRIGGERED_BY)
-_NOT_FOR_ACTIONS = ("when", "notify", "lifecycle", "depends_on", "ignore_errors", "run_once")
+_NOT_FOR_ACTIONS = frozenset(row.field for row in TASK_FIELDS if row.task_only)
 """The keywords that the actions of a trigger do not inherit from their task."""
 
 

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.playbook.action_table import DATA, traits_of
+from pyplay.playbook.keywords import TASK_FIELDS
 from pyplay.playbook.workspace import is_template
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
@@ -25,10 +26,6 @@ FLAGS = ("prevent_destroy", "destroy", "create_before_destroy")
 TRIGGERED_BY = "replace_triggered_by"
 EVERYTHING = "all"
 
-_NOT_RECORDED = {
-    "loop": "loop", "register": "register", "notify": "notify", "until": "until", "retries": "retries",
-    "failed_when": "failed_when", "async_seconds": "async", "check_mode": "check_mode",
-}  # fmt: skip
 _OPTION = re.compile(r"[A-Za-z_]\w*")
 _MEMBER = re.compile(r"""\[(\d+)\]|\["([^"]*)"\]|\['([^']*)'\]|\.(\w+)""")
 
@@ -123,7 +120,7 @@ def asks_for_replacement(task: Task) -> bool:
 def check_recordable(action: Task) -> None:
     """Raise PlaybookError unless `action` can run from the ledger, without its playbook."""
     row = traits_of(action.resolved_action)
-    used = [f"'{keyword}'" for name, keyword in _NOT_RECORDED.items() if getattr(action, name)]
+    used = [f"'{keyword.name}'" for keyword in TASK_FIELDS if keyword.needs_playbook and getattr(action, keyword.field)]
     if any(option in action.args for option in row.local_file) and not action.args.get("remote_src"):
         used.append("a file of the controller")
     if (not row.talks and row.name != "fail") or is_template(action.action):

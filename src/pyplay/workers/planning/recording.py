@@ -13,6 +13,7 @@ from pyplay.plan.snapshot.occasions import Occasion, during
 from pyplay.plan.values import Pending
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
+from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_map
@@ -81,7 +82,7 @@ def may_destroy(args: Mapping[str, Any]) -> bool:
 
 def uses_result(task: Task) -> bool:
     """Whether anything reads the result of `task`, beyond `changed` and `failed`."""
-    return bool(task.register or task.changed_when or task.failed_when or task.until or task.lifecycle)
+    return any(getattr(task, field) for field in RESULT_READERS)
 
 
 def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occasion:
