@@ -1,6 +1,18 @@
 # What much-used modules of collections manage. docs/resources.md explains the keys.
 # Options that may hold a secret are never listed as attributes.
 pyplay_resources:
+  ansible.posix.firewalld:
+    kind: firewalld_rule
+    identity:
+      - zone=default
+      - service|port|port_forward|protocol|rich_rule|source|interface|icmp_block|target
+      - masquerade
+      - forward
+      - icmp_block_inversion
+    attributes: [permanent, immediate]
+    absent: {state: [absent, disabled]}
+  ansible.posix.rhel_rpm_ostree: {kind: ostree_package, each: name|pkg, absent: {state: [absent, removed]}}
+
   community.general.alternatives: {kind: alternative, identity: [name, path], attributes: [priority, state=selected]}
   community.general.apache2_module:
     kind: apache2_module
