@@ -61,3 +61,11 @@ def test_a_plan_is_told_by_its_content_and_shown_as_documented(pyplay: CommandLi
     assert pyplay("apply", "plan").code == 5  # no terminal to ask
     assert not (pyplay.root / "one").exists()
     pytest.importorskip("jsonschema").validate(json.loads(made.out), json.loads(SCHEMA, object_hook=closed))
+
+
+def test_a_plan_in_which_every_host_failed_is_not_offered_for_applying(pyplay: CommandLine) -> None:
+    pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: [fail: {}]}"})
+    made = pyplay("plan", "site.yml", "-o", "x.plan")
+    assert made.code == 1
+    assert "no host to apply" in made.err
+    assert "pyplay apply" not in made.err

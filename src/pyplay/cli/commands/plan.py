@@ -58,8 +58,10 @@ def command(**params: Any) -> int:
         flow.save(proposal, path)
         document = proposal.document
     making.show(document, session.screen.output, as_json=params["as_json"])
-    if path:
+    if path and any(group["status"] == "planned" for group in document["groups"]):
         session.screen.add(f"Saved. To do exactly this: pyplay apply {shlex.quote(path)}\n")
+    elif path:
+        session.screen.add(f"Saved as {shlex.quote(path)}, but it has no host to apply.\n")
     if not document["complete"]:
         return 1
     return 2 if params["detailed_exitcode"] and document["has_work"] else 0

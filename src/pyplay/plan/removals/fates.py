@@ -78,7 +78,7 @@ def _why_forgotten(removal: Removal) -> str:
         "pyplay never changed it": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(each.implied and not each.along for each in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
-        "cannot be undone: it was there before, and stays as it is": not owned
+        "cannot be undone: it may have existed before pyplay changed it": not owned
         and (not restores or entry.original is None),
         "it holds data (--with-data removes it)": owned and rule.data and not removal.with_data,
     }
