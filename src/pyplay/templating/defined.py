@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, cast
 
-from pyplay.templating.undefined import Undefined
+from pyplay.templating.undefined import Undefined, is_failed
 from pyplay.templating.values import finish
 
 
@@ -15,8 +15,12 @@ def defined_members(value: Any) -> Any:
     """
     if isinstance(value, dict):
         pairs = cast("dict[Any, Any]", value).items()
-        return {finish(key): defined_members(member) for key, member in pairs if not isinstance(member, Undefined)}
+        return {finish(key): defined_members(member) for key, member in pairs if not _is_missing(member)}
     if isinstance(value, list):
         members = cast("list[Any]", value)
-        return [defined_members(member) for member in members if not isinstance(member, Undefined)]
+        return [defined_members(member) for member in members if not _is_missing(member)]
     return finish(value)
+
+
+def _is_missing(member: object) -> bool:
+    return isinstance(member, Undefined) and not is_failed(member)

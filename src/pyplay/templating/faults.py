@@ -53,10 +53,14 @@ _TOKEN = late_pattern(r"got '([^']+)'|unexpected(?: char)? '([^']+)'|^'([^']+)' 
 _MAX_SHOWN = 60
 
 
-def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None = None) -> UndefinedError:
+def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None = None) -> AuthorError:
     """Return the error of using `undefined`; `used` is the origin of the outermost template."""
     name, text = undefined.name, undefined.text
     origin = undefined.origin or used
+    if isinstance(undefined.error, AuthorError):
+        return undefined.error
+    if undefined.error is not None:
+        return template_error(undefined.error, text or (origin.path if origin else ""), origin, templar)
     if undefined.owner is missing:
         code, known = "undefined-variable", templar.scope.names()
     else:

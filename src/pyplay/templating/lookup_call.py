@@ -18,7 +18,7 @@ from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.lookups.registry import REPEATABLE
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
-from pyplay.templating.undefined import Undefined, UndefinedUse
+from pyplay.templating.undefined import Undefined, UndefinedUse, failed
 from pyplay.templating.values import finish, plain, trust_kept
 
 if TYPE_CHECKING:
@@ -92,14 +92,18 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
             return word
     if errors not in ERRORS:
         raise LookupFailed(f"lookup '{name}': errors is {errors!r}", help=f"it is one of {', '.join(ERRORS)}")
+    arguments = None
     try:
         ready = _ready(find_lookup(templar, name))
-        results = run_lookup(templar, name, ready(terms), ready(options), wantlist=wantlist)
-    except UndefinedUse as error:
-        return error.undefined  # to be defaulted, or to fail when it is used
-    except (PyplayError, LookupFailed) as error:
-        if errors == "strict" or isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, that is no failure
+        arguments = ready(terms), ready(options)
+        results = run_lookup(templar, name, *arguments, wantlist=wantlist)
+    except (UndefinedUse, PyplayError, LookupFailed) as error:
+        if isinstance(error, UndefinedUse) and (errors == "strict" or not arguments or error.undefined.error is None):
+            return error.undefined  # to be defaulted, or to fail when it is used
+        if isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, that is no failure
             raise
+        if errors == "strict":
+            return failed(error)
         if errors == "warn":
             message = f"lookup '{name}' failed: {error}"
             templar.notices.append(Diagnostic("lookup-failed", message, severity=Severity.WARNING))

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, NoReturn, cast
 import jinja2
 from jinja2.utils import missing
 
-from pyplay.diagnostics.errors import PyplayError
+from pyplay.diagnostics.errors import PyplayError, TemplateError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, origin_of
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
@@ -26,7 +26,7 @@ from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
 from pyplay.templating.sealed import Opened, Sealed
 from pyplay.templating.syntax import has_template
-from pyplay.templating.undefined import Undefined, UndefinedUse
+from pyplay.templating.undefined import Undefined, UndefinedUse, failed
 from pyplay.templating.values import UnstorableError, finish
 
 if TYPE_CHECKING:
@@ -172,7 +172,7 @@ class Templar:
     def render(self, value: Any) -> Any:
         """Return `value` rendered at its top: containers render their members when they are read.
 
-        An undefined result is given as an `Undefined`, to fail when it is used.
+        An undefined or failed result is given as an `Undefined`, to fail when it is used.
         """
         kind = value.__class__
         if kind in ATOMS:
@@ -314,7 +314,7 @@ class Templar:
         try:
             compiled = self.environment.compile_text(template)
         except Exception as error:  # noqa: BLE001  # Jinja's compiler runs users' extensions
-            self._fail(error, template)
+            return self._failed(error, template)
         return self._run(compiled, template, name)
 
     def _run(self, compiled: Compiled | PathTemplate, template: str, name: str) -> Any:
@@ -322,25 +322,30 @@ class Templar:
         stack = state.stack
         entry = (id(self.scope), id(template), name or template)
         if entry in stack or len(stack) >= MAX_DEPTH:
-            raise faults.recursion_error(_cycle(stack, entry), origin_of(template))
+            return failed(faults.recursion_error(_cycle(stack, entry), origin_of(template)))
         outer = state.enter(template, self.notices)
         stack.append(entry)
         try:
             value = compiled.run(self)
         except UndefinedUse as error:
             value = error.undefined
-        except PyplayError:
-            raise
+        except PyplayError as error:
+            if type(error) not in (TemplateError, UndefinedError):  # such as the use of an unknown value in a plan
+                raise
+            value = failed(error)
         except RecursionError as error:
             raise faults.recursion_error(_cycle(stack, entry), origin_of(template)) from error
         except Exception as error:  # noqa: BLE001  # expressions of users may raise anything
-            self._fail(error, template)
+            value = self._failed(error, template)
         finally:
             stack.pop()
             state.leave(outer)
         if isinstance(value, Undefined):
             return value.placed(template, origin_of(template))
         return value
+
+    def _failed(self, error: Exception, template: str) -> Undefined:
+        return failed(faults.template_error(error, template, origin_of(template), self))
 
     def _fail(self, error: Exception, template: str) -> NoReturn:
         raise faults.template_error(error, template, origin_of(template), self) from error

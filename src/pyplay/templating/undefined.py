@@ -2,6 +2,9 @@
 
 `foo.bar.baz | default('x')` works with `foo` undefined, since any attribute of an undefined value is the same undefined
 value. Source: Ansible 2.19, "Undefined variables"; Jinja's StrictUndefined and ChainableUndefined.
+
+A variable, filter or lookup that fails gives an undefined value, too, which carries the error. It does no harm where it
+is not used (`a if true else broken`), but `default` and `is defined` do not forgive it.
 """
 
 from __future__ import annotations
@@ -29,10 +32,12 @@ class UndefinedUse(jinja2.UndefinedError):
 class Undefined(jinja2.StrictUndefined):
     """A variable or attribute that is missing.
 
-    `text` and `origin` are the innermost template that found it missing, filled in by the Templar.
+    `text` and `origin` are the innermost template that found it missing, filled in by the Templar. `error` is set
+    if the value is missing because computing it failed.
     """
 
-    __slots__ = ("origin", "text")
+    __slots__ = ("error", "origin", "text")
+    error: Exception | None
     origin: Origin | None
     text: str | None
     _undefined_hint: str | None
@@ -44,6 +49,7 @@ class Undefined(jinja2.StrictUndefined):
         self._undefined_hint = hint
         self._undefined_obj = obj
         self._undefined_name = name
+        self.error = None
         self.origin = None
         self.text = None
 
@@ -139,6 +145,18 @@ class Unchosen(Undefined):
 
     def __hash__(self) -> int:
         return hash(Unchosen)
+
+
+def failed(error: Exception) -> Undefined:
+    """Return the value that stands for `error` until it is used."""
+    value = Undefined(str(error) or type(error).__name__)
+    value.error = error
+    return value
+
+
+def is_failed(value: object) -> bool:
+    """Whether `value` stands for an error, and so must not be treated as merely missing."""
+    return type(value) is Undefined and value.error is not None
 
 
 def type_name(value: object) -> str:

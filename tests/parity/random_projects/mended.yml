@@ -120,3 +120,29 @@ inventory changes before a broken until:
   - {group_by: {key: k}, until: nope}
   - {add_host: {name: "n{{ item }}"}, until: item == 2 or nope, loop: [1, 2]}
   - debug: {msg: "U:{{ groups.all | sort }} {{ groups.k }}"}
+errors in values that are not used:
+  - hosts: a
+    ignore_errors: true
+    vars: {bad: "{{ 1 | nofilter }}", div: "{{ 1 / 0 }}", l: [1, "{{ 1 / 0 }}"], circle: "{{ 1 if true else circle }}"}
+    tasks:
+      - debug: {msg: "U:{{ bad in [] }} {{ div | hash in [] }} {{ true | ternary(1, div) }} {{ 1 | default(div) }}"}
+      - debug: {msg: "U:{{ [div] | length }} {{ l | first }} {{ {'a': div, 'b': 1}.b }} {{ 1 if true else div }}"}
+      - debug: {msg: "U:{% set x = div %}{% if false %}{{ bad }}{% endif %}{{ circle }}"}
+      - debug: {msg: "U:{{ 1 | default('x' | from_json) }} {{ 1 | default(lookup('file', 'nope')) }}"}
+      - debug: {msg: "U:{% set x = nope | mandatory %}{{ ['x'] | map('from_json') | length }}"}
+      - debug: {msg: "U:{{ div | default('d') }}"}
+      - debug: {msg: "U:{{ div.a | upper | default('d') }}"}
+      - debug: {msg: "U:{{ div is defined }}"}
+      - debug: {msg: "U:{{ 'x' | from_json | default('d') }}"}
+      - debug: {msg: "U:{{ lookup('file', 'nope') is undefined }}"}
+      - debug: {msg: "U:{{ l | select('defined') }}"}
+      - debug: {msg: "U:{{ l | map('default', 'd') }}"}
+      - debug: {msg: "U:{{ [{'a': div}] | map(attribute='a', default='d') }}"}
+      - debug: {msg: "U:{{ lookup('vars', 'div', default='d') }}"}
+      - debug: {msg: "U:{{ lookup('vars', 'div', errors='ignore') }}"}
+      - debug: {msg: "U:{{ lookup('file', div, errors='ignore') }}"}
+      - debug: {msg: "U:{{ query('first_found', [div, 'site.yml']) | length }}"}
+      - {debug: {}, with_first_found: ["{{ div }}", site.yml]}
+      - debug: {var: l}
+      - debug: {var: div}
+      - {debug: {}, when: div is not defined}

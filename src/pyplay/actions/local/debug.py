@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
-from pyplay.diagnostics.errors import UndefinedError
+from pyplay.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.source.text import may_be_evaluated
 from pyplay.templating.faults import undefined_error
 from pyplay.templating.undefined import UndefinedUse
@@ -90,7 +90,7 @@ class _Outline:
         except UndefinedError as error:
             return self._marked(error)
 
-    def _marked(self, error: UndefinedError) -> str:
+    def _marked(self, error: AuthorError) -> str:
         message = error.diagnostics[0].message
         self.messages.append(message)
         return f"<< error {len(self.messages)} - {message} >>"

@@ -23,7 +23,7 @@ from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
 from pyplay.templating.marks import is_lazy, is_ours, what_it_reads
 from pyplay.templating.sealed import Sealed
-from pyplay.templating.undefined import Unchosen, Undefined, UndefinedUse
+from pyplay.templating.undefined import Unchosen, Undefined, UndefinedUse, failed, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, trust_kept, undefined_member
 
 if TYPE_CHECKING:
@@ -109,6 +109,7 @@ class CallFailedError(jinja2.TemplateRuntimeError):
         self.help = str(getattr(cause, "help", "") or "")
         detail = str(cause) or type(cause).__name__
         super().__init__(f"{kind} '{name}': {detail}")
+        self.__cause__ = cause
 
 
 def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> Function:
@@ -127,7 +128,7 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> F
             if lazy:
                 if args and type(args[0]) is Sealed and not mine:
                     args[0].fail()
-                return function(*args, **kwargs)
+                return args[0] if args and is_failed(args[0]) else function(*args, **kwargs)
             result = function(
                 *[arg if type(arg) in ATOMS else ready(arg) for arg in args],
                 **{key: ready(arg) for key, arg in kwargs.items()} if kwargs else {},
@@ -139,10 +140,10 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> F
             return result  # noqa: TRY300  # the statements above may raise the same error
         except UndefinedUse as error:
             return error.undefined  # which may be defaulted, or fails when it is used
-        except (PyplayError, jinja2.UndefinedError, CallFailedError):
+        except (PyplayError, jinja2.UndefinedError):
             raise
-        except Exception as error:  # plugin code may raise anything
-            raise CallFailedError(kind, name, error) from error
+        except Exception as error:  # noqa: BLE001  # plugin code may raise anything
+            return failed(CallFailedError(kind, name, error))
 
     mark = getattr(function, _PASS_ARG, None)
     if mark is not None:

@@ -43,7 +43,7 @@ def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown
         value: Any = call.variables.get(name, _NOTHING)
         if value is _NOTHING:
             value = _from_hostvars(name, call)
-        if value is _NOTHING or isinstance(value, Undefined):
+        if value is _NOTHING or (isinstance(value, Undefined) and value.error is None):
             value = _default(name, value, default)
         values.append(value)
     return values

@@ -6,6 +6,7 @@ import functools
 from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.compiler.calls import CallTable
+from pyplay.templating.undefined import is_failed
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 
 if TYPE_CHECKING:
@@ -62,9 +63,9 @@ def first_unknown(values: Iterable[Any]) -> Unknown | None:
 
 
 def attempt_call(function: Callable[..., Any], args: Sequence[Any], options: Mapping[str, Any]) -> Any:
-    """Return what `function` returns, or an unknown if it raises with an unknown among its arguments."""
+    """Return what `function` returns, or an unknown if it fails with an unknown among its arguments."""
     try:
-        return function(*args, **options)
+        result = function(*args, **options)
     except UnknownUseError as use:
         return use.unknown.derived()
     except Exception:
@@ -72,3 +73,5 @@ def attempt_call(function: Callable[..., Any], args: Sequence[Any], options: Map
         if unknown is None:
             raise
         return unknown.derived()
+    unknown = unknown_in((args, options)) if is_failed(result) else None
+    return result if unknown is None else unknown.derived()
