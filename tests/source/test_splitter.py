@@ -44,6 +44,7 @@ def test_key_value_words(text: str, expected: dict[str, str]) -> None:
         ("echo a \\\n\\\n b", "echo a b", {}),
         ("for i in 1 2; do \\\n  echo $i; \\\ndone\n", "for i in 1 2; do  echo $i; done\n", {}),
         ("echo a \\\nchdir=/x", "echo a", {"chdir": "/x"}),
+        ("echo a\n  \\\necho b", "echo a\necho b", {}),
         ("echo a \\ b", "echo a b", {}),
         ("echo \\\n", "echo", {}),
         ('echo "a \\\n b" c\\ d \\\\', 'echo "a \\\n b" c\\ d \\\\', {}),

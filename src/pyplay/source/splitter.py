@@ -246,6 +246,6 @@ def _gap(text: str) -> str:
     r"""Return the separator that replaces `text` between two words: white space, removed options, or a lone `\`."""
     if not text or text.isspace():
         return text
-    if text.replace("\\", "").strip():
-        return "\n" if "\n" in text.replace("\\\n", "") else " "
-    return text.rpartition("\\")[2][1:] or " "
+    if "\n" in text.replace("\\\n", ""):
+        return "\n"
+    return " " if text.replace("\\", "").strip() else text.rpartition("\\")[2][1:] or " "
