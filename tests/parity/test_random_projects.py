@@ -101,3 +101,13 @@ def test_what_counts_as_a_difference(left: str, right: str, kind: str | None) ->
     told = [read(0, f"PLAY [p] ****\n\nTASK [t] ****\n{text}\n") for text in (left, right)]
     difference = first_difference(told[0], told[1])
     assert (difference and difference.kind) == kind
+
+
+@pytest.mark.parity
+@needs_oracle
+def test_an_unknown_handler_named_by_a_number_from_the_inventory_ends_the_run(pair: Pair) -> None:
+    task = {"debug": {}, "changed_when": True, "notify": "H{{ n }}"}
+    play = {"hosts": "a", "gather_facts": False, "tasks": [task]}
+    made = Project({"hosts.yml": {"all": {"hosts": {"a": LOCAL | {"n": 7}}}}, "site.yml": [play]})
+    assert pair.expected(made).code == 1
+    assert pair.difference(made) is None

@@ -11,6 +11,7 @@ from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, as_writ
 from pyplay.templating.scope import MISSING
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
+from pyplay.variables.scope import VariableScope
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -76,9 +77,15 @@ class _WatchedScope:
         raw = self._base.get(name)
         if isinstance(raw, HostVars):
             return raw.seen_by(lambda templar: _watched(templar, self._tell, self._test))
-        if name not in _OURS and self._test(raw):
+        if name not in _OURS and self._test(raw) and not self._is_written_scalar(name, raw):
             self._tell(name)
         return raw
+
+    def _is_written_scalar(self, name: str, raw: Any) -> bool:
+        """Whether `raw` is a number or boolean from a user's file. Unlike strings, these carry no mark of trust."""
+        base = self._base
+        source = base.source_of(name) if isinstance(raw, (int, float)) and isinstance(base, VariableScope) else None
+        return source is not None and source.origin is not None
 
     def names(self) -> Iterable[str]:
         """Return the names of all variables."""
