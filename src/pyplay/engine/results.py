@@ -31,6 +31,7 @@ class Results:
         self._batch, self._context = batch, batch.context
         self.includes: dict[str, Sequence[IncludeCall]] = {}
         self.fatal: set[str] = set()
+        self._resolved: dict[str, TaskResult] = {}  # the last include of each host, in case its target is missing
         self._notified: dict[tuple[Task, ...], list[str]] = {}
         self._hosts_with_new_values: dict[str, None] = {}  # they may select different vars_files
 
@@ -62,6 +63,7 @@ class Results:
                 self._notify(task, result, name)
         if result.includes and (result.ignored or not result.failed):
             self.includes[result.host] = result.includes
+            self._resolved[result.host] = result
         if not shown and (not result.includes or result.failed):
             self._context.reporter.host_ended(result, action=result.action or task.resolved_action)
         elif not shown:
@@ -78,6 +80,9 @@ class Results:
         if self._context.observer.defers_task(self._batch.iterator, task, host, error):
             return
         result = replace(author_failure(task, host, error), private=self._batch.hides(task, host))
+        include = self._resolved.get(host)
+        if include is not None and include.task_id == task.id:
+            result = replace(result, delegate=include.delegate, delegate_address=include.delegate_address)
         self.take(task, result, counts=counts)
 
     def lost(self, task: Task, lost: WorkerLost, host: str, sharers: Iterable[str] = ()) -> None:

@@ -146,3 +146,11 @@ errors in values that are not used:
       - debug: {var: l}
       - debug: {var: div}
       - {debug: {}, when: div is not defined}
+delegated facts of earlier items:
+  - {set_fact: {n: "{{ n | default(0) + 1 }}"}, loop: [1, 2], delegate_to: a, delegate_facts: true}
+  - debug: {var: n}
+delegate of a missing include:
+  - block: [{include_tasks: nope.yml}]
+    delegate_to: b
+until over a task that check mode skips:
+  - {command: "true", check_mode: true, until: false, retries: 1, delay: 0, failed_when: false}

@@ -282,7 +282,7 @@ class ItemRun:
             if done or attempts == 1:
                 return result
             if attempt == attempts:
-                if self._task.failed_when:  # takes precedence
+                if self._task.failed_when and not result.get("skipped"):  # takes precedence where it was evaluated
                     return {**result, "attempts": attempts - 1}
                 explained = result.get("msg") or "_ansible_verbose_always" in result  # debug shows only its output
                 message = {} if explained else {"msg": _unmet(self._task.until, attempts - 1)}
@@ -504,14 +504,11 @@ class ItemRun:
 
     async def _take_facts(self, call: ActionCall, result: dict[str, Any]) -> None:
         task, store = self._task, self._loop_state.store
-        owner = self._host
-        if call.delegate and await self._context.evaluator.run(
-            flag, call.templar, task.delegate_facts, "delegate_facts"
-        ):
-            owner = call.delegate
+        evaluate = self._context.evaluator.run
+        delegated = call.delegate and await evaluate(flag, call.templar, task.delegate_facts, "delegate_facts")
         store.merge(call.store)
-        facts = store.take(result, task, owner)
-        if facts and owner == self._host:
+        facts = store.take(result, task, call.delegate if call.delegate and delegated else self._host)
+        if facts and not delegated:  # as in ansible-core, even if the delegate is the host itself
             injects = self._context.settings.inject_facts_as_vars
             own = partial(self._context.variables.templar, self._host, self._play, task)
             self._loop_state.overlay.update(visible(facts, task, call.templar, lambda: own().scope, injects=injects))
