@@ -9,7 +9,9 @@ from typing import Any
 
 BANNER = re.compile(r"^(?P<kind>PLAY|TASK|RUNNING HANDLER|HANDLER)(?: \[(?P<name>.*)\])? \*{3,}$")
 RECAP = re.compile(r"^(?P<host>\S+)\s+: (?P<counts>ok=.*)$")
-RESULT = re.compile(r"^(?P<status>ok|changed|skipping|failed|fatal|unreachable): \[(?P<host>[^\]]*)\](?P<rest>.*)$")
+RESULT = re.compile(
+    r"^(?P<status>ok|changed|skipping|failed|fatal|unreachable): \[(?P<host>(?:\{\{.*?\}\}|[^\]])*)\](?P<rest>.*)$"
+)
 INCLUDED = re.compile(r"^included: (?P<name>.*?) for (?P<hosts>[^=]*?)(?: => (?P<item>\(item=.*))?$")
 DATA = re.compile(r"^(?P<before>.*?)(?:^| |=> )(?P<data>\{.*)$")
 OWN_WORDS = "U:"  # a message of the project itself, not of the implementation

@@ -9,7 +9,7 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, replace
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
 from typing import TYPE_CHECKING, Any, cast
 
 from random_projects.compare import Line, Told, first_difference
@@ -59,6 +59,16 @@ class Parting:
         """Whether ansible-core reports such an error here; under no_log it is among its errors alone."""
         hidden = "censored" in self.core.message and self.core.status.startswith(FAILED)
         return bool(re.search(pattern, self.core_run.errors if hidden else self.core.message))
+
+    @property
+    def host(self) -> str:
+        """The host whose lines differ."""
+        return self.core.host or self.ours.host
+
+    @property
+    def earlier(self) -> list[Line]:
+        """The lines that ansible-core printed under earlier banners."""
+        return [line for line in self.core_run.lines if line.position < self.core.position]
 
     @property
     def core_ended(self) -> bool:
@@ -131,12 +141,47 @@ def _reordered(at: Parting) -> bool:
     return bool(uses_sets) and here and letters(at.core_run) == letters(at.our_run)
 
 
+def _reads(at: Parting, pattern: str) -> bool:
+    """Whether both ran the task, and it or a block around it has `pattern` in a keyword."""
+    return NOTHING not in (at.core, at.ours) and at.has(".*", pattern)
+
+
+def _skips_implicit_tasks(at: Parting) -> bool:
+    """Whether only pyplay runs a handler, or only ansible-core repeats a role's task, under `--skip-tags tagged`."""
+    if ("--skip-tags", "tagged") not in pairwise(at.project.arguments):
+        return False
+    theirs, ours = (sum(line.banner == at.core.banner for line in run.lines) for run in (at.core_run, at.our_run))
+    repeats = " : " in at.core.banner and theirs > ours > 0
+    return repeats or (at.core is NOTHING and "HANDLER" in at.ours.banner)
+
+
+def _dropped_after_missing_include(at: Parting) -> bool:
+    own = at.core_run.of_host(at.host)
+    return (
+        at.core is NOTHING
+        and any(line.status == "fatal" and at.has(INCLUDE, line=line) for line in own)
+        and "failed=0" not in at.core_run.recap.get(at.host, "failed=0")
+        and any("PLAY" in each for each in at.our_run.banners[own[-1].position : at.ours.position])
+    )
+
+
+def _cut_short(at: Parting) -> bool:
+    """Whether, without lock-step, the runs differ only in how far each host got before an error or a meta task."""
+    core, ours = at.core_run, at.our_run
+    ends = (not core.recap and not ours.recap) or re.search("'end_(play|batch)'", str(at.project.files))
+    same = all(a == b for host in core.hosts for a, b in zip(core.of_host(host), ours.of_host(host), strict=False))
+    return not at.project.ordered and bool(ends) and same and core.code == ours.code
+
+
 LOOP, INCLUDE = "loop|with_.*", "include_(tasks|role)"
 COURSE: dict[str, Callable[[Parting], bool]] = {
     "`subset` and `superset`": lambda at: at.core_says("subset.{1,3}failed: unhashable"),
     "`to_yaml` of what `groupby` gives": lambda at: at.core_says("to_yaml.*cannot represent an object"),
     "a list `+` an undefined value": lambda at: at.core_says("concatenate list .not .{1,3}UndefinedMarker"),
-    "`hostvars` in a variable": lambda at: at.core_says("hostvars.{1,3}is undefined"),
+    "`hostvars` in a variable": lambda at: (
+        at.core_says("hostvars.{1,3}is undefined")
+        or (at.core_ended and "keyword 'name': 'hostvars' is undefined" in at.core_run.errors)
+    ),
     "a block's name": lambda at: at.core_says("Error processing keyword .{1,2}name"),
     "`delegate_to` uses the loop variable": lambda at: at.we_skip and "-> {{ item }}" in at.core.message,
     "a loop that cannot be evaluated": lambda at: (
@@ -172,6 +217,22 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
         and "refresh_inventory" in str(at.project.files)
     ),
     "the order of `union`": _reordered,
+    "`--skip-tags tagged`": _skips_implicit_tasks,
+    "`ansible_play_hosts` after `add_host`": lambda at: (
+        _reads(at, r"play_hosts(?!\[0\])") and any("'host_name': 'new" in line.message for line in at.earlier)
+    ),
+    "an included file is missing, and the failure is rescued": _dropped_after_missing_include,
+    "**Arguments of static roles**": lambda at: (
+        not at.our_run.banners
+        and "error[wrong-type]: role" in at.our_run.errors
+        and any("Validating arguments" in line.banner and line.status == "fatal" for line in at.core_run.lines)
+    ),
+    "the variables that hosts read from each other": lambda at: (
+        not at.project.ordered
+        and _reads(at, "play_hosts")
+        and any(line.status in FAILED and line.host != at.host for line in at.core_run.lines)
+    ),
+    "before one ends the play or the run": _cut_short,
     "when an unknown handler ends the run": lambda at: (
         NOTHING in (at.core, at.ours)
         and all(
@@ -251,7 +312,7 @@ ONE_LINE: dict[str, Callable[[Parting], bool]] = {
         "censored" in at.core.message
         and at.core.status.startswith(("skipping", *FAILED))
         and at.has("no_log", "{{")
-        and "'b1': 'no'" in str(at.project.files)
+        and bool(re.search(r"'b1': ('no'|False|.{{)", str(at.project.files)))
     ),
     "worded differently": lambda at: (
         at.has("include_vars")
