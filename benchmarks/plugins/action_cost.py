@@ -1,4 +1,4 @@
-"""Print the CPU time of a task with a module alone, and with an action plugin that only calls that module.
+"""Print the CPU time of a task with a module alone, by an action plugin that only calls it, and by one that forks.
 
 python -m benchmarks.plugins.action_cost
 """
@@ -14,15 +14,19 @@ from contextlib import suppress
 from pathlib import Path
 
 PLUGIN = """
+import os, subprocess, yaml
 from ansible.plugins.action import ActionBase
 
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         super().run(tmp, task_vars)
+        if self._task.action.startswith("far_"):
+            os.getpid()  # any use of a library makes it fork
         return self._execute_module(self._task.action[4:], task_vars=task_vars)
 """
 MODULE = "from ansible.module_utils.basic import AnsibleModule\nAnsibleModule({}).exit_json()\n"
-CASES = (("ping", "{}", 400), ("command", "{cmd: 'true'}", 200), ("own", "{}", 100))
+CASES = (("ping", "{}", 1000), ("command", "{cmd: 'true'}", 150), ("own", "{}", 100))
+FORKED_TASKS, RUNS = 50, 3
 ADOPT_ORPHANS = 36  # prctl(2): workers and Runners that outlive the command count, too
 
 
@@ -36,6 +40,12 @@ def seconds(root: Path, task: str, count: int) -> float:
     return sum(os.times()[2:4]) - before
 
 
+def milliseconds(root: Path, task: str, count: int) -> float:
+    """Return the cost of one more task, from the fastest of several runs."""
+    many, one = (min(seconds(root, task, number) for _ in range(RUNS)) for number in (count + 1, 1))
+    return 1000 * (many - one) / count
+
+
 def main() -> None:
     ctypes.CDLL(None).prctl(ADOPT_ORPHANS, 1, 0, 0, 0)
     with tempfile.TemporaryDirectory() as directory:
@@ -44,13 +54,11 @@ def main() -> None:
             (root / folder).mkdir()
         (root / "library/own.py").write_text(MODULE)
         for name, args, count in CASES:
-            (root / f"action_plugins/via_{name}.py").write_text(PLUGIN)
-            (root / f"action_plugins/far_{name}.py").write_text("import subprocess" + PLUGIN)  # it is forked
-            tasks = (f"{prefix}{name}: {args}" for prefix in ("", "via_", "far_"))
-            alone, simple, forked = (
-                1000 * (seconds(root, task, count + 1) - seconds(root, task, 1)) / count for task in tasks
-            )
-            print(f"{name}: {alone:.2f} ms alone, {simple:.2f} ms by a simple plugin, {forked:.2f} ms by a forked one")
+            for prefix in ("via_", "far_"):
+                (root / f"action_plugins/{prefix}{name}.py").write_text(PLUGIN)
+            alone, plain = (milliseconds(root, f"{prefix}{name}: {args}", count) for prefix in ("", "via_"))
+            forked = milliseconds(root, f"far_{name}: {args}", FORKED_TASKS)
+            print(f"{name}: {alone:.2f} ms alone, {plain:.2f} by a plugin ({plain / alone:.2f} x), {forked:.1f} forked")
 
 
 if __name__ == "__main__":

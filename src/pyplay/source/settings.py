@@ -840,7 +840,7 @@ class Settings:
         choices="demand start",
     )
     plugin_timeout: float = setting(
-        300.0, "Seconds that one call of a callback, vars or cache plugin may take, 0 for no limit."
+        300.0, "Seconds that one call of a become, cache, callback or vars plugin may take, 0 for no limit."
     )
     # output
     stdout_callback: str = setting(

@@ -77,6 +77,10 @@ class Store:
         elif self._inventory is not None:
             change_inventory(self._inventory, delta.values)
 
+    def follow(self, log: LogReader) -> None:
+        """Take all further changes from `log`: this is a fork of the controller."""
+        self._log = log
+
     def advance(self, position: int) -> None:
         """Follow the log to `position`; without a log there is nothing to do."""
         if self._log is None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.running.variables import LateVariables, ask_vars_plugins
@@ -17,6 +18,7 @@ from pyplay.workers.processes.zygote import collect_seldom
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
 
+    from pyplay.cli.running.callbacks import CallbackProcesses
     from pyplay.cli.running.session import Session
     from pyplay.engine.context import Observer
     from pyplay.engine.planning.bookkeeper import Follower
@@ -113,7 +115,7 @@ def _walked(
     variables = LateVariables(session, plays)
     if _shows_templates(session.loader.tasks.values()):
         variables.load()
-    has_callbacks = _add_callbacks(session, playbooks, variables)
+    callbacks = _add_callbacks(session, playbooks, variables, log)
     check_plays(session, plays, variables, run=True)
     loader, terminal = session.loader, session.screen.terminal
     recorder = Recorder(session.store, log, None if session.options.planning else session.store.cache)
@@ -127,7 +129,7 @@ def _walked(
         is_foretold=pool.foretells,
         recorder=recorder,
         changes=InventoryChanges(recorder, session.inventory),
-        reporter=Announcer(session.screen.reporter, loader.tasks, detailed=has_callbacks),
+        reporter=Announcer(session.screen.reporter, loader.tasks, detailed=callbacks is not None),
         terminal=terminal,
         stepper=Stepper(terminal, active=session.options.step),
         reload_inventory=session.load_inventory,
@@ -141,7 +143,7 @@ def _walked(
         observer=observer or Observer(),
         playbook_ended=RetryFiles(session.settings, session.screen.add, session.warn).keep,
     )
-    with reporting_before_the_end():
+    with reporting_before_the_end(), callbacks or nullcontext():
         if follower is None:
             return PlaybookRun(context).run(playbooks)
         with follower.following(context.observer) as both:
@@ -156,18 +158,20 @@ def _targeted(session: Session) -> Callable[[Task], bool] | None:
     return target_selector(session)
 
 
-def _add_callbacks(session: Session, playbooks: Sequence[Loaded], variables: LateVariables) -> bool:
-    """Load the run's callback plugins, and return whether there are any."""
+def _add_callbacks(
+    session: Session, playbooks: Sequence[Loaded], variables: LateVariables, log: LogWriter
+) -> CallbackProcesses | None:
+    """Start the run's callback plugins, and return them if there are any."""
     from pyplay.report.names import LOOKALIKES, is_ours  # noqa: PLC0415  # as above
 
     names = session.screen.choice.names
     if not names or (
         all(map(is_ours, names)) and names[0] not in LOOKALIKES and not session.automatic_folders("callback")
     ):
-        return False
+        return None
     from pyplay.cli.running.callbacks import add_callbacks  # noqa: PLC0415  # only if there are plugins
 
-    return add_callbacks(session, playbooks, variables)
+    return add_callbacks(session, playbooks, variables, log)
 
 
 def _shows_templates(tasks: Iterable[Task]) -> bool:

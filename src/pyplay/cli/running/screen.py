@@ -79,10 +79,14 @@ class Screen:
         """Stop one of the chosen reporters, because a callback plugin takes its place."""
         self.reporter.remove(self._reporters.pop(name))
 
+    def leave_progress(self) -> None:
+        """Write past the progress line from now on: this is a fork, and the controller keeps the line."""
+        self.live = None
+
     @property
     def unlogged_output(self) -> Output:
         """`output` for callback plugins, which decide themselves what goes to `log`."""
-        return replace(self.output, out=self._complain if self._for_programs else self._tell, err=self._complain)
+        return replace(self.output, out=self._complain if self.is_for_programs else self._tell, err=self._complain)
 
     def log(self, text: str) -> None:
         """Write `text` into the log, if one is kept."""
@@ -125,10 +129,10 @@ class Screen:
 
     def add(self, text: str) -> None:
         """Write text in addition to the reporters' output; to standard error if programs read that output."""
-        self._logged(self._complain if self._for_programs else self._write)(text)
+        self._logged(self._complain if self.is_for_programs else self._write)(text)
 
     @property
-    def _for_programs(self) -> bool:
+    def is_for_programs(self) -> bool:
         """Whether programs read the reporters' output, in which case everything else goes to standard error."""
         from pyplay.report.names import FOR_PROGRAMS  # noqa: PLC0415  # listings have nothing to report
 
@@ -226,7 +230,7 @@ class Screen:
         from pyplay.cli.running.terminal import QuietTerminal  # noqa: PLC0415  # listings ask nothing
         from pyplay.workers.contract.terminal import ControllerTerminal  # noqa: PLC0415  # as above
 
-        return ControllerTerminal(aside=self._for_programs) if self.live is None else QuietTerminal(self.live)
+        return ControllerTerminal(aside=self.is_for_programs) if self.live is None else QuietTerminal(self.live)
 
     def remark(self, text: str) -> None:
         """Show a verbose message on standard error, since programs may read standard output."""

@@ -14,7 +14,7 @@ from pyplay.workers.contract.messages import ItemResult
 
 if TYPE_CHECKING:
     from pyplay.report import events
-    from pyplay.report.callbacks.dispatch import Callbacks
+    from pyplay.report.callbacks.dispatch import Callback
     from pyplay.report.callbacks.run_access import RunAccess
     from pyplay.workers.contract.messages import TaskResult
 
@@ -26,10 +26,10 @@ _PROMPT = (
 
 
 class CallbackReporter(Reporter):
-    """Calls `callbacks` for each event of `run`."""
+    """Calls `callback` for each event of `run`."""
 
-    def __init__(self, callbacks: Callbacks, run: RunAccess) -> None:
-        self._send, self._run = callbacks.send, run
+    def __init__(self, callback: Callback, run: RunAccess) -> None:
+        self._send, self._run = callback.send, run
         self._plays = {play.id: views.Play(play, run) for play in run.plays}
         self._playbooks = iter(run.playbooks)
         self._started: set[int] = set()

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import os
 import threading
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source.json_cache import SCHEMA, unwrapped, wrapped
 from pyplay.templating.plugins.containment import as_warning, contained
+from pyplay.templating.plugins.process import PluginProcess
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -29,46 +29,58 @@ class PluginCache:
     ) -> None:  # fmt: skip
         self._classes, self._file, self._options = classes, file, options
         self._seconds, self._on_warning = seconds, on_warning
-        self._by_process: dict[int, Any] = {}  # a forked worker must not share a connection to a server
+        self._process: PluginProcess | None = None
         self._lock = threading.Lock()
         self._failed = False
 
     def load(self, key: str) -> Any:
         """Return the value of `key`, or None."""
-
-        def read(plugin: Any) -> Any:
-            try:
-                return unwrapped(plugin.get(SCHEMA + key))
-            except KeyError:
-                return None
-
-        return self._call("get", read)
+        return self._call("get", SCHEMA + key)
 
     def save(self, key: str, value: Any, /) -> None:
         """Replace the value of `key`."""
-        self._call("set", lambda plugin: plugin.set(SCHEMA + key, wrapped(value)))
+        self._call("set", SCHEMA + key, wrapped(value))
 
     def remove(self, key: str) -> None:
         """Remove the value of `key`."""
         if self.load(key) is not None:  # some plugins can only delete what they have read
-            self._call("delete", lambda plugin: plugin.delete(SCHEMA + key))
+            self._call("delete", SCHEMA + key)
 
-    def _call(self, step: str, use: Callable[[Any], Any]) -> Any:
+    def _call(self, method: str, *args: Any) -> Any:
         with self._lock:
             if self._failed:
                 return None
+            file, seconds = self._file, self._seconds
             try:
-                plugin = self._plugin()
-                with contained(self._file, step, self._seconds):
-                    return use(plugin)
+                if self._process is None or not self._process.alive:
+                    guest = _Guest(self._classes, file, seconds)
+                    self._process = PluginProcess(file, self._classes.world(), lambda _: guest)
+                    self._process.call("its setup", "create", self._options, seconds=seconds)
+                    self._process.close_at_exit()
+                return self._process.call(method, "use", method, args, seconds=seconds)
             except AuthorError as error:
                 self._failed = True
                 self._on_warning(as_warning(error, "the run goes on without the cache"))
                 return None
 
-    def _plugin(self) -> Any:
-        process = os.getpid()
-        if process not in self._by_process:
-            with contained(self._file, "its setup", self._seconds):
-                self._by_process[process] = self._classes.load(self._file).create(**self._options)
-        return self._by_process[process]
+
+class _Guest:
+    """The plugin object, in its process."""
+
+    def __init__(self, classes: ClassPlugins, file: PluginFile, seconds: float) -> None:
+        self._classes, self._file, self._seconds = classes, file, seconds
+        self._plugin: Any = None
+
+    def create(self, options: Mapping[str, Any]) -> None:
+        with contained(self._file, "its setup", self._seconds):
+            self._plugin = self._classes.load(self._file).create(**options)
+
+    def use(self, method: str, args: tuple[Any, ...]) -> Any:
+        with contained(self._file, method, self._seconds):
+            if method != "get":
+                getattr(self._plugin, method)(*args)
+                return None
+            try:
+                return unwrapped(self._plugin.get(*args))
+            except KeyError:
+                return None

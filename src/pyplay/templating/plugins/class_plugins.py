@@ -8,9 +8,8 @@ from __future__ import annotations
 
 import threading
 from contextlib import contextmanager
-from functools import lru_cache
 from pathlib import Path
-from types import CodeType, MappingProxyType
+from types import MappingProxyType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import PlaybookError
@@ -75,13 +74,6 @@ class LoadedPlugin:
     definitions: Mapping[str, Any]
     world: PluginWorld
 
-    def unshared(self) -> LoadedPlugin:
-        """Return the plugin with a new module and class, whose state nobody else sees. Raises what its file raises."""
-        file = self.file
-        code = _compiled(outside.read_bytes(file.path), file.path)
-        module = self.world.importer.load_code(code, file.module, file.module.rpartition(".")[0])
-        return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.world)
-
     def create(self, *args: Any, **kwargs: Any) -> Any:
         """Return a new instance, with options of its own. Raises whatever its constructor raises."""
         name, plugin = self.file.name, self.cls.__new__(self.cls)
@@ -97,11 +89,6 @@ class LoadedPlugin:
         )
         plugin.__init__(*args, **kwargs)
         return plugin
-
-
-@lru_cache(16)
-def _compiled(source: bytes, path: str) -> CodeType:
-    return compile(source, path, "exec", dont_inherit=True)
 
 
 def describe(error: BaseException) -> str:
@@ -128,7 +115,7 @@ class ClassPlugins:
     def __init__(
         self, collections: Collections, folders: Callable[[str], Sequence[str]], world: Callable[[], PluginWorld]
     ) -> None:
-        self._collections, self._folders, self._world = collections, folders, world
+        self._collections, self._folders, self.world = collections, folders, world
         self._loaded: dict[tuple[str, str], LoadedPlugin] = {}
         self._lock = threading.RLock()
 
@@ -177,7 +164,7 @@ class ClassPlugins:
         return self._loaded[key]
 
     def _load(self, file: PluginFile) -> LoadedPlugin:
-        world = self._world()
+        world = self.world()
         with loading(file):
             if split_name(file.name):
                 module = world.importer.import_module(file.module)

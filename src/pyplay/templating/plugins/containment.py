@@ -1,27 +1,23 @@
-"""Keeps a plugin from damaging the process that calls it."""
+"""Inside a plugin's process: turns what goes wrong in one step of the plugin into an error with its file and line."""
 
 from __future__ import annotations
 
 import os
-import posix
 import signal
-import sys
-import threading
-from contextlib import contextmanager, nullcontext, redirect_stdout, suppress
-from contextvars import ContextVar
-from functools import cache
-from typing import TYPE_CHECKING, NoReturn
+from contextlib import contextmanager, nullcontext, suppress
+from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Severity
 from pyplay.startup.dataclass import replace
 from pyplay.templating.plugins.class_plugins import describe
+from pyplay.templating.plugins.forking import exit_status
 from pyplay.templating.shims.errors import AnsibleError
 
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-    from pyplay.diagnostics.model import Diagnostic
+    from pyplay.diagnostics.model import Diagnostic, Origin
     from pyplay.templating.plugins.class_plugins import PluginFile
 
 
@@ -29,63 +25,34 @@ class PluginError(AuthorError):
     """A plugin raised an exception or tried to exit."""
 
 
-class PluginTimeoutError(PluginError):
-    """A plugin did not return in time."""
+class PluginLostError(PluginError):
+    """A plugin did not return in time, or its process has ended."""
 
 
 class _Expired(BaseException):
     """Interrupts a plugin; its own `except Exception` does not catch this."""
 
 
-_GUARDED_PROCESS = ContextVar("guarded_process", default=0)
-
-
 @contextmanager
-def exit_raises() -> Generator[None]:
-    """Make `os._exit` raise SystemExit in this thread. In a child that a plugin forks it still exits."""
-    os._exit = _guarded_exit
-    token = _GUARDED_PROCESS.set(os.getpid())
-    try:
-        yield
-    finally:
-        _GUARDED_PROCESS.reset(token)
-
-
-def _guarded_exit(status: int) -> NoReturn:
-    if _GUARDED_PROCESS.get() == os.getpid():
-        raise SystemExit(status)
-    posix._exit(status)  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # the original
-
-
-@contextmanager
-def contained(file: PluginFile, step: str, seconds: float, *, may_print: bool = False) -> Generator[None]:
+def contained(file: PluginFile, step: str, seconds: float) -> Generator[None]:
     """Run one `step` of a plugin. Raises AuthorError if it fails, exits, or takes more than `seconds` (0: no limit).
 
-    Directory and umask are restored, and a forked child ends here instead of carrying on with the run. In the main
-    thread the time limit applies, and printed text goes to standard error unless the plugin `may_print`.
+    Directory and umask are restored for the next step, and a forked child that returns ends here.
     """
-    process, directory = os.getpid(), os.getcwd()  # noqa: PTH109  # called for every event
-    umask = _umask()
-    main = threading.current_thread() is threading.main_thread()
-    plugin = f"the {file.kind} plugin '{file.name}'"
+    process, directory, umask = os.getpid(), os.getcwd(), os.umask(0o077)  # noqa: PTH109  # called for every event
+    os.umask(umask)
     try:
-        with (
-            exit_raises(),
-            _time_limit(seconds) if main and seconds > 0 else nullcontext(),
-            _printing_aside() if main and not may_print else nullcontext(),
-        ):
+        with _time_limit(seconds) if seconds > 0 else nullcontext():
             yield
     except _Expired as error:
-        message, mend = (
-            f"{plugin} was stopped after {seconds:g} s in {step}",
-            "if it needs longer, raise plugin_timeout",
-        )
-        raise PluginTimeoutError.of("plugin-timeout", message, file.origin_of(error), help=mend) from None
+        raise too_slow(file, step, seconds, file.origin_of(error)) from None
     except BaseException as error:
-        if not _is_the_plugins(error):
+        if os.getpid() != process:
+            os._exit(exit_status(error))
+        if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):  # ours, with a place of its own
             raise
-        message = f"{plugin} failed in {step}: {describe(error)}"
-        raise PluginError.of("plugin-failed", message, file.origin_of(error)) from error
+        message = f"the {file.kind} plugin '{file.name}' failed in {step}: {describe(error)}"
+        raise PluginError.of("plugin-failed", message, file.origin_of(error)) from None
     finally:
         if os.getpid() != process:
             os._exit(0)
@@ -94,34 +61,10 @@ def contained(file: PluginFile, step: str, seconds: float, *, may_print: bool = 
             os.chdir(directory)
 
 
-def _is_the_plugins(error: BaseException) -> bool:
-    """Whether `error` is the plugin's failure: not an interruption, nor an error that has its own place."""
-    if isinstance(error, Exception):
-        return isinstance(error, AnsibleError) or not isinstance(error, AuthorError)
-    return not isinstance(error, KeyboardInterrupt) and not type(error).__module__.startswith("pyplay.")
-
-
-@cache
-def _umask() -> int:
-    """Return the umask before the first plugin ran. It is read once, since reading changes it for all threads."""
-    umask = os.umask(0o077)
-    os.umask(umask)
-    return umask
-
-
-@contextmanager
-def _printing_aside() -> Generator[None]:
-    """Send standard output to standard error, also that of the programs that are started."""
-    with suppress(OSError):
-        sys.stdout.flush()
-    output = os.dup(1)
-    try:
-        os.dup2(2, 1)
-        with redirect_stdout(sys.stderr):
-            yield
-    finally:
-        os.dup2(output, 1)
-        os.close(output)
+def too_slow(file: PluginFile, step: str, seconds: float, origin: Origin) -> PluginLostError:
+    """Return the error of a step that has reached its time limit."""
+    message = f"the {file.kind} plugin '{file.name}' was stopped after {seconds:g} s in {step}"
+    return PluginLostError.of("plugin-timeout", message, origin, help="if it needs longer, raise plugin_timeout")
 
 
 def as_warning(error: AuthorError, consequence: str = "") -> Diagnostic:
@@ -134,7 +77,7 @@ def as_warning(error: AuthorError, consequence: str = "") -> Diagnostic:
 @contextmanager
 def _time_limit(seconds: float) -> Generator[None]:
     before = signal.signal(signal.SIGALRM, _expire)
-    outer = signal.setitimer(signal.ITIMER_REAL, seconds, 1)  # again each second, in case it is swallowed
+    outer = signal.setitimer(signal.ITIMER_REAL, seconds)
     try:
         yield
     finally:

@@ -6,6 +6,7 @@ Source: the Ansible documentation, "Vars plugins"; the order was observed with a
 from __future__ import annotations
 
 import threading
+from functools import cached_property
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -17,10 +18,10 @@ from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceMap
 from pyplay.source.vault import Secret
-from pyplay.startup.dataclass import dataclass
 from pyplay.templating.bases.members import Group, Host
 from pyplay.templating.bases.vars import VarsLoader
 from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.process import EXIT_SECONDS, PluginProcess
 from pyplay.templating.shims.display import redirect
 
 if TYPE_CHECKING:
@@ -31,18 +32,83 @@ if TYPE_CHECKING:
     from pyplay.inventory.varfiles import VarsFiles
     from pyplay.source.settings import Settings
     from pyplay.source.vault import VaultSecrets
-    from pyplay.templating.plugins.class_plugins import PluginFile
+    from pyplay.templating.plugins.class_plugins import ClassPlugins, PluginFile
     from pyplay.templating.plugins.user_plugins import UserPlugins
 
 _DECRYPTING = frozenset({"community.sops.sops"})
 """Plugins whose strings are secrets, like those of a vaulted file."""
 
 
-@dataclass(frozen=True, slots=True)
 class _Plugin:
-    file: PluginFile
-    instance: Any
-    stage: str
+    """One plugin in a process of its own, which is started again if it has ended. Raises AuthorError."""
+
+    def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
+        self.file, self._seconds = file, settings.plugin_timeout
+        self._guest, self._world = _Guest(classes, file, settings, vault), classes.world()
+        self._process: PluginProcess | None = None
+        self._version: tuple[int, int, int] | None = None
+        self.must_be_enabled: bool = self._call("its setup", "must_be_enabled")
+        self.stage = ""
+
+    def create(self) -> _Plugin:
+        """Read its `stage`, and return it."""
+        self.stage = self._call("its setup", "stage")
+        return self
+
+    def ask(self, directory: str, entity: Host | Group, inventory: Inventory) -> Any:
+        """Return the variables of a host or group. The process gets a copy of `inventory` whenever that changes."""
+        version, step = (id(inventory), id(inventory.sources), inventory.version), f"get_vars for '{entity}'"
+        self._guest.inventory = inventory
+        if version != self._version and self._process is not None and self._process.alive:
+            try:
+                self._call(step, "follow", inventory)
+            except Exception:  # noqa: BLE001  # variables may hold anything; a new process inherits them
+                self.close()
+        self._version = version
+        return self._call(step, "get_vars", directory, type(entity), entity.name)
+
+    def close(self) -> None:
+        if self._process is not None:
+            self._process.close(EXIT_SECONDS)
+
+    def _call(self, step: str, method: str, *args: Any) -> Any:
+        if self._process is None or not self._process.alive:
+            self._process = PluginProcess(self.file, self._world, lambda _: self._guest)
+            self._process.close_at_exit()
+        return self._process.call(step, method, *args, seconds=self._seconds)
+
+
+class _Guest:
+    """The plugin object, in its process."""
+
+    def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
+        self._classes, self._file, self._settings, self._loader = classes, file, settings, VarsLoader(vault)
+        self.inventory: Inventory | None = None
+
+    @cached_property
+    def _instance(self) -> Any:
+        return self._classes.load(self._file).create()
+
+    def follow(self, inventory: Inventory) -> None:
+        self.inventory = inventory
+
+    def must_be_enabled(self) -> bool:
+        with contained(self._file, "its setup", self._settings.plugin_timeout):
+            return bool(getattr(self._classes.load(self._file).cls, "REQUIRES_ENABLED", False))
+
+    def stage(self) -> str:
+        with contained(self._file, "its setup", self._settings.plugin_timeout):
+            instance = self._instance
+            stage = instance.get_option("stage") if "stage" in self._classes.load(self._file).definitions else None
+        return stage or ("task" if self._settings.run_vars_plugins == "demand" else "inventory")
+
+    def get_vars(self, directory: str, kind: type[Host | Group], name: str) -> Any:
+        self._loader.set_basedir(directory)
+        with contained(self._file, f"get_vars for '{name}'", self._settings.plugin_timeout):
+            values = self._instance.get_vars(self._loader, directory, [kind(name, inventory=self.inventory)])
+            if values and not hasattr(values, "keys"):
+                raise TypeError("it must return a mapping")
+            return values if is_map(values) else dict(values or {})
 
 
 class _Answers:
@@ -74,7 +140,7 @@ class VarsPlugins:
         vault: VaultSecrets | None, on_warning: Callable[[Diagnostic], None],
     ) -> None:  # fmt: skip
         self._classes, self._display, self._settings = plugins.classes, plugins.world().display, settings
-        self._loader, self._lock = VarsLoader(vault), threading.RLock()
+        self._vault, self._lock = vault, threading.RLock()
         self._order = list(self._chosen(folders, on_warning))  # None stands for host_group_vars
         self._answers: dict[tuple[str, str], _Answers] = {}
         self._sources: list[str] | None = None
@@ -85,9 +151,7 @@ class VarsPlugins:
         known = {plugin.file.name for plugin in self._order if plugin is not None}
         enabled = set(map(short_name, self._settings.vars_plugins_enabled))
         files = [file for file in self._classes.local("vars", [folder]) if file.name not in known]
-        self._order[:0] = [
-            self._create(file) for file in files if file.name in enabled or not self._must_be_enabled(file)
-        ]
+        self._order[:0] = [plugin for file in files if (plugin := self._start(file, enabled=file.name in enabled))]
 
     def send_warnings_to(self, on_warning: Callable[[Diagnostic], None]) -> None:
         """Report through `on_warning` from now on: a worker has inherited the plugins."""
@@ -131,48 +195,37 @@ class VarsPlugins:
             self._sources, self._answers = inventory.sources, {}
 
     def _answers_of(self, plugin: _Plugin, directory: str, inventory: Inventory) -> _Answers:
-        answers = _Answers(lambda entity: self._ask(plugin, directory, entity), inventory, self._lock)
+        answers = _Answers(lambda entity: self._ask(plugin, directory, entity, inventory), inventory, self._lock)
         return self._answers.setdefault((plugin.file.name, directory), answers)
 
-    def _ask(self, plugin: _Plugin, directory: str, entity: Host | Group) -> SourceMap:
+    def _ask(self, plugin: _Plugin, directory: str, entity: Host | Group, inventory: Inventory) -> SourceMap:
         key = ("vars plugin", plugin.file.name, directory, type(entity).__name__, entity.name)
-        self._loader.set_basedir(directory)
-        with contained(plugin.file, f"get_vars for '{entity}'", self._settings.plugin_timeout):
-            values: Any = outside.constant(
-                key, lambda: plugin.instance.get_vars(self._loader, directory, [entity]) or dict[str, Any]()
-            )
-            if not hasattr(values, "keys"):
-                raise TypeError("it must return a mapping")
-            return SourceMap(_secret(values) if plugin.file.name in _DECRYPTING else values, Origin(plugin.file.path))
+        values = outside.constant(key, lambda: plugin.ask(directory, entity, inventory))
+        return SourceMap(_secret(values) if plugin.file.name in _DECRYPTING else values, Origin(plugin.file.path))
 
     def _chosen(self, folders: Sequence[str], on_warning: Callable[[Diagnostic], None]) -> Iterator[_Plugin | None]:
         local = {file.name: file for file in self._classes.local("vars", folders)}
         enabled = dict.fromkeys(map(short_name, self._settings.vars_plugins_enabled))
         for name, file in local.items():
-            if name not in enabled and not self._must_be_enabled(file):
-                yield self._create(file)
+            if name not in enabled and (plugin := self._start(file, enabled=False)):
+                yield plugin
         for name in enabled:
             if name == "host_group_vars" and name not in local:
                 yield None
             elif file := local.get(name) or self._classes.find("vars", name):
-                yield self._create(file)
+                yield self._start(file, enabled=True)
             else:
                 message = f"there is no vars plugin '{name}', so its variables are missing"
                 mend = home_hint("vars", name) or "put it into vars_plugins/, or remove it from vars_plugins_enabled"
                 on_warning(Diagnostic("vars-plugin", message, help=mend, severity=Severity.WARNING))
 
-    def _must_be_enabled(self, file: PluginFile) -> bool:
-        with contained(file, "its setup", self._settings.plugin_timeout):
-            return bool(getattr(self._classes.load(file).cls, "REQUIRES_ENABLED", False))
-
-    def _create(self, file: PluginFile) -> _Plugin:
-        with contained(file, "its setup", self._settings.plugin_timeout):
-            loaded = self._classes.load(file)
-            instance = loaded.create()
-            stage = instance.get_option("stage") if "stage" in loaded.definitions else None
-        return _Plugin(
-            file, instance, stage or ("task" if self._settings.run_vars_plugins == "demand" else "inventory")
-        )
+    def _start(self, file: PluginFile, *, enabled: bool) -> _Plugin | None:
+        """Return the plugin, unless it must be enabled and is not."""
+        plugin = _Plugin(self._classes, file, self._settings, self._vault)
+        if enabled or not plugin.must_be_enabled:
+            return plugin.create()
+        plugin.close()
+        return None
 
 
 def _secret(value: Any) -> Any:

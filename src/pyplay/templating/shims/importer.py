@@ -82,9 +82,10 @@ class Importer:
         self._run(module, code)
         return module
 
-    def load_code(self, code: CodeType, name: str, package: str) -> ModuleType:
-        """Run a compiled plugin file as a new module called `name`. Raises whatever its code raises."""
+    def load_code(self, code: CodeType, name: str, package: str, names: Mapping[str, Any]) -> ModuleType:
+        """Run a compiled plugin file as a new module called `name` with the global `names`. Raises what it raises."""
         module = ModuleType(name)
+        vars(module).update(names)
         module.__file__, module.__package__ = code.co_filename, package
         self._run(module, code)
         return module

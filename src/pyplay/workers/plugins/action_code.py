@@ -1,100 +1,114 @@
-"""The source of one action plugin, and whether it is simple enough to share a worker with other hosts.
+"""Marks the statements of an action plugin that could affect other hosts, so that it forks before the first one.
 
-The test guards against accidents, not against attacks: plugins are trusted code.
+A call begins in a thread of the worker, and most calls end there. The marks guard against accidents, not against
+attacks: plugins are trusted code.
 """
 
 from __future__ import annotations
 
 import ast
-import os
-import sys
-from contextlib import suppress
-from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source import outside
-from pyplay.templating.plugins.class_plugins import PLUGIN_FAILURES, LoadedPlugin, PluginFile, loading
+from pyplay.source.shapes import is_list
+from pyplay.workers.plugins.plugin_code import top_imports
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator
+    from types import CodeType
 
-    from pyplay.templating.shims.world import PluginWorld
+ISOLATE, CHANGE, RESUME = "__pyplay_isolate__", "__pyplay_change__", "__pyplay_resume__"
+"""The global functions that marked code calls: before a far-reaching statement, on an object whose attribute it
+sets, and where it handles an exception."""
 
-_SIMPLE_IMPORTS = tuple(f"{name}." for name in (
-    "__future__", "base64", "collections", "copy", "datetime", "hashlib", "json", "os.path", "re", "shlex", "typing",
+_HARMLESS = tuple(f"{name}." for name in (
+    "__future__", "base64", "collections", "copy", "datetime", "hashlib", "json", "re", "shlex", "typing",
     "functools", "io", "ipaddress", "itertools", "pathlib", "string", "textwrap", "traceback", "urllib.parse", "uuid",
+    "os.environ.get", "os.getenv", "os.linesep", "os.path", "os.sep", "sys.version_info", "time.monotonic", "time.time",
     "ansible.constants", "ansible.errors", "ansible.plugins.action", "ansible.template", "ansible.utils",
     *(f"ansible.module_utils.{name}" for name in ("_text", "common", "parsing", "six")),
 ))  # fmt: skip
 _FAR_REACHING = frozenset({
     "__builtins__", "__dict__", "__import__", "_shared_loader_obj", "delattr", "environment", "eval", "exec", "exit",
     "globals", "input", "quit", "setattr", "vars",
+    "__del__", "__exit__", "open",  # the worker's copy of the call would run these, or flush the file, once more
 })  # fmt: skip
+_NOT_RUN = ("annotation", "returns")  # fields that only name a class
+_BLOCKS = ("body", "orelse", "finalbody")
 
 
-class ActionCode:
-    """A compiled action plugin. Making it runs none of its code. Raises PlaybookError."""
-
-    def __init__(self, file: PluginFile, world: PluginWorld) -> None:
-        self.file, self.world = file, world
-        with loading(file):
-            self._tree = ast.parse(outside.read_bytes(file.path), file.path)
-            self._code = compile(self._tree, file.path, "exec", dont_inherit=True)
-        self.is_simple = is_simple(self._tree)
-        self._definitions: Mapping[str, Any] | None = None
-
-    def fresh(self) -> LoadedPlugin:
-        """Return the plugin with a new module and class for this call. Raises PlaybookError."""
-        file = self.file
-        with loading(file):
-            module = self._run(self._code)
-            if self._definitions is None:
-                self._definitions = self.world.options(file.kind, file.name, module, file.path)
-            return LoadedPlugin(file, module.ActionModule, self._definitions, self.world)
-
-    def import_shims(self) -> None:
-        """Import what `ActionBase` imports while it runs."""
-        for name in ("plugins.action", "plugins.loader", "utils.display", "module_utils.common.arg_spec"):
-            self.world.importer.import_module(f"ansible.{name}")
-
-    def import_libraries(self) -> None:
-        """Run the imports at the top of the file, so that processes forked later need not. Errors are ignored."""
-        for top in self._tree.body:
-            for node in top.body if isinstance(top, ast.Try) else [top]:
-                if isinstance(node, (ast.Import, ast.ImportFrom)):
-                    with suppress(*PLUGIN_FAILURES):
-                        self._run(compile(ast.Module([node], []), self.file.path, "exec", dont_inherit=True))
-
-    def imports_are_harmless(self) -> bool:
-        """Import the libraries, and return whether that left the functions, environment and directory as they were."""
-        modules = [vars(module) for module in sys.modules.values() if type(module) is ModuleType]
-        functions = [(names, name, value) for names in modules for name, value in names.items() if callable(value)]
-        before = dict(os.environ), os.getcwd()  # noqa: PTH109  # the process's own
-        self.import_libraries()
-        unpatched = all(names.get(name) is value for names, name, value in functions)
-        return unpatched and before == (dict(os.environ), os.getcwd())  # noqa: PTH109
-
-    def _run(self, code: Any) -> ModuleType:
-        name = self.file.module
-        return self.world.importer.load_code(code, name, name.rpartition(".")[0])
+def needs_libraries(source: bytes) -> bool:
+    """Whether the file imports anything at its top that is not known to be harmless."""
+    return not all(_is_harmless(full) for node in top_imports(ast.parse(source)) for _, full in _imports(node))
 
 
-def is_simple(tree: ast.Module) -> bool:
-    """Whether a plugin uses only harmless modules, changes none of them, and has no `while` loop."""
-    nodes = list(ast.walk(tree))
-    imports = [pair for node in nodes for pair in _imports(node)]
-    imported = {name for name, _ in imports}
-    uses_of_os = sum(isinstance(node, ast.Name) and node.id == "os" for node in nodes)
-    uses_of_path = sum(
-        isinstance(node, ast.Attribute) and node.attr == "path" and getattr(node.value, "id", "") == "os"
-        for node in nodes
-    )
-    return (
-        uses_of_os == uses_of_path
-        and all(name == module == "os" or f"{module}.".startswith(_SIMPLE_IMPORTS) for name, module in imports)
-        and not any(isinstance(node, ast.While) or _changed_name(node) in imported for node in nodes)
-        and _FAR_REACHING.isdisjoint(getattr(node, "id", None) or getattr(node, "attr", None) for node in nodes)
-    )
+def marked(source: bytes, path: str, *, has_libraries: bool) -> CodeType:
+    """Compile a plugin with its marks. With `has_libraries`, the imports at its top have been run and did no harm."""
+    tree = ast.parse(source, path)
+    _Marker(tree, top_imports(tree) if has_libraries else []).visit(tree)
+    return compile(ast.fix_missing_locations(tree), path, "exec", dont_inherit=True)
+
+
+class _Marker(ast.NodeVisitor):
+    def __init__(self, tree: ast.Module, imported: list[ast.stmt]) -> None:
+        self._imported = imported
+        self._meanings: dict[str, set[str]] = {}
+        for node in ast.walk(tree):
+            for name, full in _imports(node):
+                is_bare = isinstance(node, ast.Import) and full.partition(".")[0] == name
+                self._meanings.setdefault(name, set()).add(name if is_bare else full)
+
+    def generic_visit(self, node: ast.AST) -> None:
+        blocks: dict[str, list[Any]] = {name: vars(node)[name] for name in _BLOCKS if is_list(vars(node).get(name))}
+        reaching = {each for block in blocks.values() for each in block if self._reaches_far(each)}
+        super().generic_visit(node)
+        for name, block in blocks.items():
+            statements = [part for each in block for part in ([_mark(ISOLATE, each)] * (each in reaching) + [each])]
+            if block and (name == "finalbody" or isinstance(node, ast.ExceptHandler)):
+                statements.insert(0, _mark(RESUME, block[0]))
+            setattr(node, name, statements)
+        if isinstance(node, ast.Attribute) and not isinstance(node.ctx, ast.Load):
+            node.value = ast.copy_location(ast.Call(ast.Name(CHANGE, ast.Load()), [node.value], []), node.value)
+
+    def _reaches_far(self, node: Any) -> bool:
+        """Whether a statement or an expression may affect others. The statements inside it do not count."""
+        if isinstance(node, (ast.Import, ast.ImportFrom)):
+            is_done = node in self._imported and node.names[0].name != "*"
+            return not is_done and not all(_is_harmless(full) or full == "os" for _, full in _imports(node))
+        if isinstance(node, ast.While):  # it might never end
+            return True
+        if _opens_for_reading(node):
+            return any(map(self._reaches_far, [*node.args, *node.keywords]))
+        if isinstance(node, ast.Subscript) and not isinstance(node.ctx, ast.Load) and _root(node) in self._meanings:
+            return True
+        name, *members = _dotted(node)
+        if not _FAR_REACHING.isdisjoint([name, *members, getattr(node, "attr", ""), getattr(node, "name", "")]):
+            return True
+        if name in self._meanings:
+            return not all(_is_harmless(".".join([full, *members])) for full in self._meanings[name])
+        return any(map(self._reaches_far, _parts(node)))
+
+
+def _parts(node: ast.AST) -> Iterator[ast.AST]:
+    for field, value in ast.iter_fields(node):
+        members: list[Any] = value if is_list(value) else [value]
+        for each in members if field not in _NOT_RUN else ():
+            if isinstance(each, ast.AST) and not isinstance(each, (ast.stmt, ast.ExceptHandler)):
+                yield each
+
+
+def _mark(function: str, place: ast.stmt) -> ast.stmt:
+    return ast.copy_location(ast.Expr(ast.Call(ast.Name(function, ast.Load()), [], [])), place)
+
+
+def _is_harmless(full_name: str) -> bool:
+    return f"{full_name}.".startswith(_HARMLESS)
+
+
+def _opens_for_reading(node: Any) -> bool:
+    if not (isinstance(node, ast.Call) and _dotted(node.func) == ["open"]):
+        return False
+    modes = [*node.args[1:2], *(each.value for each in node.keywords if each.arg in ("mode", None))]
+    return all(isinstance(mode, ast.Constant) and mode.value in ("r", "rb", "rt") for mode in modes)
 
 
 def _imports(node: ast.AST) -> Iterator[tuple[str, str]]:
@@ -107,10 +121,15 @@ def _imports(node: ast.AST) -> Iterator[tuple[str, str]]:
             yield alias.asname or alias.name.partition(".")[0], alias.name
 
 
-def _changed_name(node: ast.AST) -> str:
-    """Return `a` for a node that sets or deletes `a.b[c]` or the like; an empty string for other nodes."""
-    if not isinstance(node, (ast.Attribute, ast.Subscript)) or isinstance(node.ctx, ast.Load):
-        return ""
+def _dotted(node: ast.AST) -> list[str]:
+    """Return the names in `a.b.c`. The first is empty if `node` is another kind of expression."""
+    if isinstance(node, ast.Attribute):
+        return [*_dotted(node.value), node.attr]
+    return [node.id if isinstance(node, ast.Name) else ""]
+
+
+def _root(node: ast.AST) -> str:
+    """Return `a` for `a.b[c]` and the like."""
     while isinstance(node, (ast.Attribute, ast.Subscript)):
         node = node.value
     return getattr(node, "id", "")

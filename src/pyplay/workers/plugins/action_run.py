@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
 import io
-import os
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import HIDES, NO_JOB, ActionCall, ActionFailed, ActionRefused
@@ -13,19 +13,22 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.sanitizer import checked
 from pyplay.source.shapes import is_map
 from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
+from pyplay.templating.plugins.forking import MOST_PRINTED, ChildEndedError
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
 from pyplay.templating.values import UnstorableError
 from pyplay.workers.plugins.action_host import TaskHost
+from pyplay.workers.plugins.action_process import ActionProcess, Moved
 from pyplay.workers.plugins.action_templar import ActionLoader, ActionTemplar
 from pyplay.workers.plugins.action_values import TaskVars, as_data
 from pyplay.workers.plugins.action_views import ConnectionView, TaskView, play_context
-from pyplay.workers.plugins.forked_host import ForkedHost
-from pyplay.workers.plugins.forking import ChildEndedError, Parent, run_forked
 from pyplay.workers.plugins.host_files import HostFiles
-from pyplay.workers.plugins.isolation import MOST_PRINTED, PluginError, PluginThreads, exit_status
+from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 
 if TYPE_CHECKING:
-    from pyplay.workers.plugins.action_code import ActionCode
+    import threading
+    from types import CodeType
+
+    from pyplay.workers.plugins.plugin_code import PluginCode
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
 
@@ -37,25 +40,24 @@ _FOR_PLUGINS = (HIDES, "_ansible_verbose_always", "_ansible_verbose_override", "
 class ActionRun:
     """One call of the plugin `code`."""
 
-    def __init__(self, code: ActionCode, call: ActionCall, context: TaskContext, remote: TaskRemote) -> None:
+    def __init__(self, code: PluginCode, call: ActionCall, context: TaskContext, remote: TaskRemote) -> None:
         self._code, self._call, self._request = code, call, remote.request
         self._extra_vars = context.options.extra_vars
         files = HostFiles(context, remote.request)
         self._host = TaskHost(call, remote, files, code.world, plans=bool(context.options.planning))
 
-    async def result(self, threads: PluginThreads) -> dict[str, Any]:
-        """Run the plugin and return the task's result. Raises what pyplay's own actions raise."""
+    async def result(self, marked: CodeType, threads: PluginThreads, forks: threading.Semaphore) -> dict[str, Any]:
+        """Run the plugin's `marked` code and return the task's result. Raises what pyplay's own actions raise."""
         host, printed, background = self._host, io.StringIO(), self._request.background
         route = await self._route()
+        process = ActionProcess(self._code, host, self._call.templar, forks, printed)
         try:
-            if self._code.is_simple:
-                result = await threads.run(lambda: self._outcome(host, route), printed)
-            else:
-                result = await run_forked(lambda parent: self._in_child(parent, route), host, threads, printed)
-        except PluginError as error:
-            raise host.ending or error.raised from None
-        except ChildEndedError as error:
-            raise host.ending or ActionRefused(f"Task failed: the plugin {error} ({self._code.file.path})") from None
+            result = await threads.run(lambda: process.run(lambda: self._outcome(process, marked, route)), printed)
+        except ThreadError as error:
+            raise host.ending or self._failure(error.raised) from None
+        except asyncio.CancelledError:
+            process.kill()
+            raise
         finally:
             await host.close(background.seconds if background else 0)
         if host.ending is not None:
@@ -71,28 +73,29 @@ class ActionRun:
         except AuthorError:  # raised again by its first call to the host
             return ConnectionOptions(kind="unknown", host=self._request.target, address=self._request.target), None
 
-    def _in_child(self, parent: Parent, route: Route) -> dict[str, Any]:
-        host = ForkedHost(parent, self._host, self._call.templar)
-        try:
-            return self._outcome(cast("TaskHost", host), route)
-        finally:
-            host.share()
+    def _failure(self, error: BaseException) -> BaseException:
+        if isinstance(error, (ChildEndedError, OSError)):
+            what = f"cannot be started: {error.strerror}" if isinstance(error, OSError) else error
+            return ActionRefused(f"Task failed: the plugin {what} ({self._code.file.path})")
+        return error
 
-    def _outcome(self, host: TaskHost, route: Route) -> dict[str, Any]:
+    def _outcome(self, process: ActionProcess, marked: CodeType, route: Route) -> dict[str, Any]:
         """Return the plugin's result. Raises only errors of pyplay's own."""
-        process = os.getpid()
         try:
-            return self._run(host, *route)
+            return self._run(process, process.load(marked), *route)
+        except Moved:
+            raise
         except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
-            if os.getpid() != process:  # a child that the plugin forked
-                os._exit(exit_status(error))
+            process.end_if_forked(error)
             try:
                 return self._after_error(error)
             except UnstorableError as fault:  # in the result that the exception carries
                 return self._after_error(fault)
 
-    def _run(self, host: TaskHost, route: ConnectionOptions, become: BecomeOptions | None) -> dict[str, Any]:
-        call, loaded = self._call, self._code.fresh()
+    def _run(
+        self, process: ActionProcess, loaded: LoadedPlugin, route: ConnectionOptions, become: BecomeOptions | None
+    ) -> dict[str, Any]:
+        call, host = self._call, cast("TaskHost", process.host)
         loader = ActionLoader(call, host)
         self._check_class(loaded)
         context = play_context(route, become)
@@ -114,6 +117,7 @@ class ActionRun:
         try:
             result = plugin.run(task_vars=variables)
         finally:
+            process.resume()
             plugin.cleanup()
         if result is not None and not is_map(result):
             raise TypeError(f"run() must return a dict, not {type(result).__name__}")

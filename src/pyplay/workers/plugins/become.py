@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 import re
 import shlex
+from contextlib import contextmanager
 from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
@@ -12,15 +12,17 @@ from pyplay.connection.base import PLAIN_SHELL, BecomeOptions, missing_password,
 from pyplay.connection.become.sudo import for_login_shell
 from pyplay.diagnostics.errors import AuthorError, BecomeError, OptionsError
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
 from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.process import PluginProcess
 from pyplay.templating.task_bases.shell import ShellBase
 from pyplay.workers.hosts.option_words import OptionWords, first, text
-from pyplay.workers.plugins.isolation import PluginError, PluginThreads
+from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 from pyplay.workers.plugins.options import read_options
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Generator, Mapping, Sequence
+
+    from pyplay.workers.plugins.plugin_code import PluginCode
 
 _RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "  # run0 and machinectl put a terminal of their own in between
 _PLAIN_USER = re.compile(r"[\w.@][\w.@+\\-]*\$?")
@@ -30,7 +32,7 @@ _COLORS = re.compile(rb"\x1b\[[0-9;]*m")
 
 
 def with_become_plugin(
-    become: BecomeOptions, plugin: LoadedPlugin, words: OptionWords, threads: PluginThreads
+    become: BecomeOptions, plugin: PluginCode, words: OptionWords, threads: PluginThreads
 ) -> BecomeOptions:
     """Return `become` configured from the plugin's options. Raises OptionsError."""
     task, options = words.task, words.options
@@ -58,7 +60,7 @@ class _ConfiguredBecome:
 
     path: str
     values: Mapping[str, Any]
-    plugin: LoadedPlugin = field(compare=False)
+    plugin: PluginCode = field(compare=False)
     threads: PluginThreads = field(compare=False)
     seconds: float = field(compare=False)
 
@@ -67,29 +69,22 @@ class _ConfiguredBecome:
 
     async def method(self, become: BecomeOptions, argv: Sequence[str]) -> _PluginMethod:
         try:
-            async with asyncio.timeout(self.seconds or None):
-                return await self.threads.run(lambda: _PluginMethod(self.plugin, self.values, become, argv))
-        except TimeoutError:
-            reason = f"the plugin was stopped after {self.seconds:g} s; if it needs longer, raise plugin_timeout"
-            raise BecomeError(become.method, become.user, f"{reason} ({self.path})") from None
-        except PluginError as error:
-            raise _broken(self.plugin, become, error.raised) from error
+            return await self.threads.run(lambda: _PluginMethod(self, become, argv))
+        except ThreadError as error:
+            raise error.raised from None
 
 
 class _PluginMethod:
-    """Implements `BecomeMethod` for one command, with a plugin object of its own."""
+    """Implements `BecomeMethod` for one command. The plugin's process ends when this object is dropped."""
 
-    def __init__(
-        self, loaded: LoadedPlugin, values: Mapping[str, Any], become: BecomeOptions, argv: Sequence[str]
-    ) -> None:
-        self.name, self._loaded, self._become = become.method, loaded, become
-        self._plugin = plugin = loaded.unshared().create()
-        plugin.set_options(direct=values)
+    def __init__(self, configured: _ConfiguredBecome, become: BecomeOptions, argv: Sequence[str]) -> None:
+        self.name, self._become = become.method, become
+        code, seconds = configured.plugin, configured.seconds
         inner = for_login_shell([PLAIN_SHELL, "-c", f"{_RAW_TERMINAL}exec {shlex.join(argv)}"])[-1]
-        self._line = plugin.build_become_command(inner, ShellBase())
-        if not isinstance(self._line, str):
-            raise TypeError("build_become_command() must return a command line")
-        self.pty = bool(plugin.require_tty or not plugin.pipelining or plugin.expect_prompt())
+        with self._as_become_error():
+            self._process = PluginProcess(code.file, code.world, lambda _: _Guest(code), session=True)
+            arguments = configured.values, inner, seconds
+            self._line, self.pty = self._process.call("build_become_command", "build", *arguments, seconds=seconds)
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:
         del options, argv, key
@@ -109,13 +104,36 @@ class _PluginMethod:
         return _WANTS_TERMINAL.search(output) is not None
 
     def _check(self, method: str, output: bytes) -> bool:
+        with self._as_become_error():
+            return self._process.call(method, "check", method, output, seconds=_CHECK_SECONDS)
+
+    @contextmanager
+    def _as_become_error(self) -> Generator[None]:
         try:
-            with contained(self._loaded.file, method, _CHECK_SECONDS):
-                return bool(getattr(self._plugin, method)(output))
+            yield
         except AuthorError as error:
             fault = error.diagnostics[0]
-            raise BecomeError(self.name, self._become.user, f"{fault.message} ({fault.origin})") from error
+            reason = "; ".join(filter(None, (fault.message, fault.help)))
+            raise BecomeError(self.name, self._become.user, f"{reason} ({fault.origin})") from error
 
 
-def _broken(plugin: LoadedPlugin, become: BecomeOptions, error: BaseException) -> BecomeError:
-    return BecomeError(become.method, become.user, f"{describe(error)} ({plugin.file.origin_of(error)})")
+class _Guest:
+    """The plugin object, in its process."""
+
+    def __init__(self, code: PluginCode) -> None:
+        self._code = code
+        self._plugin: Any = None
+
+    def build(self, values: Mapping[str, Any], command: str, seconds: float) -> tuple[str, bool]:
+        """Return the command line, and whether it needs a terminal."""
+        with contained(self._code.file, "build_become_command", seconds):
+            self._plugin = plugin = self._code.fresh().create()
+            plugin.set_options(direct=values)
+            line = plugin.build_become_command(command, ShellBase())
+            if not isinstance(line, str):
+                raise TypeError("it must return a command line")
+            return line, bool(plugin.require_tty or not plugin.pipelining or plugin.expect_prompt())
+
+    def check(self, method: str, output: bytes) -> bool:
+        with contained(self._code.file, method, _CHECK_SECONDS):
+            return bool(getattr(self._plugin, method)(output))

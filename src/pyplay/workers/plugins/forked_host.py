@@ -17,9 +17,9 @@ from pyplay.workers.plugins.action_values import as_data, passed_on
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
+    from pyplay.templating.plugins.forking import Parent
     from pyplay.templating.templar import Templar
     from pyplay.workers.plugins.action_host import TaskHost
-    from pyplay.workers.plugins.forking import Parent
 
 
 class ForkedHost:

@@ -1,7 +1,4 @@
-"""Runs plugin code in threads, isolating its changes to process state as far as possible.
-
-Plugins are written for a process that is forked for one task. Here they share a worker with other hosts.
-"""
+"""Threads for plugin code, and for waiting for a plugin's process."""
 
 from __future__ import annotations
 
@@ -12,24 +9,23 @@ import os
 import sys
 import threading
 from contextlib import suppress
+from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.templating.plugins.containment import exit_raises
+from pyplay.templating.plugins.forking import MOST_PRINTED, attempt
 
 if TYPE_CHECKING:
     import io
     from collections.abc import Callable
 
 T = TypeVar("T")
-_CLONE_FS = 0x200  # unshare(2): the current directory and the umask
-MOST_PRINTED = 1 << 14
 
 
 class Interrupted(BaseException):
     """Raised in a plugin's thread when nobody waits for it any more."""
 
 
-class PluginError(Exception):
+class ThreadError(Exception):
     """Carries what plugin code raised out of its thread: SystemExit must never reach the event loop."""
 
     def __init__(self, raised: BaseException) -> None:
@@ -47,52 +43,63 @@ class _Stream:
         printed = getattr(self._local, "printed", None)
         if printed is None:
             return self._stream.write(text)
-        printed.write(text[: MOST_PRINTED - printed.tell()])
+        printed.write(text[: max(0, MOST_PRINTED - printed.tell())])
         return len(text)
 
     def __getattr__(self, name: str) -> Any:
         return getattr(self._stream, name)
 
 
+class _Thread:
+    """A thread that runs one job after another, until it is interrupted."""
+
+    def __init__(self) -> None:
+        self.jobs: SimpleQueue[Callable[[], None]] = SimpleQueue()
+        self._thread = threading.Thread(target=self._work, daemon=True)
+        self._thread.start()
+
+    def interrupt(self) -> None:
+        """Raise Interrupted in the current job, and end the thread after it."""
+        number = ctypes.c_ulong(self._thread.ident or 0)
+        ctypes.pythonapi.PyThreadState_SetAsyncExc(number, ctypes.py_object(Interrupted))
+        self.jobs.put(_stop)
+
+    def _work(self) -> None:
+        with suppress(Interrupted, RuntimeError):  # the latter if the loop is closed
+            while True:
+                self.jobs.get()()
+
+
+def _stop() -> None:
+    raise Interrupted
+
+
 class PluginThreads:
-    """Runs each call in its own thread. Creating it redirects the worker's standard output."""
+    """Runs each call in a thread that does nothing else meanwhile. Creating it redirects the worker's output."""
 
     def __init__(self) -> None:
         self._local = threading.local()
-        self._unshare = getattr(ctypes.PyDLL(None), "unshare", None)
-        self._directory = os.open(os.curdir, getattr(os, "O_PATH", os.O_RDONLY))
+        self._idle: list[_Thread] = []  # starting a thread costs half as much as a small module
         os.dup2(2, 1)  # programs that plugins start must not write into the report
         sys.stdout, sys.stderr = _Stream(sys.stdout, self._local), _Stream(sys.stderr, self._local)
 
     async def run(self, function: Callable[[], T], printed: io.StringIO | None = None) -> T:
-        """Return `function()`, and collect what it prints. Raises PluginError. Cancelling interrupts the thread."""
+        """Return `function()`, and collect what it prints. Raises ThreadError. Cancelling interrupts the thread."""
         done: asyncio.Future[T] = asyncio.get_running_loop().create_future()
-        arguments = (self._work, function, printed, done)
-        thread = threading.Thread(target=contextvars.copy_context().run, args=arguments, daemon=True)
-        thread.start()
+        thread = self._idle.pop() if self._idle else _Thread()
+        context = contextvars.copy_context()
+        thread.jobs.put(lambda: context.run(self._work, function, printed, done))
         try:
             return await done
-        except asyncio.CancelledError:
-            if thread.is_alive():
-                number = ctypes.c_ulong(thread.ident or 0)
-                ctypes.pythonapi.PyThreadState_SetAsyncExc(number, ctypes.py_object(Interrupted))
-            raise
+        finally:
+            if done.cancelled():
+                thread.interrupt()
+            else:
+                self._idle.append(thread)
 
     def _work(self, function: Callable[[], Any], printed: io.StringIO | None, done: asyncio.Future[Any]) -> None:
-        with suppress(Interrupted, RuntimeError):  # the latter if the loop is closed
-            self._local.printed = printed
-            process, own_directory = os.getpid(), self._unshare is not None and self._unshare(_CLONE_FS) == 0
-            value, error = None, None
-            try:
-                with exit_raises():
-                    value = function()
-            except BaseException as raised:  # noqa: BLE001  # the top-level handler for plugin code
-                error = raised
-            if os.getpid() != process:  # a child that the plugin forked
-                os._exit(exit_status(error))
-            if not own_directory:
-                os.fchdir(self._directory)
-            done.get_loop().call_soon_threadsafe(_settle, done, value, error)
+        self._local.printed = printed
+        done.get_loop().call_soon_threadsafe(_settle, done, *attempt(function))
 
 
 def _settle(done: asyncio.Future[Any], value: Any, error: BaseException | None) -> None:
@@ -101,10 +108,4 @@ def _settle(done: asyncio.Future[Any], value: Any, error: BaseException | None) 
     if error is None:
         done.set_result(value)
     else:
-        done.set_exception(PluginError(error))
-
-
-def exit_status(error: BaseException | None) -> int:
-    """Return the status with which Python would exit after `error`."""
-    code = error.code or 0 if isinstance(error, SystemExit) else error is not None
-    return code if isinstance(code, int) else 1
+        done.set_exception(ThreadError(error))

@@ -18,27 +18,28 @@ from pyplay.workers.plugins.action_values import as_data
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.templating.plugins.class_plugins import LoadedPlugin
     from pyplay.workers.hosts.option_words import OptionWords
+    from pyplay.workers.plugins.plugin_code import PluginCode
 
 _SHELL_SYNTAX = re.compile(r"""^-|[\s;&|$`<>()'"\\]""")
 _PLAIN_WORD = re.compile(r"[\w:][\w.:@%+-]*")
 
 
-def read_options(plugin: LoadedPlugin, words: OptionWords, keywords: Mapping[str, Any]) -> dict[str, Any]:
+def read_options(plugin: PluginCode, words: OptionWords, keywords: Mapping[str, Any]) -> dict[str, Any]:
     """Return the values of all documented options. Raises OptionsError, and what rendering raises.
 
     `keywords` come from the task and the command line. They rank below variables and above settings.
     """
+    definitions = plugin.definitions or {}
     variables = {
         place["name"]: _variable(words, place["name"], option)
-        for option, definition in plugin.definitions.items()
+        for option, definition in definitions.items()
         for place in definition.get("vars") or ()
     }
-    options = plugin.world.config.new_options(plugin.definitions)
+    options = plugin.world.config.new_options(definitions)
     try:
         options.use({}, variables, keywords)
-        values = {name: as_data(options.get(name)[0]) for name in plugin.definitions}
+        values = {name: as_data(options.get(name)[0]) for name in definitions}
     except AnsibleError as error:
         file = plugin.file
         message = f"{words.host}: the {file.kind} plugin '{file.name}': {error}"

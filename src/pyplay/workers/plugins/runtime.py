@@ -5,27 +5,32 @@ from __future__ import annotations
 import asyncio
 import io
 import os
+import threading
 from collections import defaultdict
-from contextlib import nullcontext, suppress
+from contextlib import contextmanager, suppress
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.errors import OptionsError, PlaybookError
+from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
 from pyplay.source.collection_homes import install_hint
 from pyplay.source.plugin_refusals import refused
-from pyplay.templating.plugins.class_plugins import LoadedPlugin, PluginFile
-from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.class_plugins import PluginFile
+from pyplay.templating.plugins.process import PluginProcess
+from pyplay.templating.shims.display import redirect
 from pyplay.variables.trust import resolve_tracking_data
 from pyplay.workers.lookahead.guard import refuse_ahead
-from pyplay.workers.plugins.action_code import ActionCode
+from pyplay.workers.plugins.action_code import marked, needs_libraries
 from pyplay.workers.plugins.action_run import ActionRun
 from pyplay.workers.plugins.become import with_become_plugin
 from pyplay.workers.plugins.connection import with_connection_plugin
-from pyplay.workers.plugins.forking import ChildEndedError, run_forked
-from pyplay.workers.plugins.isolation import PluginError, PluginThreads
+from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
+from pyplay.workers.plugins.plugin_code import PluginCode
 from pyplay.workers.task.evaluate import leave_the_loop
 
 if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
+    from types import CodeType
+
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.source.collections import Found
@@ -34,7 +39,8 @@ if TYPE_CHECKING:
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
 
-_FILES_PER_FORK = 8  # a call holds four file descriptors; half of the limit is left for connections
+_FILES_PER_FORK = 8  # a call holds up to four file descriptors; half of the limit is left for connections
+_ACTION_SHIMS = ("plugins.action", "plugins.loader", "utils.display", "module_utils.common.arg_spec")
 
 
 class PluginRuntime:
@@ -42,10 +48,11 @@ class PluginRuntime:
 
     def __init__(self, plugins: UserPlugins) -> None:
         self._classes, self._world = plugins.classes, plugins.world
-        self._actions: dict[Found, ActionCode] = {}
-        self._loaded: dict[PluginFile, LoadedPlugin] = {}
+        self._actions: dict[Found, tuple[PluginCode, CodeType]] = {}
+        self._loaded: dict[PluginFile, PluginCode] = {}
         self._preparing: defaultdict[Found, asyncio.Lock] = defaultdict(asyncio.Lock)
-        self._forks = asyncio.Semaphore(max(os.sysconf("SC_OPEN_MAX") // _FILES_PER_FORK, 4))
+        self._loading: dict[PluginFile, threading.Lock] = {}
+        self._forks = threading.Semaphore(max(os.sysconf("SC_OPEN_MAX") // _FILES_PER_FORK, 4))
 
     @cached_property
     def _threads(self) -> PluginThreads:
@@ -53,22 +60,26 @@ class PluginRuntime:
 
     async def run_action(self, plugin: Found, call: ActionCall, context: TaskContext, remote: TaskRemote) -> Any:
         """Run an action plugin and return the task's result. Raises what pyplay's own actions raise."""
+        threads = self._threads
         async with self._preparing[plugin]:
             if plugin not in self._actions:
-                self._actions[plugin] = await self._prepared(_action_file(plugin, call), context)
-        code = self._actions[plugin]
-        async with nullcontext() if code.is_simple else self._forks:
-            return await ActionRun(code, call, context, remote).result(self._threads)
+                file, seconds = _action_file(plugin, call), call.settings.plugin_timeout
+                try:
+                    self._actions[plugin] = await threads.run(lambda: self._prepared(file, seconds), io.StringIO())
+                except ThreadError as error:
+                    raise error.raised from None
+        code, marked_code = self._actions[plugin]
+        return await ActionRun(code, call, context, remote).result(marked_code, threads, self._forks)
 
-    async def _prepared(self, file: PluginFile, context: TaskContext) -> ActionCode:
-        """Return a plugin's code. The worker preloads its libraries if a trial import in a child was harmless."""
-        code = await context.evaluator.in_thread(lambda: ActionCode(file, self._world()))
-        if not code.is_simple:
-            await context.evaluator.in_thread(code.import_shims)
-            with suppress(PluginError, ChildEndedError):  # each call runs into it again, and reports it
-                if await run_forked(lambda _: code.imports_are_harmless(), None, self._threads, io.StringIO()):
-                    await self._threads.run(code.import_libraries, io.StringIO())
-        return code
+    def _prepared(self, file: PluginFile, seconds: float) -> tuple[PluginCode, CodeType]:
+        """Return an action plugin and its marked code. The worker imports its libraries if a trial did no harm."""
+        code, has_libraries = PluginCode(file, self._world()), False
+        if needs_libraries(code.source):
+            for name in _ACTION_SHIMS:
+                code.world.importer.import_module(f"ansible.{name}")
+            with suppress(AuthorError), _trial(code) as trial:  # each call runs into the error again, and reports it
+                has_libraries = trial("imports_are_harmless", seconds) and code.import_libraries()
+        return code, marked(code.source, file.path, has_libraries=has_libraries)
 
     def become(self, name: str, become: BecomeOptions, words: OptionWords) -> BecomeOptions:
         """Return `become` with the plugin `name`, or unchanged if there is none. Raises AuthorError."""
@@ -82,7 +93,7 @@ class PluginRuntime:
         plugin = self._find("connection", route.kind, words, "connection")
         return route if plugin is None else with_connection_plugin(route, plugin, words, self._threads)
 
-    def _find(self, kind: str, name: str, words: OptionWords, keyword: str) -> LoadedPlugin | None:
+    def _find(self, kind: str, name: str, words: OptionWords, keyword: str) -> PluginCode | None:
         refuse_ahead()
         file = self._classes.find(kind, name, words.task.collections)
         if file is None:
@@ -92,9 +103,40 @@ class PluginRuntime:
         _check_choice(file, words, keyword)
         if file not in self._loaded:
             leave_the_loop()
-            with contained(file, "its setup", words.settings.plugin_timeout):
-                self._loaded[file] = self._classes.load(file)
+            with self._loading.setdefault(file, threading.Lock()):
+                if file not in self._loaded:
+                    self._loaded[file] = self._described(file, words.settings.plugin_timeout)
         return self._loaded[file]
+
+    def _described(self, file: PluginFile, seconds: float) -> PluginCode:
+        """Return a plugin with its options, which a trial process reads. Raises AuthorError."""
+        code = PluginCode(file, self._world())
+        with _trial(code) as trial:
+            is_harmless = trial("imports_are_harmless", seconds)
+            definitions = code.definitions = trial("documented_options", seconds)
+        code.world.config.initialize_plugin_configuration_definitions(file.kind, file.name, definitions)
+        if is_harmless:
+            code.import_libraries()
+        return code
+
+
+@contextmanager
+def _trial(code: PluginCode) -> Generator[Callable[[str, float], Any]]:
+    """Yield a function that calls a method of `code` with a time limit, in a process that ends with the block."""
+    process = PluginProcess(code.file, code.world, lambda _: _silenced(code), session=True)
+    try:
+        yield lambda method, seconds: process.call("its setup", method, seconds, seconds=seconds)
+    finally:
+        process.kill()
+
+
+def _silenced(code: PluginCode) -> PluginCode:
+    """Discard the output of this process: the plugin prints and warns again when it really runs."""
+    nothing = os.open(os.devnull, os.O_WRONLY)
+    os.dup2(nothing, 1)
+    os.dup2(nothing, 2)
+    redirect(code.world.display, lambda _: None)
+    return code
 
 
 def _action_file(plugin: Found, call: ActionCall) -> PluginFile:

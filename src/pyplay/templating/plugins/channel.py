@@ -1,0 +1,97 @@
+"""Messages between a process of pyplay and a fork of it that runs a plugin."""
+
+from __future__ import annotations
+
+import io
+import os
+import pickle
+import socket
+import struct
+import time
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Any
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+_LENGTH = struct.Struct("<Q")
+_READ_BYTES = 1 << 16
+_MOST_DESCRIPTORS = 4
+_NOT_SENT = ("obj", "orig_exc", "undefined")  # attributes of exceptions that may refer to anything
+
+
+class Channel:
+    """One end of a socket pair. `descriptors` collects the file descriptors that arrive.
+
+    A `deadline` is a value of `time.monotonic`; TimeoutError is raised after it.
+    """
+
+    def __init__(self, end: socket.socket) -> None:
+        self.socket, self._received = end, bytearray()
+        self.descriptors: list[int] = []
+
+    def send(self, message: Any, descriptors: Sequence[int] = (), deadline: float | None = None) -> None:
+        """Send `message`. Raises OSError, and what pickling raises."""
+        stream = io.BytesIO()
+        _Pickler(stream, pickle.HIGHEST_PROTOCOL).dump(message)
+        data = _LENGTH.pack(stream.tell()) + stream.getvalue()
+        self._limit(deadline)
+        sent = socket.send_fds(self.socket, [data[:1]], descriptors) if descriptors else 0
+        self.socket.sendall(data[sent:])
+
+    @property
+    def has_data(self) -> bool:
+        """Whether the beginning of a message has been read already."""
+        return bool(self._received)
+
+    def receive(self, deadline: float | None = None) -> Any:
+        """Return the next message. Raises EOFError, OSError."""
+        self._fill(_LENGTH.size, deadline)
+        end = _LENGTH.size + _LENGTH.unpack_from(self._received)[0]
+        self._fill(end, deadline)
+        data = self._received[_LENGTH.size : end]
+        del self._received[:end]
+        return pickle.loads(data)  # noqa: S301  # from our own fork
+
+    def _fill(self, size: int, deadline: float | None) -> None:
+        while len(self._received) < size:
+            self._limit(deadline)
+            data, descriptors, _, _ = socket.recv_fds(self.socket, _READ_BYTES, _MOST_DESCRIPTORS)
+            if not data:
+                raise EOFError
+            self._received += data
+            for descriptor in descriptors:
+                os.set_inheritable(descriptor, False)  # noqa: FBT003
+                self.descriptors.append(descriptor)
+
+    def _limit(self, deadline: float | None) -> None:
+        if deadline is not None or self.socket.gettimeout() is not None:
+            self.socket.settimeout(None if deadline is None else max(deadline - time.monotonic(), 1e-3))
+
+
+class _Pickler(pickle.Pickler):
+    """Sends a plugin's own kinds of texts, numbers and containers as plain ones, since the other side lacks them.
+
+    Our exceptions go by attribute, bypassing their constructors. A cause is kept if it is ours, too.
+    """
+
+    def reducer_override(self, obj: Any) -> Any:
+        if not _is_ours(obj):
+            if isinstance(obj, str):
+                return str, (str.__str__(obj),)
+            plain: Any = next((kind for kind in (int, float, list, Mapping) if isinstance(obj, kind)), None)
+            plain = dict if plain is Mapping else plain
+            return (plain, (plain(obj),)) if plain else NotImplemented
+        if not isinstance(obj, BaseException):
+            return NotImplemented
+        cause = obj.__cause__ if _is_ours(obj.__cause__) else None
+        state = {name: None if name in _NOT_SENT else value for name, value in obj.__dict__.items()}
+        return _new_error, (obj.__class__,), {**state, "args": obj.args, "__cause__": cause}
+
+
+def _is_ours(value: object) -> bool:
+    return type(value).__module__.startswith("pyplay.")
+
+
+def _new_error(cls: type[BaseException]) -> BaseException:
+    return cls.__new__(cls)

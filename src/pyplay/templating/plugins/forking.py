@@ -1,0 +1,263 @@
+"""Forks a process for plugin code. The child can call methods of an object that stays in the parent."""
+
+from __future__ import annotations
+
+import atexit
+import gc
+import io
+import os
+import select
+import signal
+import socket
+import stat
+import sys
+import threading
+import time
+import traceback
+import weakref
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any
+
+from pyplay.templating.plugins.channel import Channel
+from pyplay.templating.shims.errors import AnsibleError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+    from types import FrameType
+
+Outcome = tuple[Any, BaseException | None]
+MOST_PRINTED = 1 << 14
+_LOCKING_PACKAGES = ("pyplay.", "jinja2.", "functools")
+_LOCK_NAMES = frozenset({"lock", "_lock", "_wlock"})
+_RETRY_SECONDS, _LONGEST_WAIT = 0.005, 10
+_PIPE_BYTES = 1 << 16
+_ASK, _TELL, _DONE = range(3)
+
+
+class ChildEndedError(Exception):
+    """The child exited or was killed before it answered."""
+
+
+class Parent:
+    """The parent as the child sees it."""
+
+    def __init__(self, channel: Channel) -> None:
+        self._channel, self._process = channel, os.getpid()
+        self._sending, self._receiving = threading.RLock(), threading.Lock()
+        self._courier = ThreadPoolExecutor(1)  # a signal handler that raises cannot part a call from its answer there
+
+    def call(self, method: str, /, *args: Any, **kwargs: Any) -> Any:
+        """Return what the method of the served object returns, or raise what it raises."""
+        if os.getpid() != self._process:
+            raise AnsibleError("a process that a plugin has forked cannot reach the host")
+        return unwrapped(self._courier.submit(self._exchange, (_ASK, method, args, kwargs)).result())
+
+    def tell(self, method: str, /, *args: Any) -> None:
+        """Have the parent call a method of the served object when it next listens."""
+        if os.getpid() == self._process:
+            self._send((_TELL, method, args, {}))
+
+    def next_request(self) -> Any:
+        """Wait for what the parent sends on its channel. Raises EOFError once it has no more."""
+        with self._receiving:
+            return self._channel.receive()
+
+    def answer(self, outcome: Outcome, descriptors: Sequence[int] = ()) -> None:
+        """Send a value or an error. A process that the plugin has forked ends here."""
+        self.end_if_forked(outcome[1])
+        with self._receiving:  # a call that the plugin has given up still gets its answer first
+            self._send((_DONE, outcome), descriptors)
+
+    def end_if_forked(self, error: BaseException | None) -> None:
+        """Exit as Python would after `error`, if this is a process that the plugin has forked."""
+        if os.getpid() != self._process:
+            os._exit(exit_status(error))
+
+    def _send(self, message: Any, descriptors: Sequence[int] = ()) -> None:
+        with self._sending:
+            self._channel.send(message, descriptors)
+
+    def _exchange(self, request: Any) -> Outcome:
+        with self._receiving:
+            self._send(request)
+            return self._channel.receive()
+
+
+class Child:
+    """The child as the parent sees it. It is killed when this object is dropped.
+
+    `printed` is the beginning of its output, if that is collected.
+    """
+
+    def __init__(self, process: int, channel: Channel, output: int | None) -> None:
+        self.channel, self._process, self._output = channel, process, output
+        self.printed = bytearray()
+        self._reap = weakref.finalize(self, _reap, os.getpid(), process, channel, output)
+        self._reap.atexit = False  # it ends by itself then
+
+    def outcome(self, served: Any, deadline: float | None = None) -> Outcome:
+        """Run the child's calls on `served` until it answers. Raises ChildEndedError, TimeoutError."""
+        try:
+            while True:
+                self._collect_output()
+                kind, *message = self.channel.receive(deadline)
+                if kind == _DONE:
+                    return message[0]
+                method, args, kwargs = message
+                if kind == _ASK:
+                    self.channel.send(attempt(getattr(served, method), *args, **kwargs))
+                else:
+                    getattr(served, method)(*args)
+        except (EOFError, ConnectionError):
+            raise self.ended() from None
+
+    def ended(self) -> ChildEndedError:
+        """End the child, which has closed its channel, and its programs. Return the error that says how it ended."""
+        self.kill()
+        code = self.close()
+        return ChildEndedError(f"was killed: {signal.strsignal(-code)}" if code < 0 else f"ended with status {code}")
+
+    def kill(self) -> None:
+        """Kill the child, and the programs that it has started if it has a session. Any thread may call this."""
+        for target in (self._process, -self._process) if self._reap.alive else ():
+            with suppress(ProcessLookupError, PermissionError):
+                os.kill(target, signal.SIGKILL)
+
+    def close(self) -> int:
+        """End the child, but not its programs. Return its status, or minus the number of the signal."""
+        return self._reap() or 0
+
+    def _collect_output(self) -> None:
+        """Read the child's output until a message arrives."""
+        if self._output is None:
+            return
+        poll = select.poll()
+        poll.register(self._output, select.POLLIN)
+        poll.register(self.channel.socket, select.POLLIN)
+        while True:
+            ready = dict(poll.poll(0 if self.channel.has_data else None))
+            if self._output in ready:
+                data = os.read(self._output, _PIPE_BYTES)
+                self.printed += data[: MOST_PRINTED - len(self.printed)]
+                if not data:
+                    poll.unregister(self._output)
+            if self.channel.has_data or self.channel.socket.fileno() in ready:
+                return
+
+
+def _reap(owner: int, process: int, channel: Channel, output: int | None) -> int:
+    if os.getpid() != owner:  # a later fork has inherited the object
+        return 0
+    status = 0
+    with suppress(ProcessLookupError, ChildProcessError):
+        os.kill(process, signal.SIGKILL)
+        status = os.waitpid(process, 0)[1]
+    channel.socket.close()
+    if output is not None:
+        os.close(output)
+    return os.waitstatus_to_exitcode(status)
+
+
+def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
+    """Fork, and return the other side in each process. The child ends when its parent does. Raises OSError.
+
+    With `session` the child has no terminal and no input, and is killed together with the programs that it starts.
+    """
+    with suppress(OSError):
+        sys.stdout.flush()
+    ours, theirs = socket.socketpair()
+    reading, writing = os.pipe() if collect_output else (None, None)
+    process = _fork_between_locks()
+    if process == 0:
+        try:
+            _detach(theirs, writing, session=session)
+        except BaseException:  # noqa: BLE001  # the child must not go on as its parent
+            os._exit(1)
+        return Parent(Channel(theirs))
+    theirs.close()
+    if writing is not None:
+        os.close(writing)
+    return Child(process, Channel(ours), reading)
+
+
+def _fork_between_locks() -> int:
+    """Fork at a moment when no other thread holds a lock that the child may need: nobody would release it there."""
+    ours = {frame.f_globals.get("__name__") for frame, _ in traceback.walk_stack(None) if _may_lock(frame)}
+    end = time.monotonic() + _LONGEST_WAIT
+    while time.monotonic() < end:
+        places = _places_of_other_threads()
+        frames = (frame for top, _ in places for frame, _ in traceback.walk_stack(top))
+        is_free = all(not _may_lock(frame) or frame.f_globals.get("__name__") in ours for frame in frames)
+        if is_free and places == _places_of_other_threads():
+            break
+        time.sleep(_RETRY_SECONDS)
+    return os.fork()
+
+
+def _places_of_other_threads() -> list[tuple[FrameType, int]]:
+    tops = sys._current_frames()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # documented
+    del tops[threading.get_ident()]
+    return [(top, top.f_lasti) for top in tops.values()]
+
+
+def _may_lock(frame: FrameType) -> bool:
+    """Whether `frame` is importing, or is a function of ours that uses a lock."""
+    return frame.f_code.co_filename.startswith("<frozen importlib") or (
+        str(frame.f_globals.get("__name__")).startswith(_LOCKING_PACKAGES)
+        and not _LOCK_NAMES.isdisjoint(frame.f_code.co_names)
+    )
+
+
+def _detach(channel: socket.socket, output: int | None, *, session: bool) -> None:
+    """Let go of the parent's signals and streams: its connections must close when it closes them."""
+    gc.freeze()
+    atexit._clear()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # the handlers are the parent's
+    signal.set_wakeup_fd(-1)
+    nothing = os.open(os.devnull, os.O_RDWR)
+    if session:
+        os.setsid()
+        os.dup2(nothing, 0)
+        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGCHLD):
+            signal.signal(number, signal.SIG_DFL)
+    if output is not None:
+        os.dup2(output, 1)
+        os.dup2(output, 2)
+        stream = io.TextIOWrapper(io.FileIO(1, "w", closefd=False), "utf-8", "replace", write_through=True)
+        sys.stdout = sys.stderr = stream
+    for descriptor in set(map(int, os.listdir("/dev/fd"))) - {0, 1, 2, nothing, channel.fileno()}:  # noqa: PTH208
+        with suppress(OSError):  # the listing's own descriptor is closed by now
+            is_given = not session and os.get_inheritable(descriptor)  # by the program that started pyplay
+            if not (is_given or stat.S_ISREG(os.fstat(descriptor).st_mode)):
+                os.dup2(nothing, descriptor, inheritable=False)
+    os.register_at_fork(after_in_child=channel.close)
+    threading.Thread(target=_end_with_parent, args=(channel.fileno(), session), daemon=True).start()
+
+
+def _end_with_parent(channel: int, session: bool) -> None:  # noqa: FBT001
+    poll = select.poll()
+    poll.register(channel, select.POLLHUP)
+    poll.poll()
+    os.kill(0 if session else os.getpid(), signal.SIGKILL)
+
+
+def attempt(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Outcome:
+    """Return the function's value, or what it raised."""
+    try:
+        return function(*args, **kwargs), None
+    except BaseException as error:  # noqa: BLE001  # raised again in the other process
+        return None, error
+
+
+def unwrapped(outcome: Outcome) -> Any:
+    """Return the value of an outcome, or raise its error."""
+    value, error = outcome
+    if error is not None:
+        raise error
+    return value
+
+
+def exit_status(error: BaseException | None) -> int:
+    """Return the status with which Python would exit after `error`."""
+    code = error.code or 0 if isinstance(error, SystemExit) else error is not None
+    return code if isinstance(code, int) else 1

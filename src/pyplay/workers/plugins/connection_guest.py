@@ -1,0 +1,159 @@
+"""A connection plugin's side of the connection, in its own process."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import shlex
+import subprocess
+import threading
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from pyplay.connection.base import PLAIN_SHELL, Completed, ConnectionOptions
+from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
+from pyplay.remote.module_utils.no_log import MASK
+from pyplay.shipping.session import MAX_OUTPUT
+from pyplay.templating.plugins.class_plugins import describe
+from pyplay.templating.plugins.process import WithDescriptors
+from pyplay.templating.shims.errors import AnsibleConnectionFailure
+from pyplay.templating.shims.text import to_bytes
+from pyplay.templating.task_bases.become import BecomeBase
+from pyplay.workers.plugins.action_views import play_context
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from pyplay.templating.plugins.forking import Parent
+    from pyplay.workers.plugins.plugin_code import PluginCode
+
+_SHOWN = 300
+
+
+class Prompts(NamedTuple):
+    """How the user is changed for one command."""
+
+    method: str
+    user: str
+    password: str | None
+    key: str
+    needs_terminal: bool
+
+
+class _Become(BecomeBase):
+    """`connection.become`: lets the plugin recognize and answer the prompt of any become method."""
+
+    def __init__(self, parent: Parent, prompts: Prompts) -> None:
+        self._parent, self._key = parent, prompts.key
+        self.name, self.prompt, self.success = prompts.method, True, marker(prompts.key)
+        self.require_tty = prompts.needs_terminal
+        self.set_options(direct={"become_pass": prompts.password, "become_user": prompts.user})
+
+    def check_password_prompt(self, b_output: bytes) -> bool:
+        return self._parent.call("asks", b_output, self._key)
+
+    def check_incorrect_password(self, b_output: bytes) -> bool:
+        return self._parent.call("is_refused", b_output)
+
+
+class Guest:
+    """The plugin object. The worker calls the other methods through `run`."""
+
+    def __init__(self, code: PluginCode, options: ConnectionOptions, parent: Parent) -> None:
+        self._code, self._options, self._parent = code, options, parent
+        self._plugin: Any = None
+        self._pipes: bool | None = None
+
+    def run(self, method: str, args: tuple[Any, ...]) -> Any:
+        """Return what the method returns. Raises HostUnreachable, BecomeError, RunnerError."""
+        try:
+            return getattr(self, method)(*args)
+        except AnsibleConnectionFailure as error:
+            raise HostUnreachable(self._options.host, self._options.address, str(error)) from None
+        except (BecomeError, RunnerError):
+            raise
+        except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
+            self._parent.end_if_forked(error)
+            file = self._code.file
+            reason = f"{describe(error)} ({file.origin_of(error)})"
+            raise RunnerError(f"the connection plugin '{file.name}' failed: {reason}") from None
+
+    def connect(self, values: Mapping[str, Any]) -> bool:
+        """Make the plugin object and let it connect. Return whether it hands out the programs that it starts."""
+        self._plugin = self._code.fresh().create(play_context(self._options, None), None)
+        self._plugin.set_options(direct=values)
+        self._plugin._connect()  # noqa: SLF001
+        return bool(self._plugin.has_pipelining) and hasattr(self._plugin, "_buffered_exec_command")
+
+    def start(self, line: str) -> WithDescriptors:
+        """Start a program. Return its process id, its three streams, and a pipe that will get its status."""
+        child = self._plugin._buffered_exec_command(line, stdin=subprocess.PIPE)  # noqa: SLF001
+        with child.stdin, child.stdout, child.stderr:
+            ends = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
+        reading, writing = os.pipe()
+        threading.Thread(target=_report_status, args=(child, writing), daemon=True).start()
+        return WithDescriptors(child.pid, [*ends, reading])
+
+    def execute(self, line: str, stdin: bytes = b"", prompts: Prompts | None = None) -> Completed:
+        """Run a shell line to its end."""
+        self._plugin.set_become_plugin(prompts and _Become(self._parent, prompts))
+        command = shlex.join([PLAIN_SHELL, "-c", line])
+        status, out, errors = self._plugin.exec_command(command, in_data=stdin or None, sudoable=prompts is not None)
+        done = Completed(int(status or 0), _as_bytes(out), _as_bytes(errors))
+        if len(done.out) + len(done.errors) > MAX_OUTPUT:
+            raise RunnerError(f"the command wrote more than {MAX_OUTPUT} bytes")
+        return done
+
+    def takes_input(self) -> bool:
+        """Whether `in_data` reaches a command. Some plugins only claim so: ansible-core does not pipe by default."""
+        if self._pipes is None:
+            claims = self._plugin.has_pipelining or self._plugin.always_pipeline_modules
+            self._pipes = bool(claims) and b"<piped>" in self.execute('read -r word; echo "<$word>"', b"piped\n").out
+        return self._pipes
+
+    def upload(self, source: str, reader: str) -> str:
+        """Copy a local file to a private one of the host, which the user `reader` may open, and return its path."""
+        directory = f"/tmp/.pyplay-{secrets.token_hex(12)}"  # noqa: S108  # new, and 0700
+        path = f"{directory}/input"
+        self._require(f"mkdir -m 700 {directory}", f"make {directory}")
+        self._plugin.put_file(source, path)
+        if reader != "root":
+            user = shlex.quote(reader)
+            line = f"setfacl -m u:{user}:x {directory} && setfacl -m u:{user}:r {path} || ! rm -rf {directory}"
+            self._require(line, f"let {reader} read the module (install acl on the host)")
+        return path
+
+    def reset(self) -> None:
+        """Let the plugin drop what outlives `close`."""
+        self._plugin.reset()
+
+    def close(self) -> None:
+        """Let the plugin close."""
+        self._plugin.close()
+
+    def _require(self, line: str, purpose: str) -> None:
+        if (done := self.execute(line)).status:
+            raise RunnerError(f"cannot {purpose}: {summary(done)}")
+
+
+def _report_status(child: subprocess.Popen[bytes], pipe: int) -> None:
+    with suppress(OSError):
+        os.write(pipe, b"%d" % child.wait())
+    os.close(pipe)
+
+
+def marker(key: str) -> str:
+    """Return the line that a command prints before it begins."""
+    return f"BECOME-SUCCESS-{key}"
+
+
+def _as_bytes(output: Any) -> bytes:
+    return to_bytes(output.read() if hasattr(output, "read") else output or b"")
+
+
+def summary(done: Completed, password: str | None = None) -> str:
+    """Say how a command ended, without the `password`."""
+    text = (done.out + done.errors).decode("utf-8", "replace").strip()
+    return (
+        f"the command ended with status {done.status}: {(text.replace(password, MASK) if password else text)[-_SHOWN:]}"
+    )

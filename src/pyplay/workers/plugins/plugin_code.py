@@ -1,0 +1,89 @@
+"""The code of an action, become or connection plugin in a worker, and the libraries that it imports."""
+
+from __future__ import annotations
+
+import ast
+import os
+import signal
+import sys
+import threading
+from types import ModuleType
+from typing import TYPE_CHECKING, Any
+
+from pyplay.source import outside
+from pyplay.templating.plugins.class_plugins import CLASS_NAMES, PLUGIN_FAILURES, LoadedPlugin, PluginFile, loading
+from pyplay.templating.plugins.containment import contained
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from types import CodeType
+
+    from pyplay.templating.shims.world import PluginWorld
+
+
+class PluginCode:
+    """A compiled plugin. Making it runs none of its code. Raises PlaybookError.
+
+    `definitions` are its documented options, once it has been loaded.
+    """
+
+    def __init__(self, file: PluginFile, world: PluginWorld) -> None:
+        self.file, self.world = file, world
+        with loading(file):
+            self.source = outside.read_bytes(file.path)
+            self._tree = ast.parse(self.source, file.path)
+            self._code = compile(self._tree, file.path, "exec", dont_inherit=True)
+        self.definitions: Mapping[str, Any] | None = None
+
+    def fresh(self, code: CodeType | None = None, names: Mapping[str, Any] | None = None) -> LoadedPlugin:
+        """Return the plugin with a new module and class. Raises PlaybookError.
+
+        `code` runs in place of the file's own, with the further global `names`.
+        """
+        file = self.file
+        with loading(file):
+            module = self._run(code or self._code, names)
+            if self.definitions is None:
+                self.definitions = self.world.options(file.kind, file.name, module, file.path)
+            return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.world)
+
+    def import_libraries(self) -> bool:
+        """Run the imports at the top of the file, for all later calls. Return whether none failed, unless missing."""
+        for node in top_imports(self._tree):
+            try:
+                self._run(compile(ast.Module([node], []), self.file.path, "exec", dont_inherit=True))
+            except ImportError:
+                continue
+            except PLUGIN_FAILURES:
+                return False
+        return True
+
+    def imports_are_harmless(self, seconds: float) -> bool:
+        """Import the libraries, and return whether that left this process as it was. Runs in a trial process."""
+        modules = [vars(module) for module in sys.modules.values() if type(module) is ModuleType]
+        functions = [(names, name, value) for names in modules for name, value in names.items() if callable(value)]
+        with contained(self.file, "its setup", seconds):
+            before = _process_state()
+            is_loaded = self.import_libraries()
+            is_same = before == _process_state()
+        return is_loaded and is_same and all(names.get(name) is value for names, name, value in functions)
+
+    def documented_options(self, seconds: float) -> Mapping[str, Any]:
+        """Load the plugin, and return its options. Runs in a trial process. Raises AuthorError."""
+        with contained(self.file, "its setup", seconds):
+            return self.fresh().definitions
+
+    def _run(self, code: CodeType, names: Mapping[str, Any] | None = None) -> ModuleType:
+        name = self.file.module
+        return self.world.importer.load_code(code, name, name.rpartition(".")[0], names or {})
+
+
+def top_imports(tree: ast.Module) -> list[ast.stmt]:
+    """Return the imports at the top level of a file, and those directly in a `try` there."""
+    nodes = (node for top in tree.body for node in (top.body if isinstance(top, ast.Try) else [top]))
+    return [node for node in nodes if isinstance(node, (ast.Import, ast.ImportFrom))]
+
+
+def _process_state() -> tuple[Any, ...]:
+    handlers = [signal.getsignal(number) for number in signal.valid_signals()]
+    return dict(os.environ), os.getcwd(), threading.active_count(), handlers, sys.stdout, sys.stderr  # noqa: PTH109
