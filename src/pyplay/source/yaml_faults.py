@@ -89,12 +89,13 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
         code, message, label = _of_value(old[edit.column :])
     else:
         code, message, label = _SLIPS[edit.slip]
-    if edit.slip in (Slip.INDENT, Slip.TAB):
-        if edit.slip is Slip.INDENT:
+    if edit.slip in (Slip.INDENT, Slip.SHIFT, Slip.TAB):
+        if edit.slip is not Slip.TAB:
             message = f"this line is indented by {_spaces(edit.column)}, which fits nothing around it"
             label = f"column {edit.column + 1}"
         if old.lstrip() == new.lstrip():
             mend = f"indent it by {_spaces(width)}" if width else "do not indent it"
+            mend += ", and move the lines that belong to it along" if edit.slip is Slip.SHIFT else ""
     elif edit.slip is Slip.DASH and width != len(old) - len(old.lstrip(" ")):
         mend = f"write, indented by {_spaces(width)}: {new.strip()}"
         column = len(old) - len(old.lstrip(" "))
@@ -126,6 +127,7 @@ def _of_value(value: str) -> tuple[str, str, str]:
 
 _SLIPS = {
     Slip.INDENT: ("bad-indent", "", ""),
+    Slip.SHIFT: ("bad-indent", "", ""),
     Slip.TAB: ("tab-indent", "YAML is indented with spaces, not with tabs", "a tab"),
     Slip.SPACE_AFTER_COLON: ("no-space-after-colon", "there is no space after a colon", "a key needs ': '"),
     Slip.SPACE_AFTER_DASH: ("no-space-after-dash", "there is no space after the '-'", "an item needs '- '"),

@@ -1,4 +1,4 @@
-"""Find a one-line edit that makes invalid YAML parse.
+"""Find one small edit that makes invalid YAML parse.
 
 The parser rarely stops where the mistake is. So common mistakes (indentation, quotes, colons, dashes, brackets) are
 undone one at a time in the preceding lines, and the text is parsed again. The most plausible successful edit wins:
@@ -23,7 +23,7 @@ _BEFORE, _AFTER = 400, 80
 """Lines around the place at which the parser stopped that are parsed again with each change."""
 
 _NEAR = 4
-_MAX_TRIED = 400
+_MAX_TRIED = 600
 _KEY = re.compile(r"""^(\s*)((?:- +)*)(?:[\w.'"-][^:#{\[]*?)\s*:(?:\s|$)""")
 _STUCK = re.compile(r"""(?:^\s*(?:-\s*)*|[{,]\s*)([A-Za-z_][\w.]*:)(?=[^\s\\:])(?!//)""")
 _NO_COLON = re.compile(r"^(\s*(?:- +)*[A-Za-z_][\w.]*)(?=\s+\S|\s*$)")
@@ -37,6 +37,7 @@ class Slip(StrEnum):
     """A kind of typing mistake, identified by the edit that undoes it."""
 
     INDENT = "indent"
+    SHIFT = "indent, with the lines that belong to it"
     TAB = "tab"
     SPACE_AFTER_COLON = "space after colon"
     SPACE_AFTER_DASH = "space after dash"
@@ -50,7 +51,8 @@ class Slip(StrEnum):
 
 _COSTS = {
     Slip.TAB: 0.0, Slip.SPACE_AFTER_COLON: 0.5, Slip.SPACE_AFTER_DASH: 0.5, Slip.CLOSE_QUOTE: 1.0, Slip.BRACKET: 1.2,
-    Slip.UNQUOTED: 1.3, Slip.INDENT: 1.4, Slip.OPEN_QUOTE: 1.5, Slip.COLON: 1.6, Slip.DASH: 2.0,
+    Slip.UNQUOTED: 1.3, Slip.INDENT: 1.4, Slip.OPEN_QUOTE: 1.5, Slip.COLON: 1.6, Slip.SHIFT: 1.8,
+    Slip.DASH: 2.0,
 }  # fmt: skip
 """The relative unlikeliness of each mistake."""
 
@@ -65,7 +67,7 @@ class Edit(NamedTuple):
 
 
 def find_edit(lines: Sequence[str], row: int, context_row: int, judge: Judge | None = None) -> Edit | None:
-    """Return a one-line edit that makes `lines` valid YAML, or None.
+    """Return an edit that makes `lines` valid YAML, or None.
 
     The parser stopped at `row` while reading the construct that starts at `context_row`; both count from 0.
     """
@@ -77,13 +79,22 @@ def find_edit(lines: Sequence[str], row: int, context_row: int, judge: Judge | N
         cost = _COSTS[edit.slip] + 0.3 * abs(row - edit.row)
         if best is not None and cost >= best[0]:
             continue
-        node = _composed([*lines[start : edit.row], edit.line, *lines[edit.row + 1 : end]])
+        node = _composed([*lines[start : edit.row], edit.line, *_below(lines[edit.row + 1 : end], edit)])
         if node is None:
             continue
         cost += judge(node) if judge is not None else 0.0
         if best is None or cost < best[0]:
             best = cost, edit
     return best[1] if best else None
+
+
+def _below(lines: Sequence[str], edit: Edit) -> Iterator[str]:
+    """Yield the `lines` after the edited one. A shift moves those that were indented further than it."""
+    moves, width = edit.slip is Slip.SHIFT, len(edit.line) - len(edit.line.lstrip(" "))
+    for line in lines:
+        is_sibling = line[: width + 2] == edit.line[: width + 2] == " " * width + "- "
+        moves = moves and not line[: edit.column + 1].strip() and not is_sibling
+        yield " " * width + line[edit.column :] if moves else line
 
 
 def _window(lines: Sequence[str], row: int) -> tuple[int, int]:
@@ -153,6 +164,7 @@ def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Slip, int, str]
         yield Slip.SPACE_AFTER_DASH, len(indent), f"{indent}- {stripped[1:]}"
     for width in widths:
         yield Slip.INDENT, len(indent), " " * width + stripped
+        yield Slip.SHIFT, len(indent), " " * width + stripped
     yield from _quoted(line)
     yield from _bracketed(line)
     for match in (_NO_COLON.match(line), *_NO_FLOW_COLON.finditer(line)):
