@@ -276,10 +276,21 @@ def _without_racing_banners(run: Told, project: Project) -> Told:
     return replace(run, lines=lines)
 
 
+def _without_names_of_batches(run: Told, project: Project) -> Told:
+    """Give each task the name that it had in the first batch."""
+    if "'serial'" not in str(project.files):
+        return run
+    first: dict[str, str] = {}
+    same = {banner: first.setdefault(re.sub(r"(T\d+) .*", r"\1", banner), banner) for banner in run.banners}
+    lines = [replace(line, banner=same.get(line.banner, line.banner)) for line in run.lines]
+    return replace(run, lines=lines, banners=[same[banner] for banner in run.banners])
+
+
 DISPLAY: dict[str, Callable[[Told, Project], Told]] = {
     "worded differently": _without_error_words,
     "`group_by` with spaces": _with_dashes,
     "a templated task name under `free`": _without_racing_banners,
+    "a templated task name under `serial`": _without_names_of_batches,
 }
 
 
