@@ -53,14 +53,15 @@ def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -
 
 
 def test_action_plugins(project: CommandLine) -> None:
-    passes(project, "actions.yml", *LOCAL)
+    passes(project, "actions.yml", "idioms.yml", *LOCAL)
 
 
 @pytest.mark.slow
 @pytest.mark.parity
 @pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
 def test_the_same_assertions_hold_under_ansible_core(project: CommandLine) -> None:
-    done = project._run([f"{ORACLE}/ansible-playbook", "actions.yml", *LOCAL], "", {})
+    (project.root / "connection_plugins/leaves.py").unlink()  # ansible-core imports it, and exits
+    done = project._run([f"{ORACLE}/ansible-playbook", "actions.yml", "idioms.yml", *LOCAL], "", {})
     assert done.code == 0, done.out + done.err
 
 
@@ -95,6 +96,7 @@ def test_a_decrypted_copy_ends_with_its_task(project: CommandLine) -> None:
         - snippet: {do: "path = self._loader.get_real_file('secret'); value = [path, open(path).read()]; print(value)"}
           register: r
           failed_when: r.value[0] is exists or r.value[1] | length != 15
+        - snippet: {do: "vault = self._loader._vault; value = vault.decrypt(vault.encrypt('hunter' + '2-other')).decode()"}
         """,
         *("-v", "--vault-password-file", "password"),
     )

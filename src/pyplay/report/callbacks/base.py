@@ -123,6 +123,10 @@ class CallbackBase(callback_base.CallbackBase):
     def _get_item_label(self, result: Mapping[str, Any]) -> Any:
         return CENSORED_ITEM if result.get("_ansible_no_log") else result.get("_ansible_item_label", result.get("item"))
 
+    def _print_task_path(self, task: Any, color: str = "dark gray") -> None:
+        if path := task.get_path():
+            self._display.display(f"task path: {path}", color=color)
+
     def _process_items(self, result: Any) -> None:
         result.result.pop("results", None)
 

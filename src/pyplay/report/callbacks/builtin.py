@@ -210,10 +210,6 @@ class Default(_Writing):
         self._last_task_banner = task._uuid
         self._pyplay_blame.start(task.source.origin.shown)
 
-    def _print_task_path(self, task: Any, color: str = "dark gray") -> None:
-        if path := task.get_path():
-            self._display.display(f"task path: {path}", color=color)
-
     def _is_on(self, name: str) -> bool:
         return bool(self._option_or(name, getattr(self._pyplay_console.settings, name)))
 

@@ -10,7 +10,6 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.report.callbacks import builtin, views
 from pyplay.report.callbacks.base import CallbackBase, default_methods
 from pyplay.report.callbacks.results import AggregateStats, CallbackTaskResult
-from pyplay.report.callbacks.run_access import VariableManager
 from pyplay.report.colour import COLOUR_CODES, colour_code
 from pyplay.source.config.fragments import builtin_fragment, callback_options
 from pyplay.source.prefixes import short_name
@@ -54,11 +53,16 @@ def offer_modules(
             "ANSIBLE_COLOR": console.output.colour,
         },
         "utils.multiprocessing": {"context": multiprocessing.get_context("fork")},
-        "vars.manager": {"VariableManager": partial(VariableManager, run)},
+        "vars.manager": {"VariableManager": partial(_same, run.variable_manager)},
     }
     for name, members in modules.items():
         world.importer.extend(f"ansible.{name}", members)
     world.importer.import_module("ansible.plugins.loader").callback_loader.get = partial(_callback, plugins, classes)
+
+
+def _same(manager: Any, *_: Any, **__: Any) -> Any:
+    """`VariableManager(…)`: a plugin that makes its own gets that of the run."""
+    return manager
 
 
 def _view_modules() -> dict[str, dict[str, Any]]:

@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.engine.render import Renderer
-from pyplay.inventory.patterns import select_names
 from pyplay.source.paths import is_file
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import origin_of
 from pyplay.source.yaml import load_file
 from pyplay.startup.dataclass import dataclass
-from pyplay.templating.bases.members import Group, Host
+from pyplay.templating.bases.managers import VariableManager
+from pyplay.templating.bases.members import Host
 from pyplay.templating.shims.lookup_base import DataLoader
 
 if TYPE_CHECKING:
@@ -55,7 +55,12 @@ class RunAccess:
     @cached_property
     def variable_manager(self) -> VariableManager:
         """The `_variable_manager` of plays and tasks."""
-        return VariableManager(self)
+        return VariableManager(self._variables_of, self.inventory, self.options)
+
+    def _variables_of(self, host: str | None, play: Play | None, task: Task | None) -> dict[str, Any]:
+        scope = self.variables.templar(host, play or self.plays[0], task).scope
+        values = {name: scope.get(name) for name in scope.names() if name != "vars"}
+        return {**values, "vars": values}
 
     @cached_property
     def _mappings(self) -> dict[str, dict[tuple[int, int], Any]]:
@@ -105,48 +110,3 @@ class _Loader(DataLoader):
     def default_templar(self) -> Templar:
         """The templar behind a `Templar` that a plugin creates with this loader."""
         return self._run.variables.templar(None, self._run.plays[0])
-
-
-class _InventoryManager:
-    def __init__(self, run: RunAccess) -> None:
-        self._run, self._sources = run, list(run.inventory.sources)
-
-    @property
-    def hosts(self) -> dict[str, Host]:
-        return {name: self._run.host(name) for name in self._run.inventory.hosts}
-
-    @property
-    def groups(self) -> dict[str, Group]:
-        return {name: Group(name, inventory=self._run.inventory) for name in self._run.inventory.groups}
-
-    def get_host(self, hostname: str) -> Host | None:
-        return self._run.host(hostname) if self._run.inventory.get_host(hostname) else None
-
-    def get_hosts(self, pattern: str | Sequence[str] = "all", **_: Any) -> list[Host]:
-        text = pattern if isinstance(pattern, str) else ",".join(pattern)
-        return list(map(self._run.host, select_names(self._run.inventory, text, limit=self._run.options.limit)))
-
-    list_hosts = get_hosts
-
-    def get_groups_dict(self) -> dict[str, list[str]]:
-        return {name: list(hosts) for name, hosts in self._run.inventory.groups_map().items()}
-
-
-class VariableManager:
-    """`ansible.vars.manager.VariableManager`, for reading."""
-
-    def __init__(self, run: RunAccess, *_: Any, **__: Any) -> None:
-        self._run, self._inventory = run, _InventoryManager(run)
-        self.extra_vars = self._extra_vars = dict(run.options.extra_vars)
-
-    @property
-    def _hostvars(self) -> Any:
-        return self._run.variables.templar(None, self._run.plays[0]).scope.get("hostvars")
-
-    def get_vars(self, play: Any = None, host: Any = None, task: Any = None, **_: Any) -> dict[str, Any]:
-        """Return the variables, unrendered; without a play, those of the first one."""
-        scope = self._run.variables.templar(
-            host.name if host else None, play.source if play else self._run.plays[0], task.source if task else None
-        ).scope
-        values = {name: scope.get(name) for name in scope.names() if name != "vars"}
-        return {**values, "vars": values}

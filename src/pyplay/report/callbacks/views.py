@@ -44,6 +44,10 @@ class Role(_View, playbook.Role):
         super().__init__(role, run)
         self._play, self._uuid = play, str(uuid.uuid5(uuid.UUID(play._uuid), str(role.id)))  # noqa: SLF001
 
+    def get_direct_dependencies(self) -> list[Any]:
+        """Return the roles that its `meta/main.yml` names."""
+        return [Role(role, self._play, self._run) for role in self.source.dependencies]
+
     def get_task_blocks(self) -> list[Block]:
         """Return its tasks."""
         return self._play.views_of(self.source.tasks)
@@ -72,6 +76,10 @@ class Task(_View, playbook.Task):
             return {}
         value = super()._keyword(name)
         return ["(hidden by no_log)"] if value and self.no_log and name in ("loop", "environment") else value
+
+    def get_include_params(self) -> dict[str, Any]:
+        """Return the `vars` of the includes that brought it here; nothing under no_log."""
+        return {} if self.no_log else super().get_include_params()
 
     def get_ds(self) -> dict[str, Any]:
         """Return the task as it is written. Under no_log it is rebuilt from the keywords that may be shown."""

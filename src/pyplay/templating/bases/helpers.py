@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import shlex
 from pathlib import Path
@@ -9,6 +10,7 @@ from typing import Any
 
 from pyplay.source.splitter import unquote
 from pyplay.templating.shims.lookup_base import DataLoader
+from pyplay.templating.shims.text import to_text
 
 shlex_split = shlex.split
 
@@ -45,3 +47,42 @@ def is_subpath(child: str, parent: str, real: bool = False) -> bool:  # noqa: FB
 def stringc(text: str, *_: Any, **__: Any) -> str:
     """Return `text` as it is: only callbacks write in colour."""
     return text
+
+
+def colorize(lead: str, num: int, *_: Any) -> str:
+    """Return one figure of a recap."""
+    return f"{lead}={num!s:<4}"
+
+
+def hostcolor(host: str, *_: Any, **__: Any) -> str:
+    """Return the host's column of a recap."""
+    return f"{host:<26}"
+
+
+def jsonify(result: Any, format: bool = False) -> str:  # noqa: A002, FBT001, FBT002  # Ansible's signature
+    """Return a result as JSON, on several lines with `format`."""
+    return json.dumps(
+        {} if result is None else result, sort_keys=True, indent=4 if format else None, ensure_ascii=False
+    )
+
+
+def unicode_wrap(func: Any, *args: Any, **kwargs: Any) -> str:
+    """Return the function's result as text."""
+    return to_text(func(*args, **kwargs), nonstring="passthru")
+
+
+def pct_to_int(value: Any, num_items: int, min_value: int = 1) -> int:
+    """Return a number, or a percentage of `num_items` that is at least `min_value`."""
+    if str(value).endswith("%"):
+        return int(float(value[:-1]) * num_items / 100) or min_value
+    return int(value)
+
+
+class Singleton(type):
+    """A metaclass whose classes have one instance each."""
+
+    def __call__(cls, *args: Any, **kwargs: Any) -> Any:
+        """Return the instance, which the first call makes."""
+        if "_the_instance" not in vars(cls):
+            cls._the_instance = super().__call__(*args, **kwargs)
+        return cls._the_instance

@@ -14,9 +14,19 @@ from pyplay.playbook.model import LoopControl
 from pyplay.playbook.places import search_path
 from pyplay.templating.bases.serializing import copied
 
+_DEFAULTS = {
+    **dict.fromkeys(("any_errors_fatal", "become", "delegate_facts", "ignore_errors", "ignore_unreachable"), False),
+    "run_once": False, "throttle": 0, "timeout": 0,
+}  # fmt: skip
+"""What keywords that nobody has written read as."""
+
 
 class Block(SimpleNamespace):
     """Tasks under `block`, `rescue` and `always`."""
+
+    def get_vars(self) -> dict[str, Any]:
+        """Return the `vars` of the blocks around a task."""
+        return getattr(self, "vars", {})
 
 
 class View:
@@ -43,7 +53,8 @@ class View:
         return self.get_name()
 
     def _keyword(self, name: str) -> Any:
-        return getattr(self.source, name)
+        value = getattr(self.source, name)
+        return _DEFAULTS.get(name) if value is None else value
 
     def _shown(self, value: Any) -> Any:
         return copied(value)
@@ -101,8 +112,12 @@ class Play(View):
 
     def _keyword(self, name: str) -> Any:
         if name in INHERITED and not hasattr(self.source, name):
-            return self.source.keywords.get(name)
+            return self.source.keywords.get(name, _DEFAULTS.get(name))
         return super()._keyword(name)
+
+    def get_vars_files(self) -> list[Any]:
+        """Return its `vars_files`, as written."""
+        return list(self.vars_files)
 
 
 class Role(View):
@@ -110,6 +125,9 @@ class Role(View):
 
     _role_name = property(lambda self: str(self.source.name))
     _role_path = property(lambda self: self.source.path)
+    _default_vars = property(lambda self: self.get_default_vars())
+    _role_vars = property(lambda self: self.get_vars())
+    _role_params = property(lambda self: self.get_role_params())
     _role_collection = property(lambda self: self.source.fqcn.removesuffix(self.source.name).rstrip(".") or None)
 
     def get_name(self, include_role_fqcn: bool = True) -> str:  # noqa: FBT001, FBT002
@@ -124,6 +142,18 @@ class Role(View):
         """Return its parameters."""
         return dict(self.params)
 
+    def get_role_path(self) -> str:
+        """Return its directory."""
+        return self.source.path
+
+    def get_direct_dependencies(self) -> list[Role]:
+        """Return the roles that its `meta/main.yml` names."""
+        return list(map(Role, self.source.dependencies))
+
+    def get_all_dependencies(self) -> list[Role]:
+        """Return its dependencies and theirs, in the order in which they run."""
+        return [each for role in self.get_direct_dependencies() for each in (*role.get_all_dependencies(), role)]
+
 
 class Task(View):
     """A task. Subclasses set `play` and `_role`."""
@@ -135,7 +165,8 @@ class Task(View):
 
     @cached_property
     def _parent(self) -> Block:
-        return Block(_play=self.play, _parent=None, _role=self._role)
+        variables: Any = {} if self.no_log else self._shown(_merged(self.source.block_vars))
+        return Block(_play=self.play, _parent=None, _role=self._role, vars=variables)
 
     @cached_property
     def loop_control(self) -> LoopControl:
@@ -156,6 +187,10 @@ class Task(View):
         name = self.name or self.action
         return f"{self._role.get_name(include_role_fqcn)} : {name}" if self._role else name
 
+    def get_include_params(self) -> dict[str, Any]:
+        """Return the `vars` of the includes that brought it here."""
+        return self._shown(_merged(self.source.include_params))
+
     def get_play(self) -> Any:
         """Return its play."""
         return self.play
@@ -167,3 +202,7 @@ class Task(View):
     def get_search_path(self) -> list[str]:
         """Return the directories in which its files are searched."""
         return list(search_path(self.play.source, self.source))
+
+
+def _merged(levels: Any) -> dict[str, Any]:
+    return {name: value for level in levels for name, value in level.items()}

@@ -34,8 +34,11 @@ BASE_MODULES: Mapping[str, Callable[[], Mapping[str, Any]]] = {
         f"ansible.playbook.{name.lower()}": partial(_members, "playbook", name)
         for name in ("Block", "Play", "Role", "Task")
     },
-    "ansible.utils.color": partial(_members, "helpers", "stringc"),
-    "ansible.utils.helpers": partial(_members, "helpers", "deduplicate_list"),
+    "ansible.utils.color": partial(_members, "helpers", "stringc", "colorize", "hostcolor"),
+    "ansible.utils.singleton": partial(_members, "helpers", "Singleton"),
+    "ansible.utils.unicode": partial(_members, "helpers", "unicode_wrap"),
+    "ansible.parsing.utils.jsonify": partial(_members, "helpers", "jsonify"),
+    "ansible.utils.helpers": partial(_members, "helpers", "deduplicate_list", "pct_to_int"),
     "ansible.utils.sentinel": partial(_members, "helpers", "Sentinel"),
     "ansible.utils.shlex": partial(_members, "helpers", "shlex_split"),
     "ansible.parsing.ajson": json_members,

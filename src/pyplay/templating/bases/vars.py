@@ -10,6 +10,7 @@ from pyplay.inventory.varfiles import EXTENSIONS, files_for
 from pyplay.source.yaml import load_file, load_text
 from pyplay.templating.bases.members import Host
 from pyplay.templating.shims.lookup_base import AnsiblePlugin, DataLoader
+from pyplay.templating.shims.vaults import VaultLib
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -50,7 +51,7 @@ class VarsLoader(DataLoader):
 
     def __init__(self, vault: VaultSecrets | None) -> None:
         super().__init__()
-        self._vault_secrets = vault
+        self._vault_secrets, self._vault = vault, VaultLib.of(vault)
 
     def find_vars_files(
         self, path: Any, name: str, extensions: Sequence[str] | None = None, allow_dir: bool = True  # noqa: FBT001, FBT002

@@ -5,15 +5,19 @@ from __future__ import annotations
 from functools import cache
 from typing import TYPE_CHECKING, Any
 
+from pyplay.playbook.action_table import SHORT_NAMES
 from pyplay.source.prefixes import CORE_PREFIXES
 from pyplay.templating.shims.errors import AnsibleError
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from pyplay.templating.shims.config import PluginConfig
 
-_COMMANDS = tuple(prefix + name for name in ("command", "shell", "raw") for prefix in ("", *CORE_PREFIXES))
+
+def with_core_prefixes(names: Iterable[str]) -> list[str]:
+    """Return each name as it is, and with `ansible.builtin.` and `ansible.legacy.` before it."""
+    return [prefix + name for name in names for prefix in ("", *CORE_PREFIXES) if not (prefix and "." in name)]
 
 
 def constants(config: PluginConfig) -> Mapping[str, Any]:
@@ -21,6 +25,8 @@ def constants(config: PluginConfig) -> Mapping[str, Any]:
 
     @cache
     def lookup(name: str) -> Any:
+        if (action := name.removeprefix("_ACTION_").lower()) in SHORT_NAMES and name.startswith("_ACTION_"):
+            return with_core_prefixes([action])
         try:
             return config.get_config_value(name)
         except AnsibleError as error:
@@ -29,6 +35,8 @@ def constants(config: PluginConfig) -> Mapping[str, Any]:
     return {
         "__getattr__": lookup,
         "config": config,
-        "MODULE_NO_JSON": _COMMANDS,
+        "MODULE_NO_JSON": tuple(with_core_prefixes(("command", "shell", "raw"))),
+        "MODULE_REQUIRE_ARGS": tuple(with_core_prefixes(("command", "shell", "raw", "script"))),
+        "TREE_DIR": None,
         "LOCALHOST": ("127.0.0.1", "localhost", "::1"),
     }

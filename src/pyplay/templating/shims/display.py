@@ -60,6 +60,16 @@ class Display:
         title = str(msg).strip()
         self.display(f"\n{title} {'*' * max(3, self.columns - text_width(title))}", color=color)
 
+    def prompt(self, msg: Any, private: bool = False) -> str:  # noqa: FBT001, FBT002
+        """Ask the user for a line, which is not shown if it is `private`."""
+        import getpass  # noqa: PLC0415  # few plugins ask
+
+        return (getpass.getpass if private else input)(str(msg))
+
+    def prompt_until(self, msg: Any, private: bool = False) -> bytes:  # noqa: FBT001, FBT002
+        """Ask as `prompt` does, and return the line as bytes."""
+        return self.prompt(msg, private).encode()
+
     def warning(self, msg: Any, *_: Any, **__: Any) -> None:
         """Report a warning."""
         self._report(msg, Severity.WARNING, "plugin-warning")

@@ -24,7 +24,8 @@ class AnsibleError(FilterError):
         orig_exc: BaseException | None = None, *, help_text: str | None = None,
     ) -> None:  # fmt: skip
         del show_content, suppress_extended_error
-        super().__init__(str(message), help_text or "")
+        text, cause = str(message), str(orig_exc or "")
+        super().__init__(text if cause in text else f"{text.rstrip('. ')}: {cause}" if text else cause, help_text or "")
         self.obj = obj
         self.orig_exc = orig_exc
 

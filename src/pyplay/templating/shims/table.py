@@ -25,7 +25,7 @@ from pyplay.templating.scope import MapScope
 from pyplay.templating.shims import errors, inventory_base, loaders, lookup_base, six, text, urls, values, vaults
 from pyplay.templating.shims.callback_base import CallbackBase
 from pyplay.templating.shims.config import PluginConfig
-from pyplay.templating.shims.constants import constants
+from pyplay.templating.shims.constants import constants, with_core_prefixes
 from pyplay.templating.shims.display import display_class, text_width
 from pyplay.templating.shims.plugin_options import ensure_type
 from pyplay.templating.shims.versions import LooseVersion, SemanticVersion, StrictVersion
@@ -127,7 +127,10 @@ def contents_table(
     booleans = partial(_pick, values, "boolean", "BOOLEANS", "BOOLEANS_TRUE", "BOOLEANS_FALSE")
     digests = partial(_pick, values, "secure_hash", "secure_hash_s", "md5", "md5s")
     converters = partial(_public, text)
-    unsafe = just(wrap_var=values.wrap_var, AnsibleUnsafe=str, AnsibleUnsafeText=str, AnsibleUnsafeBytes=bytes)
+    unsafe = just(
+        wrap_var=values.wrap_var, AnsibleUnsafe=str, AnsibleUnsafeText=str, AnsibleUnsafeBytes=bytes,
+        to_unsafe_text=_unsafe_text,
+    )  # fmt: skip
     dumper = just(AnsibleDumper=_TextDumper)
     templates = just(
         Templar=lookup_base.PluginTemplar,
@@ -236,6 +239,7 @@ def contents_table(
             do_encrypt=_do_encrypt,
             random_password=_random_password,
         ),
+        "ansible.utils.fqcn": just(add_internal_fqcns=with_core_prefixes),
         "ansible.utils.hashing": lambda: {
             **digests(),
             "checksum": values.secure_hash,
@@ -263,6 +267,10 @@ def _builtin_lookup(name: str) -> Mapping[str, Any]:
             return loaders.LookupObject(LOOKUPS[name], self._call).run(terms, variables, **kwargs)
 
     return {"LookupModule": LookupModule}
+
+
+def _unsafe_text(*args: Any, **named: Any) -> Any:
+    return values.wrap_var(text.to_text(*args, **named))
 
 
 def _undefined() -> type:

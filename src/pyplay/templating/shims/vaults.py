@@ -1,12 +1,18 @@
-"""`ansible.parsing.vault`: which values of templates were encrypted, and their ciphertext."""
+"""`ansible.parsing.vault`: encrypting and decrypting, and the ciphertext of values that were encrypted."""
 
 from __future__ import annotations
 
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
+from pyplay.diagnostics.errors import AuthorError
+from pyplay.source import vault
 from pyplay.source.vault import VaultText, is_vault_text
 from pyplay.templating.sealed import Opened
 from pyplay.templating.shims.errors import AnsibleError
+from pyplay.templating.shims.text import to_bytes, to_text
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
 
 HEADER = b"$ANSIBLE_VAULT"
 
@@ -27,8 +33,41 @@ class VaultHelper:
         return str.__str__(value) if isinstance(value, VaultText) else None
 
 
+class VaultSecret:
+    """A vault password."""
+
+    def __init__(self, _bytes: Any = None) -> None:
+        self.bytes = _bytes
+
+
 class VaultLib:
-    """Detects encrypted text."""
+    """Encrypts and decrypts with `secrets`, pairs of vault id and secret. `on_secret` gets each decrypted text."""
+
+    def __init__(self, secrets: Any = None, on_secret: Callable[[str], object] = str) -> None:
+        self.secrets: list[Any] = list(secrets or ())
+        self._on_secret = on_secret
+
+    @classmethod
+    def of(cls, known: vault.VaultSecrets | None, on_secret: Callable[[str], object] = str) -> VaultLib:
+        """Return the one with the passwords of the run."""
+        return cls([(each.label, VaultSecret(each.password)) for each in (known.secrets if known else ())], on_secret)
+
+    def decrypt(self, vaulttext: Any, *_: Any, **__: Any) -> bytes:
+        """Return the plain bytes. Raises AnsibleVaultError."""
+        known = tuple(vault.VaultSecret(label, to_bytes(secret.bytes)) for label, secret in self.secrets)
+        try:
+            plain = VaultText(to_text(vaulttext), None, vault.VaultSecrets(known)).reveal_bytes()
+        except AuthorError as error:
+            raise AnsibleVaultError(str(error)) from error
+        self._on_secret(plain.decode("utf-8", "replace"))
+        return plain
+
+    def encrypt(self, plaintext: Any, secret: Any = None, vault_id: str | None = None, salt: Any = None) -> bytes:
+        """Return the vault text, made with `secret` or else the first one. Raises AnsibleVaultError."""
+        if secret is None and not self.secrets:
+            raise AnsibleVaultError("there is no vault password to encrypt with")
+        key = vault.VaultSecret(vault_id or vault.DEFAULT_LABEL, to_bytes((secret or self.secrets[0][1]).bytes))
+        return vault.encrypt(to_bytes(plaintext), key, salt=to_bytes(salt) if salt else None).encode()
 
     @staticmethod
     def is_encrypted(vaulttext: Any) -> bool:
@@ -58,6 +97,7 @@ def contents() -> dict[str, Any]:
         "EncryptedString": VaultText,
         "VaultHelper": VaultHelper,
         "VaultLib": VaultLib,
+        "VaultSecret": VaultSecret,
         "b_HEADER": HEADER,
         "is_encrypted": is_encrypted,
         "is_encrypted_file": is_encrypted_file,

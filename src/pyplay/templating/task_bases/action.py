@@ -109,13 +109,19 @@ class ActionBase(AnsiblePlugin):
         return self.get_plugin_option(self._connection._shell, option, default)
 
     def _get_remote_user(self) -> str | None:
-        return self._play_context.remote_user
+        return self._play_context.remote_user or self._play_context.connection_user
 
     def _get_admin_users(self) -> list[str]:
         return self.get_shell_option("admin_users")
 
     def _is_become_unprivileged(self) -> bool:
         return self.get_become_option("become_user") not in (None, self._get_remote_user(), *self._get_admin_users())
+
+    def _is_pipelining_enabled(self, module_style: str, wrap_async: bool = False) -> bool:
+        return module_style == "new" and not wrap_async
+
+    def _strip_success_message(self, data: str) -> str:
+        return re.sub(r"\A\s*BECOME-SUCCESS-\w+\r?\n", "", data)
 
     def _early_needs_tmp_path(self) -> bool:
         return self.TRANSFERS_FILES
@@ -253,6 +259,12 @@ class ActionBase(AnsiblePlugin):
 
     def _remote_chown(self, paths: Sequence[str], user: str, sudoable: bool = False) -> dict[str, Any]:
         return self._low_level_execute_command(self._connection._shell.chown(paths, user), sudoable)
+
+    def _remote_chgrp(self, paths: Sequence[str], group: str, sudoable: bool = False) -> dict[str, Any]:
+        return self._low_level_execute_command(self._connection._shell.chgrp(paths, group), sudoable)
+
+    def _remote_set_user_facl(self, paths: Sequence[str], user: str, mode: str, sudoable: bool = False) -> Any:
+        return self._low_level_execute_command(self._connection._shell.set_user_facl(paths, user, mode), sudoable)
 
 
 def builtin_action(name: str) -> type[ActionBase]:

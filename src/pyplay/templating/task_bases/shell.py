@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import posixpath
+import re
+import secrets
 import shlex
 from typing import TYPE_CHECKING, Any
 
@@ -70,6 +72,23 @@ class ShellBase(AnsiblePlugin):
     def chown(self, paths: Iterable[str], user: str) -> str:
         """Return a command that gives `paths` to `user`."""
         return self.join(["chown", user, *paths])
+
+    def chgrp(self, paths: Iterable[str], group: str) -> str:
+        """Return a command that gives `paths` to `group`."""
+        return self.join(["chgrp", group, *paths])
+
+    def set_user_facl(self, paths: Iterable[str], user: str, mode: str) -> str:
+        """Return a command that grants `user` the permissions `mode` on `paths`."""
+        return self.join(["setfacl", "-m", f"u:{user}:{mode}", *paths])
+
+    def expand_user(self, user_home_path: str, username: str = "") -> str:
+        """Return a command that prints a home directory, given as `~` or `~name`."""
+        path = user_home_path + username if user_home_path == "~" else user_home_path
+        return f"echo {path if re.fullmatch(r'~[A-Za-z0-9_.-]*', path) else self.quote(path)}"
+
+    @staticmethod
+    def _generate_temp_dir_name() -> str:
+        return f"ansible-tmp-{secrets.token_hex(12)}"
 
     def pwd(self) -> str:
         """Return a command that prints the current directory."""

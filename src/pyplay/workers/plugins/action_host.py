@@ -234,6 +234,14 @@ class TaskHost:
         for path in self._copies.keys() & (self._copies if paths is None else paths):
             self._copies.pop(path).close()
 
+    def ask(self, text: str, *, private: bool) -> str:
+        """Return the line that the user types at the controller's terminal; empty if there is no terminal."""
+        self.stop_plan("it asks a question")
+        answer = self._wait(lambda: self._call.prompter.pause(text, echo=not private, seconds=None)) or ""
+        if private:
+            self.keep_secret(answer)
+        return answer
+
     def warn(self, diagnostic: Diagnostic) -> None:
         """Show a message of a forked plugin."""
         self.world.display.warning(diagnostic)

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import io
+import os
+import pwd
+from contextlib import suppress
+from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import HIDES, NO_JOB, ActionCall, ActionFailed, ActionRefused
@@ -12,6 +16,7 @@ from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookErro
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.sanitizer import checked
 from pyplay.source.shapes import is_map
+from pyplay.templating.bases.managers import VariableManager
 from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
 from pyplay.templating.plugins.forking import MOST_PRINTED, ChildEndedError
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
@@ -42,7 +47,7 @@ class ActionRun:
 
     def __init__(self, code: PluginCode, call: ActionCall, context: TaskContext, remote: TaskRemote) -> None:
         self._code, self._call, self._request = code, call, remote.request
-        self._extra_vars = context.options.extra_vars
+        self._context = context
         files = HostFiles(context, remote.request)
         self._host = TaskHost(call, remote, files, code.world, plans=bool(context.options.planning))
 
@@ -100,12 +105,12 @@ class ActionRun:
         self._check_class(loaded)
         context = play_context(route, become)
         if route.kind == "local":
-            context.remote_addr = self._request.target
+            context.remote_addr, context.connection_user = self._request.target, _user()
         context.check_mode, context.diff = call.check_mode, call.diff
         context.no_log, context.verbosity = self._request.private, call.verbosity
         variables = TaskVars.of(call.templar, host.check_known)
         plugin = loaded.create(
-            task=TaskView(call, self._request, context, loader, self._extra_vars),
+            task=TaskView(call, self._request, context, loader, self._manager(host)),
             connection=ConnectionView(host, call, route, context),
             play_context=context,
             loader=loader,
@@ -122,6 +127,14 @@ class ActionRun:
         if result is not None and not is_map(result):
             raise TypeError(f"run() must return a dict, not {type(result).__name__}")
         return _sanitized(result or {})
+
+    def _manager(self, host: TaskHost) -> VariableManager:
+        variables: Any = self._context.variables
+
+        def variables_of(name: str | None, play: Any, task: Any) -> TaskVars:
+            return TaskVars.of(variables.templar(name, play or self._request.play, task), host.check_known)
+
+        return VariableManager(variables_of, variables.inventory, self._context.options)
 
     def _check_class(self, loaded: LoadedPlugin) -> None:
         task = self._call.task
@@ -160,6 +173,13 @@ class ActionRun:
         if self._request.background is not None and not (host.started_job and "ansible_job_id" in result):
             result[NO_JOB] = True
         return result | host.extras
+
+
+@cache
+def _user() -> str | None:
+    with suppress(KeyError):
+        return pwd.getpwuid(os.getuid()).pw_name
+    return None
 
 
 def _shown(printed: str) -> str:

@@ -24,6 +24,7 @@ from pyplay.templating.shims.errors import (
 )
 from pyplay.templating.shims.lookup_base import DataLoader, PluginTemplar
 from pyplay.templating.shims.plugin_scope import with_plugin_variables
+from pyplay.templating.shims.vaults import VaultLib
 from pyplay.templating.text_files import HEADER, OPTIONS
 from pyplay.workers.contract.values import explain
 from pyplay.workers.plugins.action_values import TaskVars, opened, passed_on
@@ -44,6 +45,10 @@ class ActionLoader(DataLoader):
     def __init__(self, call: ActionCall, host: TaskHost) -> None:
         super().__init__(lookup_call(call.templar))
         self.action_call, self.host, self.templar_class = call, host, ActionTemplar
+
+    @property
+    def _vault(self) -> VaultLib:
+        return VaultLib.of(self.action_call.vault, self.action_call.templar.environment.secrets.add)
 
     def _parsed(self, data: Any) -> Any:
         call, text = self.action_call, os.fsdecode(data.read() if hasattr(data, "read") else data)

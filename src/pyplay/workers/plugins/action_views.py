@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 from functools import cached_property
-from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.keywords import TASK_FIELDS, Takes
@@ -23,6 +22,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
+    from pyplay.templating.bases.managers import VariableManager
     from pyplay.templating.shims.lookup_base import AnsiblePlugin
     from pyplay.templating.templar import Templar
     from pyplay.workers.plugins.action_host import TaskHost
@@ -33,9 +33,14 @@ _UNRENDERED = frozenset({*_CONDITIONS, "vars", "loop", "module_defaults"})
 
 
 class _PlayView(Play):
-    def __init__(self, play: Any, templar: Templar, extra_vars: Mapping[str, Any]) -> None:
+    def __init__(self, play: Any, templar: Templar, manager: VariableManager) -> None:
         super().__init__(play)
-        self._templar, self._variable_manager = templar, SimpleNamespace(extra_vars=dict(extra_vars))
+        self._templar, self._variable_manager = templar, manager
+
+    @cached_property
+    def hosts(self) -> list[Any]:
+        hosts = self._templar.resolve(self.source.hosts)
+        return list(hosts) if is_list(hosts) else [hosts]
 
     @cached_property
     def name(self) -> str:
@@ -47,12 +52,12 @@ class TaskView(Task):
     """`_task`. Keywords that are not set here are rendered when a plugin reads them."""
 
     def __init__(
-        self, call: ActionCall, request: RemoteRequest, context: PlayContext, loader: Any, extra_vars: Mapping[str, Any]
+        self, call: ActionCall, request: RemoteRequest, context: PlayContext, loader: Any, manager: VariableManager
     ) -> None:
         super().__init__(call.task)
         task, background = call.task, request.background
         self._call, self._uuid, self._loader = call, str(task.id), loader
-        self._role, self.play = task.role and Role(task.role), _PlayView(request.play, call.templar, extra_vars)
+        self._role, self.play = task.role and Role(task.role), _PlayView(request.play, call.templar, manager)
         self._variable_manager = self.play.get_variable_manager()
         self.action, self.args = str(task.action), as_data(call.args)
         self.check_mode, self.diff, self.no_log = call.check_mode, call.diff, request.private
@@ -61,6 +66,9 @@ class TaskView(Task):
         self.async_val = background.seconds if background else 0
         self.poll = background.poll if background else call.settings.poll_interval
         self.environment: Any = [environment_of(call.templar, task)]
+
+    def _shown(self, value: Any) -> Any:
+        return value  # a copy already, whose conditions can still be evaluated
 
     def _keyword(self, name: str) -> Any:
         raw = getattr(self._call.task, name)

@@ -31,6 +31,7 @@ class ForkedHost:
         templar.notices.clear()
         outside.view().take_news()
         redirect(self.world.display, partial(self._call, "warn"))
+        self.world.display.prompt = self._prompt
 
     def __getattr__(self, method: str) -> Any:
         def call(*args: Any, **kwargs: Any) -> Any:
@@ -71,6 +72,9 @@ class ForkedHost:
         self._secrets_sent += len(secrets)
         if any(news):
             self._parent.call("learn", *news)
+
+    def _prompt(self, msg: Any, private: bool = False) -> str:  # noqa: FBT001, FBT002  # `Display.prompt`
+        return self._call("ask", str(msg), private=bool(private))
 
     def _call(self, method: str, *args: Any, **kwargs: Any) -> Any:
         self.share()
