@@ -26,7 +26,7 @@ OPTIONS = {
             "doc": "The type of entity that the entry applies to.",
         },
         "permissions": {"type": "str", "doc": "A combination of r, w, x, X and -, or NFSv4 permission letters."},
-        "entry": {"type": "str", "doc": "The whole entry, such as user:joe:rwx, in place of the other options."},
+        "entry": {"type": "str", "doc": "The whole entry, such as user:joe:rwx, instead of the other options."},
         "recursive": {"type": "bool", "default": False, "doc": "Also apply it to the directory's contents."},
         "use_nfsv4_acls": {"type": "bool", "default": False, "doc": "Use NFSv4 ACLs."},
         "recalculate_mask": {
@@ -41,7 +41,7 @@ OPTIONS = {
     "resource": {"kind": "acl", "identity": ["path", "default", "etype", "entity"], "survey": "acl.AclEntry"},
     "undo": {"remove": {"state": "absent", "permissions": None}, "restore": ["permissions"]},
     "platforms": "posix",
-    "returns": {"acl": "The entries of the list.", "msg": "What was done."},
+    "returns": {"acl": "The ACL entries.", "msg": "What was done."},
 }
 
 BATCH = 200
@@ -57,7 +57,7 @@ def split_entry(entry, module):
     kinds = {"u": "user", "g": "group", "m": "mask", "o": "other"}
     kind = kinds.get(fields[0].lower()[:1])
     if kind is None or not 2 <= len(fields) <= 3:
-        module.fail("%r is no entry: [default:]user|group|mask|other:name[:permissions]" % entry)
+        module.fail("%r is not a valid entry: expected [default:]user|group|mask|other:name[:permissions]" % entry)
     if kind in ("mask", "other") and len(fields) == 2:
         return default, kind, "", fields[1]
     return default, kind, fields[1], fields[2] if len(fields) > 2 else None
@@ -107,7 +107,7 @@ def lines_of(module, words, batch=None):
     rc, out, err = module.run_command(words + (list(names) or [module.args["path"]]), pass_fds=descriptors)
     if rc != 0:
         shown, out, err = " ".join(words + [module.args["path"]]), readable(out), readable(err)
-        msg = ": ".join(["%s ended with status %d" % (shown, rc)] + (err or out).strip().splitlines()[-1:])
+        msg = ": ".join(["%s exited with status %d" % (shown, rc)] + (err or out).strip().splitlines()[-1:])
         module.fail(msg, lacks=unknown_entity(module.args), cmd=shown, rc=rc, stdout=out, stderr=err)
     return [line.strip() for line in out.splitlines() if line.strip() and not line.startswith("#")]
 
@@ -176,18 +176,18 @@ def check_options(module):
     args = module.args
     state = args["state"]
     if not os.path.lexists(args["path"]):
-        module.fail("there is nothing at %s" % args["path"], lacks=("path", args["path"]))
+        module.fail("%s does not exist" % args["path"], lacks=("path", args["path"]))
     if state == "query" and args["recursive"]:
         module.fail("recursive cannot be used with state=query")
     if args["entry"]:
         if args["etype"] or args["entity"] or args["permissions"]:
-            module.fail("entry stands for etype, entity and permissions, which cannot be given as well")
+            module.fail("entry cannot be combined with etype, entity or permissions")
         if args["use_nfsv4_acls"]:
             return
         default, args["etype"], args["entity"], args["permissions"] = split_entry(args["entry"], module)
         args["default"] = args["default"] or default
         if state == "absent" and args["permissions"] is not None:
-            module.fail("an entry to remove has no permissions: %s" % args["entry"])
+            module.fail("an entry to remove must not have permissions: %s" % args["entry"])
         if state == "present" and not args["permissions"]:
             module.fail("an entry to set needs permissions: %s" % args["entry"])
     if state != "query" and not args["etype"]:
@@ -209,7 +209,7 @@ def run(module):
         try:
             changed = (change_nfs if nfs else change)(module, action, entry)
         except OSError as error:
-            module.fail("cannot change the lists of %s: %s" % (args["path"], error))
+            module.fail("cannot change the ACLs of %s: %s" % (args["path"], error))
         msg = "%s is %s" % (entry, state)
     return {"changed": changed, "msg": msg, "acl": lines_of(module, command(module, "get"))}
 

@@ -14,7 +14,7 @@ OPTIONS = {
             "type": "list",
             "elements": "str",
             "aliases": ["package", "pkg"],
-            "doc": "Packages: name, name:arch, name=version (globs too), name>=version, globs of names.",
+            "doc": "Packages, as name, name:arch, name=version or name>=version; names and versions may be globs.",
         },
         "state": {
             "type": "str",
@@ -22,7 +22,7 @@ OPTIONS = {
             "choices": ["absent", "build-dep", "latest", "present", "fixed"],
             "doc": "The desired state; build-dep installs build dependencies, and fixed repairs broken ones.",
         },
-        "update_cache": {"type": "bool", "aliases": ["update-cache"], "doc": "Fetch the package lists first."},
+        "update_cache": {"type": "bool", "aliases": ["update-cache"], "doc": "Update the package lists first."},
         "cache_valid_time": {
             "type": "int",
             "default": 0,
@@ -38,9 +38,13 @@ OPTIONS = {
         },
         "deb": {"type": "path", "doc": "Package file to install, a path on the host or a URL."},
         "purge": {"type": "bool", "default": False, "doc": "Remove configuration files too."},
-        "autoremove": {"type": "bool", "default": False, "doc": "Remove dependencies that nothing needs any more."},
-        "autoclean": {"type": "bool", "default": False, "doc": "Delete package files that can no longer be fetched."},
-        "clean": {"type": "bool", "default": False, "doc": "Delete all fetched package files."},
+        "autoremove": {"type": "bool", "default": False, "doc": "Remove dependencies that are no longer needed."},
+        "autoclean": {
+            "type": "bool",
+            "default": False,
+            "doc": "Delete cached package files that can no longer be downloaded.",
+        },
+        "clean": {"type": "bool", "default": False, "doc": "Delete all cached package files."},
         "default_release": {"type": "str", "aliases": ["default-release"], "doc": "Release to prefer (apt-get -t)."},
         "install_recommends": {
             "type": "bool",
@@ -66,10 +70,14 @@ OPTIONS = {
             "default": "force-confdef,force-confold",
             "doc": "Comma-separated dpkg options, without leading dashes.",
         },
-        "only_upgrade": {"type": "bool", "default": False, "doc": "Leave out packages that are not installed."},
+        "only_upgrade": {
+            "type": "bool",
+            "default": False,
+            "doc": "Only upgrade; skip packages that are not installed.",
+        },
         "fail_on_autoremove": {"type": "bool", "default": False, "doc": "Fail rather than remove a package."},
         "policy_rc_d": {"type": "int", "doc": "Exit status of policy-rc.d during the task; 101 starts no services."},
-        "lock_timeout": {"type": "int", "default": 60, "doc": "Seconds to wait for another package manager to end."},
+        "lock_timeout": {"type": "int", "default": 60, "doc": "Seconds to wait for another package manager to finish."},
         "force_apt_get": {"type": "bool", "default": False, "doc": "No effect: apt-get is always used."},
         "auto_install_module_deps": {
             "type": "bool",
@@ -90,7 +98,7 @@ OPTIONS = {
     "finish": True,
     "returns": {
         "cache_updated": "Whether the package lists changed; returned when packages or lists are updated.",
-        "cache_update_time": "When the package lists were last fetched, as Unix time; returned with cache_updated.",
+        "cache_update_time": "When the package lists were last updated, as Unix time; returned with cache_updated.",
         "stdout": "Standard output of apt-get.",
         "stderr": "Standard error.",
     },
@@ -272,7 +280,7 @@ def _choose(task, spec, version, available):
         fitting = [item for item in available.versions if spec.accepts(item)]
         if not fitting:
             there = ", ".join(available.versions)
-            text = "no version %r of %s is available, there are: %s" % (spec.version, spec.name, there)
+            text = "no version %r of %s is available; available versions: %s" % (spec.version, spec.name, there)
             task.module.fail(text, lacks=("package", spec.text), **task.cache)
         wanted = fitting[0]  # apt lists the newest first
     return "" if version == wanted else "%s=%s" % (spec.name, wanted)
@@ -326,10 +334,10 @@ def install_file(task, path):
         except (urls.RequestFailed, OSError) as error:
             task.module.fail("cannot fetch %s: %s" % (path, error))
     if not os.path.isfile(path):
-        task.module.fail("there is no package file %s" % path, lacks=("path", path))
+        task.module.fail("the package file %s does not exist" % path, lacks=("path", path))
     rc, out, err = process.run(["dpkg-deb", "-W", "--showformat=${Package}\\t${Architecture}\\t${Version}", path])
     if rc != 0:
-        task.module.fail("%s is no package file: %s" % (path, err.strip()))
+        task.module.fail("%s is not a package file: %s" % (path, err.strip()))
     name, architecture, version = out.split("\t")
     task.module.notes["package"] = "%s:%s" % (name, architecture)
     have, status = apt.installed([name]).get(
@@ -340,7 +348,8 @@ def install_file(task, path):
             return {"changed": False, "stdout": "", "stderr": ""}
         if apt.compare(version, "lt", have) and not (task.args["allow_downgrade"] or task.args["force"]):
             task.module.fail(
-                "%s %s is older than %s, which is installed: allow_downgrade allows it" % (name, version, have)
+                "%s %s is older than the installed version %s: set allow_downgrade to install it"
+                % (name, version, have)
             )
     result = task.get("install", os.path.abspath(path))
     result["changed"] = True
@@ -406,7 +415,7 @@ def clean(task):
     argv = ["apt-get"] + (["--simulate"] if task.check else []) + ["clean" if task.args["clean"] else "autoclean"]
     rc, out, err = apt.patiently(argv, task.args["lock_timeout"])
     if rc != 0:
-        task.module.fail("cannot delete fetched package files: %s" % err.strip(), stdout=out, stderr=err)
+        task.module.fail("cannot delete cached package files: %s" % err.strip(), stdout=out, stderr=err)
     if task.args["clean"]:
         return {"stdout": out, "stderr": err, "msg": out, "changed": True, "diff": {}}
     return {"stdout": out, "stderr": err, "changed": "Del " in out, "diff": {}}
@@ -420,9 +429,9 @@ def run(module):
     wanted = [args["name"] is not None, args["deb"], args["upgrade"] != "no", args["autoremove"], args["clean"]]
     wanted += [args["autoclean"], args["update_cache"], args["cache_valid_time"], args["state"] == "fixed"]
     if not any(wanted):
-        module.fail("nothing to do: give name, deb, upgrade, update_cache, autoremove, clean or autoclean")
+        module.fail("nothing to do: set name, deb, upgrade, update_cache, autoremove, clean or autoclean")
     if args["upgrade"] != "no" and (args["name"] or args["deb"]):
-        module.fail("options exclude each other: upgrade, %s" % ("name" if args["name"] else "deb"))
+        module.fail("parameters are mutually exclusive: upgrade, %s" % ("name" if args["name"] else "deb"))
     task = Apt(module)
     cleaned = clean(task) if args["clean"] or args["autoclean"] else {}
     updated = update_cache(task)

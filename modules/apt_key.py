@@ -12,9 +12,9 @@ OPTIONS = {
         "id": {"type": "str", "doc": "The key's id (8 or 16 digits) or fingerprint."},
         "data": {"type": "str", "doc": "The key itself."},
         "file": {"type": "path", "doc": "A key file on the host."},
-        "url": {"type": "str", "doc": "Where to fetch the key."},
+        "url": {"type": "str", "doc": "The URL to fetch the key from."},
         "keyserver": {"type": "str", "doc": "Key server to fetch the key from; needs id."},
-        "keyring": {"type": "path", "doc": "The keyring's file; APT's own if unset."},
+        "keyring": {"type": "path", "doc": "The keyring file; APT's default keyring if unset."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for a URL."},
         "state": {
             "type": "str",
@@ -31,7 +31,7 @@ OPTIONS = {
     "platforms": "debian",
     "returns": {
         "before": "The key ids before the task.",
-        "after": "Ids of the keys after a change.",
+        "after": "The key ids after a change.",
         "id": "The requested id.",
         "key_id": "The id that was looked for.",
         "fp": "The id's last 16 digits.",
@@ -122,7 +122,7 @@ def run(module):
             module.fail("there is no key in %s: %s" % (place, error))
     wanted = re.sub(r"^0X", "", (wanted_id or "").strip().upper())
     if not re.match(r"[0-9A-F]{8,}$", wanted):
-        module.fail("%r is no key id" % (wanted_id,), id=wanted_id)
+        module.fail("%r is not a key id" % (wanted_id,), id=wanted_id)
     program = AptKey(module)
     length = 8 if len(wanted) == 8 else 16
     fingerprint = wanted[-16:]
@@ -137,7 +137,7 @@ def run(module):
         data, place = material(module)
         if data is None:
             module.fail(
-                "the key %s is not there; data, file, url or keyserver must tell where it is" % wanted_id, **result
+                "the key %s is not installed; provide it with data, file, url or keyserver" % wanted_id, **result
             )
     if module.check_mode:
         return result

@@ -22,13 +22,13 @@ OPTIONS = {
             "choices": ["absent", "present"],
             "doc": "Whether it should be present.",
         },
-        "filename": {"type": "str", "doc": "Name of the file in sources.list.d; made from the URL if unset."},
+        "filename": {"type": "str", "doc": "Name of the file in sources.list.d; derived from the URL if unset."},
         "mode": {"type": "raw", "doc": "Mode of the file."},
         "update_cache": {
             "type": "bool",
             "default": True,
             "aliases": ["update-cache"],
-            "doc": "Fetch the package lists after a change.",
+            "doc": "Update the package lists after a change.",
         },
         "update_cache_retries": {"type": "int", "default": 5, "doc": "Number of attempts to update the package lists."},
         "update_cache_retry_max_delay": {"type": "int", "default": 12, "doc": "Maximum seconds between attempts."},
@@ -161,7 +161,9 @@ def update(module, changes, table):
             files.replace_content(path, data)
         elif os.path.exists(path):
             os.unlink(path)
-    module.fail("cannot fetch the package lists, the sources were put back: %s" % err.strip(), stdout=out, stderr=err)
+    module.fail(
+        "cannot update the package lists, so the sources were restored: %s" % err.strip(), stdout=out, stderr=err
+    )
 
 
 def run(module):
@@ -171,7 +173,7 @@ def run(module):
     if line.startswith("ppa:"):
         line = ppa_line(module)
     if normal(line) is None:
-        module.fail("%r is no package source: deb [options] URL suite components" % args["repo"])
+        module.fail("%r is not a package source: expected deb [options] URL suite components" % args["repo"])
     originals = sources()
     table = {path: original.text().splitlines() for path, original in originals.items()}
     changes = plan(table, line, file_name(line, args["filename"]), args["state"])

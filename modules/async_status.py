@@ -8,8 +8,16 @@ from pyplay.remote.module_utils.boot import boot_id
 OPTIONS = {
     "options": {
         "jid": {"type": "str", "required": True, "doc": "The job id, from the result of the async task."},
-        "mode": {"type": "str", "default": "status", "choices": ["status", "cleanup"], "doc": "Report or clean up."},
-        "_async_dir": {"type": "path", "doc": "Where status files are; else ANSIBLE_ASYNC_DIR, else ~/.ansible_async."},
+        "mode": {
+            "type": "str",
+            "default": "status",
+            "choices": ["status", "cleanup"],
+            "doc": "Whether to report the status or clean up.",
+        },
+        "_async_dir": {
+            "type": "path",
+            "doc": "Directory of the status files; defaults to ANSIBLE_ASYNC_DIR, then ~/.ansible_async.",
+        },
     },
     "check_mode": "full",
     "diff": False,
@@ -46,10 +54,10 @@ def run(module):
     try:
         status = json.loads(text)
     except ValueError:
-        module.fail("the status file of the job cannot be read", **dict(base, finished=True, data=text))
+        module.fail("the job's status file cannot be read", **dict(base, finished=True, data=text))
     boot = status.pop("_boot", "")
     if boot and not status.get("finished") and boot != boot_id():
-        msg = "the job has ended without a result: the host was started anew while it ran"
+        msg = "the job ended without a result: the host rebooted while it was running"
         module.fail(msg, **dict(base, finished=True))
     result = dict(base, **status)
     result.update(started=True, finished=bool(status.get("finished")))

@@ -10,7 +10,7 @@ OPTIONS = {
     "options": {
         "command": {"type": "str", "doc": "The command."},
         "script_file": {"type": "str", "doc": "A script on the host to run instead of a command."},
-        "count": {"type": "int", "doc": "How many units from now."},
+        "count": {"type": "int", "doc": "How many units from now to run the job."},
         "units": {"type": "str", "choices": ["minutes", "hours", "days", "weeks"], "doc": "The unit."},
         "state": {
             "type": "str",

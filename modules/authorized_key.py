@@ -16,11 +16,11 @@ OPTIONS = {
             "choices": ["absent", "present"],
             "doc": "Whether the keys should be present.",
         },
-        "path": {"type": "path", "doc": "The file; ~/.ssh/authorized_keys of the user if unset."},
-        "manage_dir": {"type": "bool", "default": True, "doc": "Make the directory, and set its owner and mode."},
+        "path": {"type": "path", "doc": "The file; the user's ~/.ssh/authorized_keys if unset."},
+        "manage_dir": {"type": "bool", "default": True, "doc": "Create the directory, and set its owner and mode."},
         "key_options": {"type": "str", "doc": "Options to put before the key."},
         "exclusive": {"type": "bool", "default": False, "doc": "Remove all other keys."},
-        "comment": {"type": "str", "doc": "Comment for the key, in place of its own."},
+        "comment": {"type": "str", "doc": "Comment that replaces the key's own."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for a URL."},
         "follow": {"type": "bool", "default": False, "doc": "If `path` is a link, follow it instead of replacing it."},
     },
@@ -74,7 +74,7 @@ def location(module):
     except KeyError:
         if module.check_mode and args["path"] is not None:
             return args["path"], None
-        module.fail("there is no user %s" % args["user"], lacks=("user", args["user"]))
+        module.fail("the user %s does not exist" % args["user"], lacks=("user", args["user"]))
     path = args["path"] or os.path.join(entry.pw_dir, ".ssh", "authorized_keys")
     return (os.path.realpath(path) if args["follow"] else path), entry
 
@@ -96,7 +96,7 @@ def asked_keys(module):
         key = parse(line)
         if key is None:
             if line.strip() and not line.lstrip().startswith("#"):
-                module.fail("this is no public key: %s" % line)
+                module.fail("not a valid public key: %s" % line)
             continue
         if args["key_options"] is not None:
             key.options = args["key_options"]
@@ -144,7 +144,7 @@ def update(module, path, entry, asked, directory):
     attributes = files.Wanted(mode=0o600) if entry is None else files.Wanted(entry.pw_uid, entry.pw_gid, 0o600)
     if changed and not module.check_mode:
         if directory is None:
-            files.fail(path, "cannot write into the directory %s: it does not exist" % os.path.dirname(path))
+            files.fail(path, "cannot write to the directory %s: it does not exist" % os.path.dirname(path))
         with files.Replacement(path, attributes, False, original, directory) as new:
             new.write(after.encode("utf-8", "surrogateescape"))
             new.commit()

@@ -7,7 +7,12 @@ from pyplay.remote.module_utils import files, textfile
 OPTIONS = {
     "options": {
         "path": {"type": "path", "required": True, "aliases": ["dest", "destfile", "name"], "doc": "The file to edit."},
-        "block": {"type": "str", "default": "", "aliases": ["content"], "doc": "The lines; empty removes the block."},
+        "block": {
+            "type": "str",
+            "default": "",
+            "aliases": ["content"],
+            "doc": "The lines of the block; an empty value removes it.",
+        },
         "state": {
             "type": "str",
             "default": "present",
@@ -42,7 +47,7 @@ OPTIONS = {
         "create": {"type": "bool", "default": False, "doc": "Create the file if it is missing."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
-        "encoding": {"type": "str", "default": "utf-8", "doc": "Character set of the file."},
+        "encoding": {"type": "str", "default": "utf-8", "doc": "Character encoding of the file."},
     },
     "mutually_exclusive": [["insertbefore", "insertafter"]],
     "file_options": True,
@@ -144,7 +149,9 @@ def run(module):
         "{mark}", args["marker_end"]
     )
     if same and args["state"] == "present" and args["block"]:
-        module.warn("the marker lines before and after the block are the same: without {mark} it comes anew each time")
+        module.warn(
+            "the opening and closing markers are the same: without {mark}, the block is added again on every run"
+        )
     try:
         original = files.Original(path)
     except IsADirectoryError:
@@ -153,7 +160,7 @@ def run(module):
         module.fail("cannot read %s: %s" % (path, error.strerror or error), rc=256)
     before = original.data
     if before is None and not args["create"]:
-        module.fail("Path %s does not exist ! create makes it" % path, lacks=("path", path), rc=257)
+        module.fail("Path %s does not exist ! Set create to create it" % path, lacks=("path", path), rc=257)
     try:
         lines = split((before or b"").decode(encoding, "surrogateescape"))
     except (LookupError, UnicodeError) as error:

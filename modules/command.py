@@ -6,18 +6,18 @@ from pyplay.remote.module_utils import commands
 
 OPTIONS = {
     "options": {
-        "_raw_params": {"type": "str", "doc": "The command line as free text; only quotes are special."},
+        "_raw_params": {"type": "str", "doc": "The command line, in free form; only quotes are special."},
         "cmd": {"type": "str", "doc": "The command line, as a named option."},
         "argv": {"type": "list", "elements": "str", "doc": "The command as a list of arguments."},
         "expand_argument_vars": {"type": "bool", "default": True, "doc": "Expand $VARIABLES and ~ in the arguments."},
-        "chdir": {"type": "path", "doc": "Directory to run in; relative `creates` and `removes` start there too."},
+        "chdir": {"type": "path", "doc": "Directory to run in; `creates` and `removes` are relative to it."},
         "creates": {"type": "path", "doc": "Skip the command if this path or glob exists."},
         "removes": {"type": "path", "doc": "Skip the command unless this path or glob exists."},
         "stdin": {"type": "str", "doc": "Text for the command's standard input."},
         "stdin_add_newline": {"type": "bool", "default": True, "doc": "End `stdin` with a newline."},
-        "strip_empty_ends": {"type": "bool", "default": True, "doc": "Leave out newlines at the end of the output."},
+        "strip_empty_ends": {"type": "bool", "default": True, "doc": "Strip trailing newlines from the output."},
         "executable": {"type": "path", "doc": "The shell to use, if the command runs in one."},
-        "_uses_shell": {"type": "bool", "default": False, "doc": "Give the command line to a shell."},
+        "_uses_shell": {"type": "bool", "default": False, "doc": "Run the command line in a shell."},
     },
     "mutually_exclusive": [["_raw_params", "cmd", "argv"]],
     "required_one_of": [["_raw_params", "cmd", "argv"]],
@@ -31,7 +31,7 @@ OPTIONS = {
         "rc": "Exit status.",
         "stdout": "Standard output.",
         "stderr": "Standard error.",
-        "start": "When it began, local time of the host.",
+        "start": "When it started, in the host's local time.",
         "end": "When it ended.",
         "delta": "How long it took.",
     },
@@ -45,7 +45,7 @@ def run(module):
     if args["_uses_shell"]:
         return commands.run(module, line or "", line or "", args["executable"] or module.shell)
     if args["executable"]:
-        module.warn("'executable' is no longer supported here, it is only for a shell: use the module shell")
+        module.warn("'executable' is no longer supported here: use the shell module instead")
     if line is None:
         words = args["argv"]
     else:

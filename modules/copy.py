@@ -19,12 +19,12 @@ OPTIONS = {
         "src": {
             "type": "path",
             "blank_unset": True,
-            "doc": "The file to copy, on the controller, or on the host with `remote_src`.",
+            "doc": "The file to copy. It is on the controller, or on the host with `remote_src`.",
         },
-        "content": {"type": "str", "hidden": True, "doc": "The content itself, in place of `src`."},
+        "content": {"type": "str", "hidden": True, "doc": "The content itself, instead of `src`."},
         "dest": {"type": "path", "required": True, "doc": "The destination; a trailing / means a directory."},
-        "remote_src": {"type": "bool", "default": False, "doc": "`src` is a file or directory of the host."},
-        "backup": {"type": "bool", "default": False, "doc": "Keep a copy of a file that is replaced."},
+        "remote_src": {"type": "bool", "default": False, "doc": "`src` is a file or directory on the host."},
+        "backup": {"type": "bool", "default": False, "doc": "Keep a backup of the file before replacing it."},
         "force": {
             "type": "bool",
             "default": True,
@@ -39,10 +39,10 @@ OPTIONS = {
         },
         "checksum": {"type": "str", "doc": "SHA-1 that the content must have."},
         "decrypt": {"type": "bool", "default": True, "doc": "Decrypt a vault-encrypted `src` on the controller."},
-        "_name": {"type": "str", "doc": "Name of the file where `dest` is a directory."},
+        "_name": {"type": "str", "doc": "The file name to use if `dest` is a directory."},
         "_size": {"type": "int", "doc": "Size of the content in bytes."},
-        "_diff_limit": {"type": "int", "doc": "Contents of more bytes are not shown in a diff; none: all are."},
-        "_source": {"type": "str", "doc": "What a diff shall call the source."},
+        "_diff_limit": {"type": "int", "doc": "Maximum size in bytes for a diff; no limit if unset."},
+        "_source": {"type": "str", "doc": "The source's name in a diff."},
     },
     "mutually_exclusive": [["src", "content"]],
     "file_options": True,
@@ -126,17 +126,17 @@ def destination(module, name):
     dest = module.args["dest"]
     if dest.endswith("/") or os.path.isdir(dest):
         if not name:
-            module.fail("dest %s is a directory, and the content has no name there" % dest)
+            module.fail("dest %s is a directory, so content needs a file name" % dest)
         if not os.path.isdir(dest):
             if os.path.lexists(dest.rstrip("/")):
-                module.fail("%s is there already and is not a directory" % dest)
+                module.fail("%s already exists and is not a directory" % dest)
             if not module.check_mode:
                 make_parents(module, dest)
             return os.path.join(dest, name)
         return os.path.join(dest, name)
     parent = os.path.dirname(dest)
     if parent and not os.path.isdir(parent) and not module.check_mode:
-        module.fail("the destination directory %s is not there" % parent, checksum=module.args["checksum"])
+        module.fail("the destination directory %s does not exist" % parent, checksum=module.args["checksum"])
     return dest
 
 
@@ -146,7 +146,7 @@ def make_parents(module, path, mode=None):
     try:
         files.make_directories(path.rstrip("/"), wanted=wanted, last=None if wanted.mode else wanted.but(mode=mode))
     except OSError as error:
-        module.fail("cannot make the directory %s: %s" % (path, error.strerror or error))
+        module.fail("cannot create the directory %s: %s" % (path, error.strerror or error))
 
 
 def put(module, source, path, wanted, directory=None):
@@ -162,12 +162,12 @@ def put(module, source, path, wanted, directory=None):
         directory = None
     link, exists, regular = os.path.islink(reached), os.path.lexists(reached), os.path.isfile(reached)
     if os.path.isdir(reached):
-        module.fail("cannot replace the directory %s by a file" % path)
+        module.fail("cannot replace the directory %s with a file" % path)
     result = {"dest": path, "changed": False}
     if args["src"] or source.path:
         result["src"] = args["src"] or source.path
     if exists and not args["force"]:
-        return dict(result, msg="there is a file already, and force is off") if source.path else result
+        return dict(result, msg="the file already exists, and force is off") if source.path else result
     result["checksum"] = source.checksum
     if regular and not link and _checksum(module, path, reached) == source.checksum:
         return _attributes_alone(module, source, path, wanted, result, directory)
@@ -240,7 +240,7 @@ def _write(module, source, path, wanted, directory):
             for piece in source.pieces():
                 new.write(piece)
         except KeyError:
-            module.fail("there is no content for %s: give src or content" % path)
+            module.fail("no content for %s: set src or content" % path)
         except OSError as error:
             module.fail("cannot write %s: %s" % (path, error.strerror or error))
         if source.expected and new.checksum != source.expected:
@@ -320,7 +320,7 @@ class Trees:
         if not any((path + "/").startswith(real.rstrip("/") + "/") for path in above):
             return True
         if not (real + "/").startswith(above[0] + "/"):
-            text = "the link %s leads to %s, which holds the tree that is copied: it cannot be followed" % (link, real)
+            text = "cannot follow the link %s: it points to %s, which contains the tree being copied" % (link, real)
             self.module.fail(text + "; local_follow=false copies links as links")
         return False
 
@@ -414,11 +414,11 @@ def remote_source(module):
     if src is None:
         module.fail("remote_src needs src")
     if not os.path.exists(src):
-        module.fail("there is no %s on the host to copy from" % src, lacks=("path", src))
+        module.fail("the source %s was not found on the host" % src, lacks=("path", src))
     if not os.access(src, os.R_OK):
         module.fail("%s cannot be read" % src)
     if not os.path.isfile(src) and not os.path.isdir(src):
-        module.fail("%s is neither a file nor a directory: it cannot be copied" % src)
+        module.fail("cannot copy %s: it is neither a file nor a directory" % src)
     if os.path.isdir(src):
         dest = args["dest"]
         if os.path.lexists(dest) and not os.path.isdir(dest):
@@ -426,7 +426,7 @@ def remote_source(module):
         target = dest.rstrip("/") or "/"
         if not os.path.isdir(os.path.dirname(target)) and not dest.endswith("/"):
             above = os.path.dirname(target)
-            module.fail("the destination directory %s is not there" % above, lacks=("path", above))
+            module.fail("the destination directory %s does not exist" % above, lacks=("path", above))
         if not src.endswith("/"):
             target = os.path.join(target, os.path.basename(src))
         real, inside = os.path.realpath(src), os.path.realpath(target)

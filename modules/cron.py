@@ -19,7 +19,7 @@ OPTIONS = {
             "type": "str",
             "doc": "The crontab's owner, or the user of a cron_file entry; defaults to the current user.",
         },
-        "cron_file": {"type": "path", "doc": "A file in /etc/cron.d, in place of a user's crontab."},
+        "cron_file": {"type": "path", "doc": "A file in /etc/cron.d to use instead of a user's crontab."},
         "minute": {"type": "str", "default": "*", "doc": "Minutes."},
         "hour": {"type": "str", "default": "*", "doc": "Hours."},
         "day": {"type": "str", "default": "*", "aliases": ["dom"], "doc": "Days of the month."},
@@ -95,7 +95,7 @@ class Crontab:
             rc, out, err = self.module.run_command(self._argv("-"), stdin=self.render())
             if rc != 0:
                 reason = (err or out).strip()
-                self.module.fail("crontab refuses the new table: %s" % reason, rc=rc, stdout=out, stderr=err)
+                self.module.fail("crontab rejected the new table: %s" % reason, rc=rc, stdout=out, stderr=err)
         elif not self.superfluous():
             keep = None if os.path.exists(self.path) else 0o644
             with files.Replacement(self.path, original=self.original) as new:
@@ -175,7 +175,7 @@ def set_variable(table, args):
     if neighbour is None:
         lines.insert(0, line)
     elif neighbour not in where:
-        table.module.fail("there is no variable %s to insert beside" % neighbour)
+        table.module.fail("there is no variable %s to insert next to" % neighbour)
     else:
         lines.insert(where[neighbour] + (1 if args["insertafter"] else 0), line)
 
@@ -185,15 +185,15 @@ def check_options(module):
     args = module.args
     fields = [name for name in ("minute", "hour", "day", "month", "weekday") if args[name] != "*"]
     if args["special_time"] and fields:
-        module.fail("options exclude each other: special_time, %s" % ", ".join(fields))
+        module.fail("parameters are mutually exclusive: special_time, %s" % ", ".join(fields))
     if args["cron_file"] and args["state"] == "present" and not args["user"]:
         module.fail("cron_file needs user")
     if (args["insertafter"] or args["insertbefore"]) and not args["env"]:
-        module.fail("insertafter and insertbefore are for variables: they need env")
+        module.fail("insertafter and insertbefore apply only to variables: set env")
     if "\n" in (args["job"] or "").strip("\r\n"):
-        module.fail("the job has several lines, a crontab's entry is one line")
+        module.fail("the job must be a single line")
     if any(letter in args["name"] for letter in "\r\n"):
-        module.fail("a name is one line")
+        module.fail("the name must be a single line")
 
 
 def run(module):

@@ -24,7 +24,7 @@ OPTIONS = {
         },
         "uris": {"type": "list", "elements": "str", "doc": "The repository's URIs."},
         "suites": {"type": "list", "elements": "str", "doc": "Releases, or a path that ends with a slash."},
-        "components": {"type": "list", "elements": "str", "doc": "Parts of the release, such as main."},
+        "components": {"type": "list", "elements": "str", "doc": "Components of the release, such as main."},
         "architectures": {"type": "list", "elements": "str", "doc": "Architectures to fetch."},
         "enabled": {"type": "bool", "doc": "Whether the repository is enabled."},
         "signed_by": {
@@ -36,15 +36,15 @@ OPTIONS = {
         "targets": {"type": "list", "elements": "str", "doc": "Index targets to fetch."},
         "include": {"type": "list", "elements": "str", "doc": "Use only these packages (APT 3.1)."},
         "exclude": {"type": "list", "elements": "str", "doc": "Never use these packages (APT 3.1)."},
-        "pdiffs": {"type": "bool", "doc": "Update indexes by differences."},
+        "pdiffs": {"type": "bool", "doc": "Update indexes with diffs."},
         "by_hash": {"type": "bool", "doc": "Fetch indexes by their hash."},
-        "allow_insecure": {"type": "bool", "doc": "Allow an archive that is not signed."},
+        "allow_insecure": {"type": "bool", "doc": "Allow an unsigned repository."},
         "allow_weak": {"type": "bool", "doc": "Allow weak digests."},
         "allow_downgrade_to_insecure": {"type": "bool", "doc": "Allow a repository that is no longer signed."},
         "check_valid_until": {"type": "bool", "doc": "Refuse a Release file that is too old."},
         "check_date": {"type": "bool", "doc": "Compare dates with this host's clock."},
-        "date_max_future": {"type": "int", "doc": "Seconds that a Release file's date may lie in the future."},
-        "inrelease_path": {"type": "str", "doc": "Path of InRelease, relative to its usual place."},
+        "date_max_future": {"type": "int", "doc": "Seconds that a Release file's date may be in the future."},
+        "inrelease_path": {"type": "str", "doc": "Path of InRelease, relative to its usual location."},
         "mode": {"type": "raw", "default": "0644", "doc": "Mode of the file."},
         "install_python_debian": {"type": "bool", "default": False, "doc": "No effect: no extra package is needed."},
     },
@@ -104,7 +104,7 @@ def fetch_key(module, url):
     try:
         return urls.content(urls.Request(url))
     except (urls.RequestFailed, OSError) as error:
-        return module.fail("cannot fetch the key %s of signed_by: %s" % (url, error))
+        return module.fail("cannot fetch the key %s for signed_by: %s" % (url, error))
 
 
 def read(module, path):

@@ -20,7 +20,7 @@ OPTIONS = {
                 "text",
                 "title",
             ],
-            "doc": "The kind of answer.",
+            "doc": "The type of the answer.",
         },
         "value": {"type": "raw", "aliases": ["answer"], "doc": "The answer; a list for multiselect."},
         "unseen": {"type": "bool", "default": False, "doc": "Leave the question marked as not yet asked."},
@@ -76,7 +76,7 @@ def spell(module):
     if kind == "multiselect" and isinstance(value, (list, tuple)):
         return ", ".join(str(item) for item in value)
     if isinstance(value, (list, tuple, dict)):
-        module.fail("value must be text where vtype is %s" % kind)
+        module.fail("value must be a string when vtype is %s" % kind)
     return str(value)
 
 
@@ -110,7 +110,7 @@ def run(module):
         line = " ".join([args["name"], question, args["vtype"], wanted])
         rc, out, err = module.run_command(command, stdin=line + "\n")
         if rc != 0:
-            module.fail("debconf refused the answer: %s" % (err or out).strip(), stdout=out, stderr=err, rc=rc)
+            module.fail("debconf rejected the answer: %s" % (err or out).strip(), stdout=out, stderr=err, rc=rc)
         result["msg"] = out.strip()
     previous = {question: previous[question]} if question in previous else dict(previous, **{question: ""})
     current = {question: wanted}

@@ -9,7 +9,7 @@ OPTIONS = {
             "elements": "str",
             "default": [],
             "aliases": ["pkg"],
-            "doc": "Packages, with a version or comparison if wanted; files, URLs, @groups; * with state=latest.",
+            "doc": "Package names with optional versions, files, URLs or @groups; * with state=latest.",
         },
         "state": {
             "type": "str",
@@ -24,19 +24,19 @@ OPTIONS = {
             "default": False,
             "doc": "Remove dependencies that are no longer needed.",
         },
-        "best": {"type": "bool", "doc": "Take the highest version or fail."},
+        "best": {"type": "bool", "doc": "Install the highest version, or fail."},
         "nobest": {"type": "bool", "doc": "The opposite of best."},
         "bugfix": {"type": "bool", "default": False, "doc": "With state=latest, install only bug fixes."},
         "security": {"type": "bool", "default": False, "doc": "With state=latest, install only security updates."},
         "cacheonly": {"type": "bool", "default": False, "doc": "Use only cached metadata."},
-        "conf_file": {"type": "str", "doc": "Another configuration file."},
+        "conf_file": {"type": "str", "doc": "An alternative configuration file."},
         "disable_excludes": {"type": "str", "doc": "The excludes to ignore: all, main or a repository."},
         "disable_gpg_check": {"type": "bool", "default": False, "doc": "Do not check signatures of packages."},
-        "disable_plugin": {"type": "list", "elements": "str", "default": [], "doc": "Plugins to leave out."},
-        "enable_plugin": {"type": "list", "elements": "str", "default": [], "doc": "Plugins to use."},
-        "disablerepo": {"type": "list", "elements": "str", "default": [], "doc": "Repositories to leave out."},
-        "enablerepo": {"type": "list", "elements": "str", "default": [], "doc": "Repositories to use."},
-        "download_only": {"type": "bool", "default": False, "doc": "Download packages, install nothing."},
+        "disable_plugin": {"type": "list", "elements": "str", "default": [], "doc": "Plugins to disable."},
+        "enable_plugin": {"type": "list", "elements": "str", "default": [], "doc": "Plugins to enable."},
+        "disablerepo": {"type": "list", "elements": "str", "default": [], "doc": "Repositories to disable."},
+        "enablerepo": {"type": "list", "elements": "str", "default": [], "doc": "Repositories to enable."},
+        "download_only": {"type": "bool", "default": False, "doc": "Download packages without installing them."},
         "download_dir": {"type": "str", "doc": "Destination directory for download_only."},
         "exclude": {"type": "list", "elements": "str", "default": [], "doc": "Packages to exclude."},
         "install_weak_deps": {"type": "bool", "default": True, "doc": "Install recommended packages, too."},
@@ -45,7 +45,7 @@ OPTIONS = {
             "type": "str",
             "doc": "List instead of installing: installed, available, updates, repos or a package name.",
         },
-        "lock_timeout": {"type": "int", "default": 30, "doc": "Seconds to wait while another dnf runs."},
+        "lock_timeout": {"type": "int", "default": 30, "doc": "Seconds to wait for another dnf to finish."},
         "releasever": {"type": "str", "doc": "The release to install packages from."},
         "skip_broken": {
             "type": "bool",
@@ -79,7 +79,7 @@ def run(module):
     """Bring the packages into the wanted state."""
     program = module.find_program("dnf5")
     if program is None:
-        module.fail("the program 'dnf5' is needed and not installed", failures=[])
+        module.fail("the required program 'dnf5' is not installed", failures=[])
     return dnf.run(module, dnf.Dnf(module, program, True))
 
 

@@ -15,7 +15,7 @@ OPTIONS = {
     "resource": {"kind": "selection", "identity": ["name"], "survey": "deb.Selection"},
     "undo": {"restore": ["selection"]},
     "platforms": "debian",
-    "returns": {"before": "The selection before.", "after": "The selection now."},
+    "returns": {"before": "The previous selection.", "after": "The new selection."},
 }
 
 
@@ -27,7 +27,9 @@ def run(module):
     _, out, _ = module.run_command([dpkg, "--get-selections", name], check=True)
     words = out.split()
     if len(words) < 2:
-        module.fail("dpkg knows no package %r, so it cannot be set to %r" % (name, wanted), lacks=("package", name))
+        module.fail(
+            "dpkg does not know the package %r, so it cannot be set to %r" % (name, wanted), lacks=("package", name)
+        )
     before = words[1]
     changed = before != wanted
     if changed and not module.check_mode:

@@ -32,7 +32,7 @@ OPTIONS = {
     "platforms": "posix",
     "returns": {
         "cmd": "The command line.",
-        "stdout": "What the terminal showed.",
+        "stdout": "The terminal's output.",
         "rc": "The exit status.",
         "start": "When it started.",
         "end": "When it ended.",
@@ -145,7 +145,7 @@ class Dialogue:
         answer = question.answer()
         if answer is None:
             raise NoAnswerError(
-                "there is no answer left for %r; it was asked: %s"
+                "no response is left for %r; the prompt was: %s"
                 % (question.text, self.shown[self.seen : match.end()].decode("utf-8", "replace"))
             )
         self.seen = match.end()
@@ -201,7 +201,7 @@ def read_questions(module):
         try:
             questions.append(Question(str(pattern), answers))
         except re.error as error:
-            module.fail("the pattern %r is no regular expression: %s" % (pattern, error))
+            module.fail("the pattern %r is not a valid regular expression: %s" % (pattern, error))
     return questions
 
 
@@ -238,10 +238,10 @@ def run(module):
     result = {"changed": True, "cmd": line, "stdout": text}
     result.update(start=str(start), end=str(end), delta=str(end - start))
     if not in_time:
-        module.fail("the command asked nothing that has an answer for %s seconds" % timeout, **result)
+        module.fail("no matching prompt appeared within %s seconds" % timeout, **result)
     result["rc"] = dialogue.child.returncode
     if result["rc"] != 0:
-        module.fail("the command ended with exit status %d (non-zero return code)" % result["rc"], **result)
+        module.fail("the command exited with status %d (non-zero return code)" % result["rc"], **result)
     return result
 
 

@@ -24,7 +24,7 @@ OPTIONS = {
         },
         "fail_on_missing": {"type": "bool", "default": True, "doc": "Fail if the file cannot be read."},
         "validate_checksum": {"type": "bool", "default": True, "doc": "Compare checksums after the transfer."},
-        "_have": {"type": "str", "doc": "SHA-1 of what the controller has."},
+        "_have": {"type": "str", "doc": "SHA-1 of the controller's copy."},
     },
     "check_mode": "none",
     "diff": False,

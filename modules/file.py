@@ -14,7 +14,10 @@ OPTIONS = {
         "state": {
             "type": "str",
             "choices": ["absent", "directory", "file", "hard", "link", "touch"],
-            "doc": "The desired type; defaults to the current type, or else file (directory with `recurse`).",
+            "doc": (
+                "The desired type; defaults to the current type, or to file (directory with `recurse`) if there is "
+                "none."
+            ),
         },
         "src": {
             "type": "path",
@@ -32,8 +35,8 @@ OPTIONS = {
         "modification_time_format": {"type": "str", "default": "%Y%m%d%H%M.%S", "doc": "Format for strptime."},
         "access_time": {"type": "str", "doc": "preserve, now, or a time in `access_time_format`."},
         "access_time_format": {"type": "str", "default": "%Y%m%d%H%M.%S", "doc": "Format for strptime."},
-        "_original_basename": {"type": "str", "doc": "Name of the source, for a path that is a directory."},
-        "_diff_peek": {"type": "bool", "doc": "Only tell whether the file looks binary, and its size."},
+        "_original_basename": {"type": "str", "doc": "The source's name, used if the path is a directory."},
+        "_diff_peek": {"type": "bool", "doc": "Only report the file's size and whether it looks binary."},
     },
     "required_if": [["state", "hard", ["src"]]],
     "file_options": True,
@@ -124,7 +127,7 @@ def _moment(task, text, layout, now, current):
     try:
         moment = int(time.mktime(time.strptime(text, layout))) * 10**9
     except (ValueError, OverflowError) as error:
-        files.fail(task.path, "cannot read the time %r: %s" % (text, error))
+        files.fail(task.path, "cannot parse the time %r: %s" % (text, error))
     return None if current is not None and moment == current else moment
 
 
@@ -200,7 +203,7 @@ def ensure_file(task, status):
         status = task.follow_link()
     kind = files.kind_of(status)
     if kind == "absent":
-        text = "there is no file %s, and state=file makes none: use touch or copy" % task.path
+        text = "the file %s does not exist, and state=file does not create it: use touch or copy" % task.path
         files.fail(task.path, text, lacks=("path", task.path))
     if kind in ("directory", "link") and task.module.args["state"] == "file":
         files.fail(task.path, "%s is a %s, not a file" % (task.path, kind))
@@ -217,7 +220,7 @@ def ensure_directory(task, status):
         status = task.follow_link()
     kind = files.kind_of(status)
     if kind not in ("absent", "directory"):
-        files.fail(task.path, "%s is there already, as a %s" % (task.path, "file" if kind == "hard" else kind))
+        files.fail(task.path, "%s already exists as a %s" % (task.path, "file" if kind == "hard" else kind))
     if kind == "absent":
         task.turn("absent", "directory")
         if task.check:
@@ -226,7 +229,7 @@ def ensure_directory(task, status):
         try:
             files.make_directories(task.path, wanted=task.wanted)
         except OSError as error:
-            files.fail(task.path, "cannot make the directory %s: %s" % (task.path, error.strerror or error))
+            files.fail(task.path, "cannot create the directory %s: %s" % (task.path, error.strerror or error))
         before, after = dict(task.before), dict(task.after)
         task.attributes(task.path)
         task.before, task.after = before, after
@@ -269,7 +272,7 @@ def ensure_touch(task, status):
             try:
                 os.close(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o666))
             except OSError as error:
-                files.fail(task.path, "cannot make the file %s: %s" % (task.path, error.strerror or error))
+                files.fail(task.path, "cannot create the file %s: %s" % (task.path, error.strerror or error))
     try:
         task.attributes(target)
         set_times(task, target)
@@ -298,12 +301,12 @@ def ensure_link(task, status):
     has_src = task.src is not None
     if not has_src:
         if kind != "link":
-            files.fail(task.path, "src is needed to make the link %s" % task.path)
+            files.fail(task.path, "src is required to create the link %s" % task.path)
         task.src = os.readlink(task.path)
     base = task.path if kind == "directory" else os.path.dirname(task.path)
     target = os.path.join(base, task.src)
     if has_src and not task.force and not os.path.exists(target):
-        msg = "%s, which the link shall lead to, is not there: force makes the link all the same" % target
+        msg = "the link target %s does not exist: set force to create the link anyway" % target
         _fail(task, msg, kind, target)
     if kind == "link":
         old = os.readlink(task.path)
@@ -323,10 +326,12 @@ def ensure_link(task, status):
 def _make_way(task, kind, new):
     """Check that the existing path may be replaced by a link."""
     if not task.force:
-        text = "%s is there already, as a %s: force replaces it" % (task.path, "file" if kind == "hard" else kind)
+        text = "%s already exists as a %s: set force to replace it" % (task.path, "file" if kind == "hard" else kind)
         files.fail(task.path, text)
     if kind == "directory" and os.listdir(task.path):
-        files.fail(task.path, "the directory %s is not empty and is not replaced by a link" % task.path, src=task.src)
+        files.fail(
+            task.path, "the directory %s is not empty, so it is not replaced with a link" % task.path, src=task.src
+        )
     task.turn(kind, new)
 
 
@@ -335,7 +340,7 @@ def _put_link(task, make, source):
     try:
         files.put_link(task.path, make, source)
     except OSError as error:
-        files.fail(task.path, "cannot make the link %s: %s" % (task.path, error.strerror or error), src=task.src)
+        files.fail(task.path, "cannot create the link %s: %s" % (task.path, error.strerror or error), src=task.src)
 
 
 def _link_attributes(task):
@@ -349,7 +354,7 @@ def _link_attributes(task):
         task.attributes(target)
         set_times(task, target)
     elif task.wanted.owner or task.wanted.group or task.wanted.mode:
-        task.module.warn("the link %s leads nowhere: no attributes were set" % task.path)
+        task.module.warn("the link %s is broken: no attributes were set" % task.path)
 
 
 def ensure_hard(task, status):
@@ -358,7 +363,7 @@ def ensure_hard(task, status):
     try:
         source = os.stat(task.src)
     except OSError:
-        text = "src %s is not there, a hard link needs it" % task.src
+        text = "src %s does not exist, but a hard link needs it" % task.src
         task.module.fail(text, lacks=("path", task.src), dest=task.path, src=task.src)
     if kind in ("hard", "file") and (status.st_ino, status.st_dev) == (source.st_ino, source.st_dev):
         pass
@@ -411,22 +416,22 @@ def run(module):
     try:
         status = files.lstat(task.path)
     except OSError as error:
-        reason = "cannot look at %s: %s" % (task.path, error.strerror or error)
+        reason = "cannot access %s: %s" % (task.path, error.strerror or error)
         if args["state"] != "absent" or not isinstance(error, PermissionError):
             module.fail(reason, path=task.path)
-        module.warn("%s: it is taken as absent" % reason)
+        module.warn("%s: treating it as absent" % reason)
         status = None
     state = args["state"]
     if module.check_mode and state != "absent":
         for kind, name in files.unknown_names(task.wanted):
-            module.warn("there is no %s %s on the host: an earlier task must make it in the real run" % (kind, name))
+            module.warn("there is no %s %s on the host: in a real run, an earlier task must create it" % (kind, name))
     if state is None:
         kind = files.kind_of(status)
         state = {"hard": "file", "absent": "directory" if args["recurse"] else "file"}.get(kind, kind)
     if args["recurse"] and state != "directory":
-        files.fail(task.path, "recurse is for directories: it needs state=directory")
+        files.fail(task.path, "recurse needs state=directory")
     if task.src is not None and state not in ("link", "hard"):
-        files.fail(task.path, "src is for links: it needs state=link or state=hard")
+        files.fail(task.path, "src needs state=link or state=hard")
     return STATES[state](task, status)
 
 

@@ -19,7 +19,7 @@ OPTIONS = {
             "elements": "path",
             "required": True,
             "aliases": ["name", "path"],
-            "doc": "Directories to look in.",
+            "doc": "Directories to search.",
         },
         "patterns": {
             "type": "list",
@@ -42,12 +42,12 @@ OPTIONS = {
             "doc": "The type of file to find.",
         },
         "recurse": {"type": "bool", "default": False, "doc": "Also search subdirectories."},
-        "depth": {"type": "int", "doc": "How many levels down; 1 is the directory itself."},
-        "follow": {"type": "bool", "default": False, "doc": "Enter links to directories."},
+        "depth": {"type": "int", "doc": "Maximum depth; 1 searches only the directory itself."},
+        "follow": {"type": "bool", "default": False, "doc": "Follow links to directories."},
         "hidden": {
             "type": "bool",
             "default": False,
-            "doc": "Also find names that begin with a dot; hidden directories are searched either way.",
+            "doc": "Also find names that start with a dot; hidden directories are searched either way.",
         },
         "age": {"type": "str", "doc": "Minimum age (2d, 1w, 30m); a negative value is a maximum."},
         "age_stamp": {
@@ -63,8 +63,12 @@ OPTIONS = {
             "type": "str",
             "doc": "Regular expression that must match at the start of a line; only with `file_type: file`.",
         },
-        "read_whole_file": {"type": "bool", "default": False, "doc": "Search the whole content, not lines."},
-        "encoding": {"type": "str", "doc": "Character set of the files for `contains`."},
+        "read_whole_file": {
+            "type": "bool",
+            "default": False,
+            "doc": "Search the whole content instead of single lines.",
+        },
+        "encoding": {"type": "str", "doc": "Character encoding of the files, for `contains`."},
         "get_checksum": {"type": "bool", "default": False, "doc": "Compute checksums of the files found."},
         "checksum_algorithm": {
             "type": "str",
@@ -100,7 +104,8 @@ def amount(module, option, text, units):
     if not match or (unit and unit not in units):
         known = ", ".join(sorted(units))
         module.fail(
-            "failed to process %s: %s is no amount with one of the units %s" % (option, text, known), **{option: text}
+            "failed to process %s: %s is not a number with one of the units %s" % (option, text, known),
+            **{option: text},
         )
     return int(match.group(1)) * (units[unit] if unit else 1)
 
@@ -225,7 +230,7 @@ class Search:
 
         def failed(error):
             text = os.strerror(error.errno) if error.errno else str(error)
-            self.skipped[error.filename] = "cannot be looked in: %s" % text
+            self.skipped[error.filename] = "cannot be searched: %s" % text
 
         for base, directories, names in os.walk(top, onerror=failed, followlinks=self.args["follow"]):
             self.examined += len(directories) + len(names)
@@ -276,7 +281,7 @@ def run(module):
     except modes.ModeError as error:
         module.fail(str(error))
     for path, reason in search.skipped.items():
-        module.warn("%s was left out: %s" % (path, reason))
+        module.warn("%s was skipped: %s" % (path, reason))
     msg = "Limit of matches reached" if search.full() else "All paths examined"
     if search.skipped:
         msg = "Not all paths examined, check warnings for details"

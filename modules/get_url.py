@@ -11,14 +11,18 @@ from pyplay.remote.module_utils import files, urls
 OPTIONS = {
     "options": {
         "url": {"type": "str", "required": True, "doc": "The URL: http, https, ftp or file."},
-        "dest": {"type": "path", "required": True, "doc": "The destination; in a directory, the file keeps its name."},
+        "dest": {
+            "type": "path",
+            "required": True,
+            "doc": "The destination; if it is a directory, the file keeps its name.",
+        },
         "checksum": {
             "type": "str",
             "default": "",
             "doc": "algorithm:digest, or algorithm:URL of a checksum file; a matching file is not fetched again.",
         },
         "force": {"type": "bool", "default": False, "doc": "Download even if the file exists."},
-        "backup": {"type": "bool", "default": False, "doc": "Keep a copy of a file that is replaced."},
+        "backup": {"type": "bool", "default": False, "doc": "Keep a backup of the file before replacing it."},
         "timeout": {"type": "int", "default": 10, "doc": "Seconds to wait for the server."},
         "headers": {"type": "dict", "doc": "Extra request headers."},
         "url_username": {"type": "str", "aliases": ["username"], "doc": "User for HTTP authentication."},
@@ -30,12 +34,12 @@ OPTIONS = {
         },
         "force_basic_auth": {"type": "bool", "default": False, "doc": "Send the credentials with the first request."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate."},
-        "client_cert": {"type": "path", "doc": "Certificate to present, PEM; may hold the key."},
-        "client_key": {"type": "path", "doc": "The client certificate's key, PEM."},
+        "client_cert": {"type": "path", "doc": "The client certificate, in PEM format; it may include the key."},
+        "client_key": {"type": "path", "doc": "The client certificate's key, in PEM format."},
         "ciphers": {"type": "list", "elements": "str", "doc": "TLS ciphers, as OpenSSL names them."},
         "decompress": {"type": "bool", "default": True, "doc": "Decompress a gzip-encoded response."},
         "http_agent": {"type": "str", "default": "ansible-httpget", "doc": "The User-Agent header."},
-        "use_proxy": {"type": "bool", "default": True, "doc": "Use the proxy that the environment names."},
+        "use_proxy": {"type": "bool", "default": True, "doc": "Use the proxy set in the environment."},
         "use_netrc": {"type": "bool", "default": True, "doc": "Look up credentials in ~/.netrc."},
         "use_gssapi": {
             "type": "bool",
@@ -48,7 +52,7 @@ OPTIONS = {
             "default": [],
             "doc": "Headers to drop when following a redirect.",
         },
-        "tmp_dest": {"type": "path", "doc": "Directory for the file while it is fetched."},
+        "tmp_dest": {"type": "path", "doc": "Directory for the file during the download."},
     },
     "file_options": True,
     "check_mode": "partial",
@@ -85,7 +89,7 @@ def expected_checksum(module, result):
         digest = listed_checksum(module, digest)
     digest = re.sub(r"\W+", "", digest).lower()
     if not re.match(r"[0-9a-f]+$", digest):
-        module.fail("%r is no digest in hexadecimal" % digest, **result)
+        module.fail("%r is not a hexadecimal digest" % digest, **result)
     return algorithm.lower(), digest
 
 
@@ -108,7 +112,7 @@ def listed_checksum(module, url):
             return words[0]
     if len(alone) == 1:
         return alone[0]
-    return module.fail("there is no checksum of %s in %s" % (name, url))
+    return module.fail("no checksum for %s was found in %s" % (name, url))
 
 
 def file_name(url, headers):
@@ -134,7 +138,7 @@ def run(module):
     args = module.args
     start = time.monotonic()
     if args["use_gssapi"]:
-        module.fail("use_gssapi needs the Python package gssapi on the host, which modules here do without")
+        module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
     dest = args["dest"]
     into = os.path.isdir(dest)
     result = {"changed": False, "url": args["url"], "dest": dest, "checksum_dest": None, "checksum_src": None}
@@ -144,10 +148,10 @@ def run(module):
         if not into and os.path.exists(dest):
             same = bool(digest) and files.checksum(dest, algorithm) == digest
             if not args["force"] and (same or (not digest and not _may_be_newer(args))):
-                result["msg"] = "the file is there already"
+                result["msg"] = "the file already exists"
                 return settle(module, result, dest)
     except ValueError:
-        module.fail("the host knows no checksum %r" % algorithm)
+        module.fail("the host does not support the checksum %r" % algorithm)
     headers = {}
     if not into and os.path.exists(dest) and not args["force"] and not digest:
         headers["If-Modified-Since"] = email.utils.formatdate(os.stat(dest).st_mtime, usegmt=True)
@@ -180,7 +184,7 @@ def fetch(module, result, asked, expected, start):
             dest = os.path.join(dest, file_name(response.geturl(), response.headers))
             result["dest"] = dest
             if os.path.exists(dest) and not args["force"] and expected[1] and _fits(module, dest, expected):
-                result["msg"] = "the file is there already"
+                result["msg"] = "the file already exists"
                 return settle(module, result, dest)
         if os.path.isdir(dest):
             module.fail("%s is a directory" % dest, **result)
@@ -200,7 +204,7 @@ def _fits(module, path, expected):
     try:
         return files.checksum(path, expected[0]) == expected[1]
     except ValueError:
-        return module.fail("the host knows no checksum %r" % expected[0])
+        return module.fail("the host does not support the checksum %r" % expected[0])
 
 
 class Measure:
@@ -239,7 +243,7 @@ def store(module, result, response, dest, expected):
     try:
         digest = hashlib.new(expected[0]) if expected[1] else None
     except ValueError:
-        module.fail("the host knows no checksum %r" % expected[0])
+        module.fail("the host does not support the checksum %r" % expected[0])
     holder = os.path.join(args["tmp_dest"], os.path.basename(dest)) if args["tmp_dest"] else dest
     if args["tmp_dest"] and not os.path.isdir(args["tmp_dest"]):
         module.fail("tmp_dest %s is not a directory" % args["tmp_dest"], lacks=("path", args["tmp_dest"]))
@@ -258,7 +262,7 @@ def store(module, result, response, dest, expected):
         result["_size"] = new.size
         if not above:
             above = os.path.dirname(dest)
-            module.fail("the directory of %s is not there" % dest, lacks=("path", above), **_plain(result))
+            module.fail("the directory of %s does not exist" % dest, lacks=("path", above), **_plain(result))
         if digest and digest.hexdigest() != expected[1]:
             module.fail(
                 "%s has the checksum %s, not %s" % (args["url"], digest.hexdigest(), expected[1]), **_plain(result)

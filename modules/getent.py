@@ -2,8 +2,8 @@
 
 OPTIONS = {
     "options": {
-        "database": {"type": "str", "required": True, "doc": "The database, as getent knows it."},
-        "key": {"type": "str", "doc": "The entry; all of them if unset."},
+        "database": {"type": "str", "required": True, "doc": "The getent database."},
+        "key": {"type": "str", "doc": "The entry to look up; all entries if unset."},
         "service": {"type": "str", "doc": "Query only this source (files, ldap …)."},
         "split": {"type": "str", "doc": "The field separator; the default depends on the database."},
         "fail_key": {"type": "bool", "default": True, "doc": "Fail if there is no such entry."},
@@ -21,7 +21,7 @@ def run(module):
     """Ask getent."""
     args = module.args
     if args["split"] == "":
-        module.fail("split is empty: it is the text that parts the fields of an entry")
+        module.fail("split is empty: set it to the field separator")
     argv = [module.find_program("getent", required=True), args["database"]]
     argv += [args["key"]] if args["key"] is not None else []
     argv += ["-s", args["service"]] if args["service"] is not None else []

@@ -22,17 +22,17 @@ OPTIONS = {
         "single_branch": {"type": "bool", "default": False, "doc": "Clone only the history of the version."},
         "bare": {"type": "bool", "default": False, "doc": "Keep a bare repository."},
         "recursive": {"type": "bool", "default": True, "doc": "Check out submodules too."},
-        "track_submodules": {"type": "bool", "default": False, "doc": "Take submodules' newest commits."},
+        "track_submodules": {"type": "bool", "default": False, "doc": "Update submodules to their newest commits."},
         "reference": {"type": "str", "doc": "A local repository to borrow objects from."},
         "umask": {"type": "raw", "doc": "umask for new files, as octal digits in quotes."},
         "executable": {"type": "path", "doc": "The git program."},
         "key_file": {"type": "path", "doc": "SSH key to log in with."},
         "ssh_opts": {"type": "str", "doc": "More options for ssh."},
-        "accept_hostkey": {"type": "bool", "default": False, "doc": "Trust any key of the server."},
+        "accept_hostkey": {"type": "bool", "default": False, "doc": "Trust any host key of the server."},
         "accept_newhostkey": {
             "type": "bool",
             "default": False,
-            "doc": "Trust the key of a server that is not known yet.",
+            "doc": "Trust the host key of a new server.",
         },
         "verify_commit": {"type": "bool", "default": False, "doc": "Check the signature of the version."},
         "gpg_allowlist": {
@@ -43,7 +43,7 @@ OPTIONS = {
         },
         "archive": {"type": "path", "doc": "Also write an archive of the version here (.zip, .tar, .tar.gz, .tgz)."},
         "archive_prefix": {"type": "str", "doc": "Prefix for the paths in the archive."},
-        "separate_git_dir": {"type": "path", "doc": "Keep the repository's data here."},
+        "separate_git_dir": {"type": "path", "doc": "Keep the .git directory at this path."},
     },
     "mutually_exclusive": [["separate_git_dir", "bare"], ["accept_hostkey", "accept_newhostkey"]],
     "required_by": {"archive_prefix": ["archive"]},
@@ -246,11 +246,11 @@ def verify(repository):
     what = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
     rc, out, err = repository.ask(*what)
     if rc != 0:
-        repository.module.fail("the signature of %s is not good: %s" % (args["version"], (err or out).strip()), rc=rc)
+        repository.module.fail("the signature of %s is not valid: %s" % (args["version"], (err or out).strip()), rc=rc)
     marks = re.findall(r"VALIDSIG (\S+)(?:.* (\S+))?$", err, re.MULTILINE)
     allowed = {mark.upper() for mark in args["gpg_allowlist"]}
     if allowed and not any(allowed & {mark.upper() for mark in pair} for pair in marks):
-        repository.module.fail("the signature of %s is by a key that is not allowed" % args["version"])
+        repository.module.fail("%s is signed with a key that is not allowed" % args["version"])
 
 
 def archive(repository, result):
@@ -289,7 +289,7 @@ def update(repository, result):
         return
     dirty = repository.modified()
     if dirty and not args["force"]:
-        module.fail("the repository %s has local changes: force discards them" % repository.dest, **result)
+        module.fail("the repository %s has local changes: set force to discard them" % repository.dest, **result)
     commit, kind = repository.wanted(repository.remote_heads())
     target = commit
     if commit is None:

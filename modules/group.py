@@ -15,7 +15,7 @@ OPTIONS = {
         "system": {"type": "bool", "default": False, "doc": "Choose the gid from the system range."},
         "local": {"type": "bool", "default": False, "doc": "Use only /etc/group, not directory services such as LDAP."},
         "non_unique": {"type": "bool", "default": False, "doc": "Allow a duplicate gid."},
-        "force": {"type": "bool", "default": False, "doc": "Remove it even if it is somebody's primary group."},
+        "force": {"type": "bool", "default": False, "doc": "Remove it even if it is a user's primary group."},
         "gid_min": {"type": "int", "doc": "Lowest id to choose."},
         "gid_max": {"type": "int", "doc": "Highest id to choose."},
     },
@@ -44,7 +44,7 @@ def run(module):
     args = module.args
     name, local = args["name"], args["local"]
     if args["force"] and local:
-        module.fail("options exclude each other: force, local")
+        module.fail("parameters are mutually exclusive: force, local")
     entry = accounts.find_group(name, local) if not name.isdigit() else None
     changed = False
     programs = account_programs.choose(module)

@@ -175,7 +175,7 @@ def choose(module):
     if use == "freebsd":
         return Assignment(module, "/etc/rc.conf", "hostname", '"')
     if use == "solaris":
-        module.fail("hostname knows no way to keep a name on Solaris")
+        module.fail("cannot set a permanent host name on Solaris")
     classes = {
         "systemd": Systemd,
         "openbsd": OpenBsd,
@@ -191,7 +191,7 @@ def run(module):
     """Set the host's name."""
     name = module.args["name"]
     if len(name) > 64 or not name or any(letter.isspace() or letter == "/" for letter in name):
-        module.fail("%r cannot be a host's name" % name)
+        module.fail("%r is not a valid host name" % name)
     way = choose(module)
     kept, current = way.read(), way.current()
     changed = name != kept or name != current
@@ -202,7 +202,7 @@ def run(module):
             if kept != name:
                 way.write(name)
         except OSError as error:
-            module.fail("cannot set the host's name: %s" % (error.strerror or error))
+            module.fail("cannot set the host name: %s" % (error.strerror or error))
     result = {"changed": changed, "name": name}
     if changed:
         result["diff"] = {"before": "hostname = %s\n" % (kept or current), "after": "hostname = %s\n" % name}

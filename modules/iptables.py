@@ -42,7 +42,7 @@ OPTIONS = {
         "match": {"type": "list", "elements": "str", "default": [], "doc": "Match extensions to load."},
         "jump": {"type": "str", "doc": "Target of the rule."},
         "gateway": {"type": "str", "doc": "Address to send copies to, for jump=TEE."},
-        "log_prefix": {"type": "str", "doc": "Text before logged lines, for jump=LOG."},
+        "log_prefix": {"type": "str", "doc": "Prefix for logged lines, for jump=LOG."},
         "log_level": {
             "type": "str",
             "choices": [
@@ -68,8 +68,8 @@ OPTIONS = {
         "goto": {"type": "str", "doc": "Chain to continue in, without returning."},
         "in_interface": {"type": "str", "doc": "Incoming interface; a leading ! inverts."},
         "out_interface": {"type": "str", "doc": "Outgoing interface; a leading ! inverts."},
-        "fragment": {"type": "str", "doc": "Second and further fragments; ! inverts."},
-        "set_counters": {"type": "str", "doc": "Packet and byte counters to begin with."},
+        "fragment": {"type": "str", "doc": "Match second and later fragments; ! inverts."},
+        "set_counters": {"type": "str", "doc": "Initial packet and byte counters."},
         "source_port": {"type": "str", "doc": "Source port or range first:last."},
         "destination_port": {"type": "str", "doc": "Destination port or range first:last."},
         "destination_ports": {"type": "list", "elements": "str", "default": [], "doc": "Several destination ports."},
@@ -80,30 +80,30 @@ OPTIONS = {
             "type": "str",
             "default": "ignore",
             "choices": ["ignore", "match", "negate"],
-            "doc": "Whether packets that open a TCP connection match.",
+            "doc": "Whether to match packets that open a TCP connection.",
         },
         "set_dscp_mark": {"type": "str", "doc": "DSCP value to mark packets with; needs jump=DSCP."},
         "set_dscp_mark_class": {"type": "str", "doc": "DSCP class to mark packets with; needs jump=DSCP."},
-        "comment": {"type": "str", "doc": "Comment of the rule."},
-        "ctstate": {"type": "list", "elements": "str", "default": [], "doc": "States of the connection."},
+        "comment": {"type": "str", "doc": "Comment for the rule."},
+        "ctstate": {"type": "list", "elements": "str", "default": [], "doc": "Connection states to match."},
         "src_range": {"type": "str", "doc": "Range of source addresses."},
         "dst_range": {"type": "str", "doc": "Range of destination addresses."},
         "match_set": {"type": "str", "doc": "Name of an ipset; a leading ! inverts."},
         "match_set_flags": {
             "type": "str",
             "choices": ["src", "dst", "src,dst", "dst,src", "dst,dst", "src,src"],
-            "doc": "Which address is looked for in the set.",
+            "doc": "Which address to look up in the set.",
         },
         "limit": {"type": "str", "doc": "Average rate of matches, such as 5/minute."},
         "limit_burst": {"type": "str", "doc": "Number of matches before `limit` applies."},
         "uid_owner": {"type": "str", "doc": "User that the sending process runs as; a leading ! inverts."},
         "gid_owner": {"type": "str", "doc": "Group that the sending process runs as."},
         "reject_with": {"type": "str", "doc": "The reply to rejected packets; implies jump=REJECT."},
-        "icmp_type": {"type": "str", "doc": "Type of ICMP."},
+        "icmp_type": {"type": "str", "doc": "The ICMP type."},
         "flush": {"type": "bool", "default": False, "doc": "Remove all rules of the chain, or of the table."},
         "policy": {"type": "str", "choices": ["ACCEPT", "DROP", "QUEUE", "RETURN"], "doc": "Policy of the chain."},
         "wait": {"type": "str", "doc": "Seconds to wait for the xtables lock."},
-        "numeric": {"type": "bool", "default": False, "doc": "Resolve no names when rules are listed."},
+        "numeric": {"type": "bool", "default": False, "doc": "Do not resolve names when listing rules."},
     },
     "mutually_exclusive": [["set_dscp_mark", "set_dscp_mark_class"], ["flush", "policy"]],
     "required_by": {"set_dscp_mark": ["jump"], "set_dscp_mark_class": ["jump"], "match_set": ["match_set_flags"]},
@@ -121,7 +121,7 @@ OPTIONS = {
         "rule": "The rule as iptables arguments.",
         "chain": "The chain.",
         "table": "The table.",
-        "ip_version": "The version of IP.",
+        "ip_version": "The IP version.",
         "flush": "Whether a flush was requested.",
         "state": "The state.",
         "wait": "The value of the option.",
@@ -291,7 +291,7 @@ def set_policy(tables, policy):
     """Set the chain's policy; return whether that changes it."""
     have = tables.policy()
     if have is None:
-        tables.module.fail("the chain %s is not a built-in one and can have no policy" % tables.args["chain"])
+        tables.module.fail("the chain %s is not built in, so it cannot have a policy" % tables.args["chain"])
     if have != policy and not tables.module.check_mode:
         tables.call("-P", [policy])
     return have != policy
@@ -334,7 +334,7 @@ def run(module):
     """Bring rule, chain or policy into the wanted state."""
     args = module.args
     if (args["log_prefix"] is not None or args["log_level"] is not None) and args["jump"] not in (None, "LOG"):
-        module.fail("log_prefix and log_level belong to jump=LOG, not to jump=%s" % args["jump"])
+        module.fail("log_prefix and log_level need jump=LOG, not jump=%s" % args["jump"])
     result = {
         name: args[name] for name in ("chain", "chain_management", "flush", "ip_version", "state", "table", "wait")
     }

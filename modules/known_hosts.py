@@ -18,7 +18,7 @@ OPTIONS = {
         },
         "key": {"type": "str", "doc": "The known_hosts line, as ssh-keyscan prints it."},
         "path": {"type": "path", "default": "~/.ssh/known_hosts", "doc": "The file."},
-        "hash_host": {"type": "bool", "default": False, "doc": "Write the name hashed."},
+        "hash_host": {"type": "bool", "default": False, "doc": "Hash the host name."},
         "state": {
             "type": "str",
             "default": "present",
@@ -75,7 +75,7 @@ def asked(module):
     name, text = module.args["name"], module.args["key"].strip()
     parsed = parse(text)
     if parsed is None:
-        module.fail("key must be a line of a known_hosts file: names, kind and key", rc=1)
+        module.fail("key must be a known_hosts line: names, key type and key", rc=1)
     if not fits(parsed[1], name):
         module.fail("the key is for %s, not for %s" % (parsed[1], name), rc=1)
     words = text.split(None, 2 if parsed[0] else 1)

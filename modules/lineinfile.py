@@ -28,7 +28,10 @@ OPTIONS = {
         "backrefs": {
             "type": "bool",
             "default": False,
-            "doc": "Replace \\1, \\g<name> in `line` by the groups of `regexp`; without a match nothing is changed.",
+            "doc": (
+                "Replace \\1 and \\g<name> in `line` with the groups of `regexp`; if nothing matches, nothing is "
+                "changed."
+            ),
         },
         "insertafter": {"type": "str", "doc": "Insert after the last line that matches this; EOF: at the end."},
         "insertbefore": {"type": "str", "doc": "Insert before the last line that matches this; BOF: at the beginning."},
@@ -36,7 +39,7 @@ OPTIONS = {
         "create": {"type": "bool", "default": False, "doc": "Create the file if it is missing."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
-        "encoding": {"type": "str", "default": "utf-8", "doc": "Character set of the file."},
+        "encoding": {"type": "str", "default": "utf-8", "doc": "Character encoding of the file."},
     },
     "mutually_exclusive": [["insertbefore", "insertafter"], ["regexp", "search_string"], ["backrefs", "search_string"]],
     "required_if": [["state", "present", ["line"]]],
@@ -211,7 +214,7 @@ def run(module):
     if lines is None and args["state"] == "absent":
         return {"changed": False, "msg": "there is no such file"}
     if lines is None and not args["create"]:
-        text = "Destination %s does not exist ! create makes it" % args["path"]
+        text = "Destination %s does not exist ! Set create to create it" % args["path"]
         module.fail(text, lacks=("path", args["path"]), rc=257)
     new = list(lines or ())
     result = {"backup": ""}

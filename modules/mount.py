@@ -11,7 +11,11 @@ OPTIONS = {
         "src": {"type": "path", "doc": "The device, remote file system or directory to mount."},
         "fstype": {"type": "str", "doc": "Type of the file system."},
         "opts": {"type": "str", "doc": "Comma-separated mount options."},
-        "opts_no_log": {"type": "bool", "default": False, "doc": "Hide the mount options, which may hold a password."},
+        "opts_no_log": {
+            "type": "bool",
+            "default": False,
+            "doc": "Hide the mount options, which may contain a password.",
+        },
         "dump": {"type": "str", "doc": "Whether dump(8) saves it; 0 if unset."},
         "passno": {"type": "str", "doc": "Order in which fsck(8) checks it; 0 if unset."},
         "state": {
@@ -218,7 +222,7 @@ class Task:
             try:
                 files.make_directories(self.args["path"])
             except OSError as error:
-                self.module.fail("cannot make %s: %s" % (self.args["path"], error.strerror or error))
+                self.module.fail("cannot create %s: %s" % (self.args["path"], error.strerror or error))
         return True
 
     def attach(self, direct):
@@ -236,7 +240,7 @@ class Task:
             elif right:
                 remount(self.module)
             elif direct:
-                self.module.fail("%s is mounted already, from %s" % (self.args["path"], self.mounted["src"]))
+                self.module.fail("%s is already mounted from %s" % (self.args["path"], self.mounted["src"]))
             else:
                 call(self.module, ["umount", self.args["path"]])
                 mount(self.module, direct)

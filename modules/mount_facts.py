@@ -8,8 +8,16 @@ from pyplay.remote.module_utils.usage import usage, usage_in_time
 
 OPTIONS = {
     "options": {
-        "devices": {"type": "list", "elements": "str", "doc": "Globs: only mounts of these devices."},
-        "fstypes": {"type": "list", "elements": "str", "doc": "Globs: only these types of file systems."},
+        "devices": {
+            "type": "list",
+            "elements": "str",
+            "doc": "List only mounts whose device matches one of these globs.",
+        },
+        "fstypes": {
+            "type": "list",
+            "elements": "str",
+            "doc": "List only mounts whose file system type matches one of these globs.",
+        },
         "sources": {
             "type": "list",
             "elements": "str",
@@ -21,7 +29,7 @@ OPTIONS = {
             "nullable": True,
             "doc": "Program that lists mounts; null for none.",
         },
-        "timeout": {"type": "float", "doc": "Seconds that one mount, or the program, may take."},
+        "timeout": {"type": "float", "doc": "Time limit in seconds for each mount, and for the program."},
         "on_timeout": {
             "type": "str",
             "default": "error",
@@ -30,7 +38,7 @@ OPTIONS = {
         },
         "include_aggregate_mounts": {
             "type": "bool",
-            "doc": "Also list every mount found, as several may have one mount point.",
+            "doc": "Also list every mount found, since several may share a mount point.",
         },
     },
     "check_mode": "full",
@@ -180,7 +188,7 @@ def program_output(module):
     try:
         rc, out, err = process.run([program], timeout=module.args["timeout"])
     except process.TimedOut:
-        late(module, "%s did not end within %s seconds" % (program, module.args["timeout"]))
+        late(module, "%s did not finish within %s seconds" % (program, module.args["timeout"]))
         return ""
     if rc != 0:
         module.warn("%s failed: %s" % (program, err.strip()))
@@ -227,7 +235,10 @@ def run(module):
     for info in every:
         points.setdefault(info["mount"], info)
     if len(points) < len(every) and args["include_aggregate_mounts"] is None:
-        module.warn("several mounts have one mount point: include_aggregate_mounts lists them all, false hides this")
+        module.warn(
+            "several mounts share a mount point: set include_aggregate_mounts to true to list them all, or to "
+            "false to hide this warning"
+        )
     facts = {"mount_points": points, "aggregate_mounts": every if args["include_aggregate_mounts"] else []}
     return {"ansible_facts": facts}
 

@@ -62,7 +62,7 @@ def run(module):
         if args["strategy"] == "first" and by_name:
             break
     if not used:
-        module.fail("none of the package managers is there: %s" % ", ".join(names))
+        module.fail("none of these package managers is installed: %s" % ", ".join(names))
     return {"ansible_facts": {"packages": by_name}}
 
 

@@ -12,7 +12,7 @@ OPTIONS = {
         "dest": {"type": "path", "aliases": ["originalfile"], "doc": "The file to patch, if the patch names none."},
         "basedir": {"type": "path", "doc": "Directory that the patch's paths are relative to."},
         "state": {"type": "str", "default": "present", "choices": ["absent", "present"], "doc": "Apply or revert."},
-        "remote_src": {"type": "bool", "default": False, "doc": "The patch file is on the host already."},
+        "remote_src": {"type": "bool", "default": False, "doc": "The patch file is already on the host."},
         "strip": {"type": "int", "default": 0, "doc": "Number of leading directories to strip from the patch's paths."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the patched files."},
         "binary": {"type": "bool", "default": False, "doc": "Preserve line endings."},
@@ -69,7 +69,7 @@ class Patch:
         more = ["--backup", "--version-control=numbered"] if self.module.args["backup"] else []
         rc, out, err = self._run(directory, self.reverse, "--quiet", *["--dry-run"] if self.module.check_mode else more)
         if rc != 0:
-            self.module.fail((err or out).strip() or "patch ended with status %d" % rc, rc=rc, stdout=out, stderr=err)
+            self.module.fail((err or out).strip() or "patch exited with status %d" % rc, rc=rc, stdout=out, stderr=err)
 
 
 def locate(args):

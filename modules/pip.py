@@ -13,7 +13,7 @@ OPTIONS = {
             "doc": "Packages, with optional version constraints, or URLs.",
         },
         "version": {"type": "str", "doc": "Version of the one package in `name`."},
-        "requirements": {"type": "str", "doc": "File of requirements, on the host."},
+        "requirements": {"type": "str", "doc": "A requirements file on the host."},
         "state": {
             "type": "str",
             "default": "present",
@@ -33,14 +33,14 @@ OPTIONS = {
             "doc": "Give the environment access to the system's packages.",
         },
         "executable": {"type": "path", "doc": "The pip to use."},
-        "extra_args": {"type": "str", "doc": "More options for pip."},
+        "extra_args": {"type": "str", "doc": "Extra options for pip."},
         "editable": {"type": "bool", "default": False, "doc": "Install in editable mode."},
         "chdir": {"type": "path", "doc": "Directory to run pip in."},
         "umask": {"type": "str", "doc": "umask for new files, as octal digits in quotes."},
         "break_system_packages": {
             "type": "bool",
             "default": False,
-            "doc": "Work in an environment that the system manages.",
+            "doc": "Allow changing a Python installation that the system manages.",
         },
     },
     "required_one_of": [["name", "requirements"]],
@@ -150,7 +150,7 @@ class Pip:
             path = args["executable"]
             pip_path = path if os.path.isabs(path) else self.module.find_program(path)
             if not pip_path or not os.path.exists(pip_path):
-                self.module.fail("there is no pip %s" % path, lacks=("program", path))
+                self.module.fail("the pip executable %s was not found" % path, lacks=("program", path))
             self.command = [pip_path]
             return False
         rc, _, _ = self.module.run_command([sys.executable, "-m", "pip", "--version"])
@@ -167,7 +167,9 @@ class Pip:
         program = self.module.find_program(words[0], required=True)
         venv = "venv" in words or os.path.basename(words[0]).startswith("pyvenv")
         if venv and args["virtualenv_python"]:
-            self.module.fail("virtualenv_python is for virtualenv: with venv name that Python in virtualenv_command")
+            self.module.fail(
+                "virtualenv_python works only with virtualenv: for venv, name the Python in virtualenv_command"
+            )
         words = [program] + words[1:]
         words += ["--system-site-packages"] if args["virtualenv_site_packages"] else []
         words += ["-p" + args["virtualenv_python"]] if args["virtualenv_python"] and not venv else []
@@ -257,10 +259,10 @@ def run(module):
     names = named = split_names(args["name"] or [])
     if args["version"]:
         if len(names) != 1:
-            module.fail("version is for one package, not for %d" % len(names))
+            module.fail("version applies to a single package, not to %d" % len(names))
         names = ["%s==%s" % (names[0], args["version"])]
     if args["state"] == "latest" and args["version"]:
-        module.fail("state=latest and version contradict each other")
+        module.fail("state=latest cannot be combined with version")
     pip = Pip(module)
     made = pip.find()
     if args["state"] == "absent":

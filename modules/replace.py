@@ -13,7 +13,7 @@ OPTIONS = {
         "before": {"type": "str", "doc": "Replace only before this pattern's first match; . also matches newlines."},
         "backup": {"type": "bool", "default": False, "doc": "Back up the file before changing it."},
         "validate": {"type": "str", "doc": "Command that validates the new file; %s is its path."},
-        "encoding": {"type": "str", "default": "utf-8", "doc": "Character set of the file."},
+        "encoding": {"type": "str", "default": "utf-8", "doc": "Character encoding of the file."},
     },
     "file_options": True,
     "check_mode": "full",

@@ -15,7 +15,7 @@ OPTIONS = {
             "choices": ["absent", "present"],
             "doc": "Whether to trust the key.",
         },
-        "fingerprint": {"type": "list", "elements": "str", "doc": "Fingerprints, one of which the key must have."},
+        "fingerprint": {"type": "list", "elements": "str", "doc": "The key must have one of these fingerprints."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for a URL."},
     },
     "check_mode": "full",
@@ -77,7 +77,7 @@ def run(module):
         try:
             keys = openpgp.keys_in(data)
         except ValueError as error:
-            module.fail("%s is no public key: %s" % (args["key"], error))
+            module.fail("%s is not a public key: %s" % (args["key"], error))
         wanted = keys[0].fingerprint if keys[0].version > 4 else keys[0].key_id
     module.notes["key"] = wanted
     have = installed(module, rpm, wanted)
@@ -88,7 +88,7 @@ def run(module):
     if have:
         return {"changed": False}
     if data is None:
-        module.fail("the key %s is not there; to import it, key must be a URL or a file" % args["key"])
+        module.fail("the key %s is not installed; to import it, set key to a URL or a file" % args["key"])
     if args["fingerprint"]:
         asked = {text.replace(" ", "").upper() for text in args["fingerprint"]}
         if not asked & {key.fingerprint for key in keys}:

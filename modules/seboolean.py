@@ -31,7 +31,7 @@ def running(module):
     if match is None:
         if module.args["ignore_selinux_state"]:
             return None
-        module.fail("SELinux knows no boolean %s: %s" % (module.args["name"], (err or out).strip()), rc=rc)
+        module.fail("SELinux has no boolean %s: %s" % (module.args["name"], (err or out).strip()), rc=rc)
     return match.group(1) == "on"
 
 
@@ -49,7 +49,7 @@ def run(module):
     """Switch the boolean if it differs."""
     args = module.args
     if not files.selinux_enabled() and not args["ignore_selinux_state"]:
-        module.fail("SELinux is off on this host (ignore_selinux_state sets booleans nevertheless)")
+        module.fail("SELinux is disabled on this host (use ignore_selinux_state to set booleans anyway)")
     state = args["state"]
     have = running(module)
     changed = have is not None and have != state

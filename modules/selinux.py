@@ -18,12 +18,12 @@ OPTIONS = {
             "type": "str",
             "default": "/etc/selinux/config",
             "aliases": ["conf", "file"],
-            "doc": "The configuration file.",
+            "doc": "The kubeconfig file.",
         },
         "update_kernel_param": {
             "type": "bool",
             "default": False,
-            "doc": "Also disable SELinux by the kernel's command line (grubby).",
+            "doc": "Also disable SELinux on the kernel command line, with grubby.",
         },
     },
     "required_if": [["state", "enforcing", ["policy"]], ["state", "permissive", ["policy"]]],
@@ -81,7 +81,7 @@ def run(module):
     args = module.args
     state, path = args["state"], args["configfile"]
     if not os.path.isfile(path):
-        module.fail("there is no file %s; is SELinux installed?" % path)
+        module.fail("%s does not exist; is SELinux installed?" % path)
     original = files.Original(path)
     text = original.text()
     policy = args["policy"] or setting(text, "SELINUXTYPE")

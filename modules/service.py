@@ -14,7 +14,7 @@ OPTIONS = {
             "doc": "started and stopped act only if needed; restarted and reloaded always act.",
         },
         "enabled": {"type": "bool", "doc": "Whether to start it at boot."},
-        "sleep": {"type": "int", "doc": "Seconds between stop and start of a restart (init scripts)."},
+        "sleep": {"type": "int", "doc": "Seconds to wait between stopping and starting on a restart (init scripts)."},
         "pattern": {"type": "str", "doc": "Text in the process list that shows the service is running (init scripts)."},
         "arguments": {"type": "str", "default": "", "aliases": ["args"], "doc": "Extra arguments for the init script."},
         "runlevel": {"type": "str", "default": "default", "doc": "Runlevel to enable it in (OpenRC)."},

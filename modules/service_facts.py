@@ -94,7 +94,7 @@ def run(module):
     else:
         services.update(init_scripts(module))
     if not services:
-        module.skip("there is no service manager that is known")
+        module.skip("no supported service manager was found")
     return {"ansible_facts": {"services": services}}
 
 

@@ -20,7 +20,7 @@ OPTIONS = {
         "fact_path": {
             "type": "path",
             "default": "/etc/ansible/facts.d",
-            "doc": "Directory of the host's own facts: *.fact files, INI, JSON, or programs that print them.",
+            "doc": "Directory of local facts: *.fact files that contain INI or JSON, or programs that print it.",
         },
     },
     "check_mode": "full",

@@ -4,15 +4,15 @@ from pyplay.remote.module_utils import commands
 
 OPTIONS = {
     "options": {
-        "_raw_params": {"type": "str", "doc": "The command line as free text, handed to the shell as it is."},
+        "_raw_params": {"type": "str", "doc": "The command line in free form, passed to the shell unchanged."},
         "cmd": {"type": "str", "doc": "The command line, as a named option."},
-        "executable": {"type": "path", "doc": "Absolute path of the shell, /bin/sh if not given."},
-        "chdir": {"type": "path", "doc": "Directory to run in; relative `creates` and `removes` start there too."},
+        "executable": {"type": "path", "doc": "Absolute path of the shell; /bin/sh if unset."},
+        "chdir": {"type": "path", "doc": "Directory to run in; `creates` and `removes` are relative to it."},
         "creates": {"type": "path", "doc": "Skip the command if this path or glob exists."},
         "removes": {"type": "path", "doc": "Skip the command unless this path or glob exists."},
         "stdin": {"type": "str", "doc": "Text for the command's standard input."},
         "stdin_add_newline": {"type": "bool", "default": True, "doc": "End `stdin` with a newline."},
-        "strip_empty_ends": {"type": "bool", "default": True, "doc": "Leave out newlines at the end of the output."},
+        "strip_empty_ends": {"type": "bool", "default": True, "doc": "Strip trailing newlines from the output."},
     },
     "mutually_exclusive": [["_raw_params", "cmd"]],
     "required_one_of": [["_raw_params", "cmd"]],
@@ -26,7 +26,7 @@ OPTIONS = {
         "rc": "Exit status.",
         "stdout": "Standard output.",
         "stderr": "Standard error.",
-        "start": "When it began, local time of the host.",
+        "start": "When it started, in the host's local time.",
         "end": "When it ended.",
         "delta": "How long it took.",
     },

@@ -5,7 +5,7 @@ import base64
 OPTIONS = {
     "options": {
         "src": {"type": "path", "required": True, "aliases": ["path"], "doc": "The file to read."},
-        "armor": {"type": "bool", "default": True, "doc": "Encode the content as Base64; false gives UTF-8 text."},
+        "armor": {"type": "bool", "default": True, "doc": "Encode the content as Base64; if false, return UTF-8 text."},
     },
     "check_mode": "full",
     "diff": False,

@@ -124,7 +124,7 @@ def run(module):
     except FileNotFoundError:
         return {"stat": {"exists": False}}
     except OSError as error:
-        module.fail("cannot look at %s: %s" % (module.args["path"], error.strerror or error))
+        module.fail("cannot access %s: %s" % (module.args["path"], error.strerror or error))
 
 
 if __name__ == "__main__":

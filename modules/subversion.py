@@ -29,7 +29,10 @@ OPTIONS = {
     "resource": {"kind": "checkout", "identity": ["dest"], "survey": "checkout.Subversion"},
     "undo": {"remove": True, "roll_back": {"revision": "{revision}", "rev": None, "version": None, "force": False}},
     "platforms": "posix",
-    "returns": {"before": "Revision and URL before.", "after": "Revision and URL now, or the newest one."},
+    "returns": {
+        "before": "The previous revision and URL.",
+        "after": "The current revision and URL, or the newest revision.",
+    },
 }
 
 _REVISION = re.compile(r"^\w+\s?:\s+\d+$", re.MULTILINE)  # the first such line of svn info, in any language
@@ -164,13 +167,13 @@ def refresh(svn, module):
         have, want, behind = svn.newest()
         dirty = svn.has_local_changes()
         if dirty and not args["force"]:
-            module.fail("there are local changes in %s (force discards them)" % svn.dest)
+            module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
         return {"changed": behind or dirty, "before": have, "after": want}
     before = svn.state()
     touched = False
     if svn.has_local_changes():
         if not args["force"]:
-            module.fail("there are local changes in %s (force discards them)" % svn.dest)
+            module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
         touched = svn.revert()
     if args["switch"]:
         touched = svn.switch() or touched
@@ -184,7 +187,7 @@ def run(module):
     args = module.args
     dest = args["dest"]
     if not dest and (args["checkout"] or args["update"] or args["export"]):
-        module.fail("dest is needed unless checkout, update and export are all off")
+        module.fail("dest is required unless checkout, update and export are all off")
     svn = Svn(module)
     if not dest:
         return {"changed": False, "after": svn.remote()}
@@ -195,7 +198,7 @@ def run(module):
     if svn.is_working_copy():
         return refresh(svn, module)
     if not args["in_place"]:
-        module.fail("%s is there and is no working copy of Subversion (in_place checks out over it)" % dest)
+        module.fail("%s exists and is not a Subversion working copy (set in_place to check out over it)" % dest)
     if module.check_mode:
         return {"changed": True, "before": None}
     svn.checkout(True)

@@ -7,7 +7,12 @@ OPTIONS = {
     "options": {
         "src": {"type": "path", "required": True, "doc": "The source; a trailing slash copies only its contents."},
         "dest": {"type": "path", "required": True, "doc": "The destination."},
-        "mode": {"type": "str", "default": "push", "choices": ["pull", "push"], "doc": "To the host, or from it."},
+        "mode": {
+            "type": "str",
+            "default": "push",
+            "choices": ["pull", "push"],
+            "doc": "Whether to push to the host or pull from it.",
+        },
         "archive": {"type": "bool", "default": True, "doc": "Copy trees with links, modes, times, owners and devices."},
         "recursive": {"type": "bool", "doc": "Recurse into directories; defaults to `archive`."},
         "links": {"type": "bool", "doc": "Copy links as links; defaults to `archive`."},
@@ -16,12 +21,12 @@ OPTIONS = {
         "owner": {"type": "bool", "doc": "Preserve owners; defaults to `archive`."},
         "group": {"type": "bool", "doc": "Preserve groups; defaults to `archive`."},
         "copy_links": {"type": "bool", "default": False, "doc": "Copy the targets of links."},
-        "dirs": {"type": "bool", "default": False, "doc": "Copy directories without going into them."},
+        "dirs": {"type": "bool", "default": False, "doc": "Copy directories without recursing into them."},
         "checksum": {"type": "bool", "default": False, "doc": "Compare contents, not times and sizes."},
         "compress": {"type": "bool", "default": True, "doc": "Compress during the transfer."},
         "existing_only": {"type": "bool", "default": False, "doc": "Do not create new files."},
         "delete": {"type": "bool", "default": False, "doc": "Remove files that are not in the source."},
-        "partial": {"type": "bool", "default": False, "doc": "Keep partly transferred files."},
+        "partial": {"type": "bool", "default": False, "doc": "Keep partially transferred files."},
         "delay_updates": {"type": "bool", "default": True, "doc": "Put files in place at the end."},
         "dest_port": {"type": "int", "doc": "SSH port of the host."},
         "private_key": {"type": "path", "no_log": False, "doc": "SSH key to log in with."},
@@ -31,11 +36,11 @@ OPTIONS = {
         "rsync_opts": {"type": "list", "elements": "str", "default": [], "doc": "Extra arguments for rsync."},
         "link_dest": {"type": "list", "elements": "str", "doc": "Hard-link to identical files in these directories."},
         "quiet": {"type": "bool", "default": False, "doc": "Do not list the copied files."},
-        "set_remote_user": {"type": "bool", "default": True, "doc": "Log in as the user of the connection."},
-        "use_ssh_args": {"type": "bool", "default": False, "doc": "Use the SSH arguments of the configuration."},
+        "set_remote_user": {"type": "bool", "default": True, "doc": "Log in as the connection's user."},
+        "use_ssh_args": {"type": "bool", "default": False, "doc": "Use the configured SSH arguments."},
         "ssh_connection_multiplexing": {"type": "bool", "default": False, "doc": "Share SSH's control connections."},
         "ssh_args": {"type": "str", "doc": "Extra arguments for SSH, set by use_ssh_args."},
-        "_local_rsync_path": {"type": "path", "default": "rsync", "doc": "The rsync program that is started."},
+        "_local_rsync_path": {"type": "path", "default": "rsync", "doc": "The rsync program to run."},
     },
     "check_mode": "full",
     "diff": True,
@@ -127,7 +132,7 @@ def run(module):
     """Copy, and tell from rsync's list whether anything changed."""
     args = module.args
     if any(map(is_remote, args["link_dest"] or ())):
-        module.fail("link_dest names directories of the receiving side, without host")
+        module.fail("link_dest must name directories on the receiving side, without a host")
     program = module.find_program(args["_local_rsync_path"], required=True)
     words = command(args, program, module.check_mode)
     shown = " ".join(spell(word) for word in words)

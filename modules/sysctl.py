@@ -7,7 +7,12 @@ from pyplay.remote.module_utils import files
 
 OPTIONS = {
     "options": {
-        "name": {"type": "str", "required": True, "aliases": ["key"], "doc": "The parameter, dotted or with slashes."},
+        "name": {
+            "type": "str",
+            "required": True,
+            "aliases": ["key"],
+            "doc": "The parameter, written with dots or slashes.",
+        },
         "value": {"type": "str", "aliases": ["val"], "doc": "Its value."},
         "state": {
             "type": "str",
@@ -15,7 +20,7 @@ OPTIONS = {
             "choices": ["present", "absent"],
             "doc": "Whether the file should set it.",
         },
-        "sysctl_file": {"type": "path", "default": "/etc/sysctl.conf", "doc": "The configuration file."},
+        "sysctl_file": {"type": "path", "default": "/etc/sysctl.conf", "doc": "The kubeconfig file."},
         "sysctl_set": {"type": "bool", "default": False, "doc": "Also set the value in the running kernel."},
         "reload": {"type": "bool", "default": True, "doc": "Load the file into the kernel if it changed."},
         "ignoreerrors": {"type": "bool", "default": False, "doc": "Ignore parameters that the kernel does not know."},
@@ -94,7 +99,7 @@ def run(module):
     if args["sysctl_set"] and value is not None:
         have = current(name)
         if have is None and not args["ignoreerrors"]:
-            module.fail("the kernel knows no parameter %s" % name)
+            module.fail("the kernel has no parameter %s" % name)
         live = have is not None and have.split() != value.split()  # the kernel writes tabs between numbers
     if not module.check_mode:
         if written:

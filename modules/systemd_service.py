@@ -16,7 +16,7 @@ OPTIONS = {
         },
         "enabled": {"type": "bool", "doc": "Whether to start it at boot."},
         "masked": {"type": "bool", "doc": "Whether to mask the unit, so that it cannot start."},
-        "force": {"type": "bool", "doc": "Replace links of other units when enabling or masking."},
+        "force": {"type": "bool", "doc": "Overwrite conflicting links when enabling or masking."},
         "daemon_reload": {
             "type": "bool",
             "default": False,

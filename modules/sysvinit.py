@@ -13,7 +13,7 @@ OPTIONS = {
             "doc": "started and stopped act only if needed; restarted and reloaded always act.",
         },
         "enabled": {"type": "bool", "doc": "Whether to start it at boot."},
-        "sleep": {"type": "int", "default": 1, "doc": "Seconds between stop and start of a restart."},
+        "sleep": {"type": "int", "default": 1, "doc": "Seconds to wait between stopping and starting on a restart."},
         "pattern": {"type": "str", "doc": "Text in the process list that shows the service is running."},
         "runlevels": {"type": "list", "elements": "str", "doc": "The runlevels to enable it in."},
         "arguments": {"type": "str", "aliases": ["args"], "doc": "Extra arguments for the script."},

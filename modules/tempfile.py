@@ -24,7 +24,7 @@ def run(module):
     args = module.args
     for option in ("prefix", "suffix"):
         if "/" in args[option]:
-            module.fail("%s %r leads out of the directory: it is a part of a file's name" % (option, args[option]))
+            module.fail("%s %r must be part of a file name, not a path" % (option, args[option]))
     try:
         if args["state"] == "directory":
             path = tempfile.mkdtemp(args["suffix"], args["prefix"], args["path"])
@@ -32,7 +32,7 @@ def run(module):
             handle, path = tempfile.mkstemp(args["suffix"], args["prefix"], args["path"])
             os.close(handle)
     except OSError as error:
-        module.fail("cannot make a temporary %s: %s" % (args["state"], error.strerror or error))
+        module.fail("cannot create a temporary %s: %s" % (args["state"], error.strerror or error))
     return dict(files.describe(path), changed=True, path=path)
 
 

@@ -25,7 +25,11 @@ from pyplay.remote.module_utils.module import gone
 
 OPTIONS = {
     "options": {
-        "src": {"type": "path", "required": True, "doc": "The archive: on the controller, the host, or a URL."},
+        "src": {
+            "type": "path",
+            "required": True,
+            "doc": "The archive: a path on the controller or the host, or a URL.",
+        },
         "dest": {"type": "path", "required": True, "doc": "The directory to unpack into; it must exist."},
         "remote_src": {
             "type": "bool",
@@ -34,10 +38,14 @@ OPTIONS = {
         },
         "copy": {"type": "bool", "default": True, "doc": "An older option, the opposite of remote_src."},
         "creates": {"type": "path", "doc": "Do nothing if this path exists."},
-        "exclude": {"type": "list", "elements": "str", "default": [], "doc": "Members (globs) to leave out."},
+        "exclude": {"type": "list", "elements": "str", "default": [], "doc": "Members to skip, as globs."},
         "include": {"type": "list", "elements": "str", "default": [], "doc": "Members to unpack; all if empty."},
-        "extra_opts": {"type": "list", "elements": "str", "default": [], "doc": "More options for tar or unzip."},
-        "keep_newer": {"type": "bool", "default": False, "doc": "Leave files that are newer than the archive's."},
+        "extra_opts": {"type": "list", "elements": "str", "default": [], "doc": "Extra options for tar or unzip."},
+        "keep_newer": {
+            "type": "bool",
+            "default": False,
+            "doc": "Keep existing files that are newer than those in the archive.",
+        },
         "list_files": {"type": "bool", "default": False, "doc": "List the archive's members in the result."},
         "io_buffer_size": {"type": "int", "default": 65536, "doc": "Bytes to read at a time."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate, for URLs."},
@@ -156,7 +164,7 @@ class Tar:
         rc, out, err = self.module.run_command(begin + words, cwd=top)
         shown = begin + ["-C", args["dest"]] + (["-C", self.directory] if self.directory else []) + words
         if rc != 0:
-            lines = (err or out).strip().splitlines() or ["tar ended with status %d" % rc]
+            lines = (err or out).strip().splitlines() or ["tar exited with status %d" % rc]
             reason = next((line for line in lines if "annot" in line), lines[0])  # the last line is only a summary
             self.module.fail("cannot unpack %s: %s" % (args["src"], reason), cmd=shown, rc=rc, stdout=out, stderr=err)
         return {"cmd": shown, "rc": rc, "out": out, "err": err}
@@ -259,7 +267,7 @@ def inside(module, top, name):
 
 def refuse(module, name):
     """Fail for a member that would lie elsewhere."""
-    module.fail("the archive's member %r lies outside of %s" % (name, module.args["dest"]))
+    module.fail("the archive member %r is outside %s" % (name, module.args["dest"]))
 
 
 class Destination:
@@ -431,7 +439,7 @@ class Source:
         elif not remote and channel.connected():
             self._receive(module)
         elif not os.path.exists(self.path):
-            module.fail("there is no archive %s" % self.path, lacks=("path", self.path))
+            module.fail("the archive %s does not exist" % self.path, lacks=("path", self.path))
         self.path = os.path.abspath(self.path)
 
     def _download(self, module):
@@ -453,7 +461,7 @@ class Source:
                     stream.write(piece)
             except KeyError:
                 self.close()
-                module.fail("there is no archive %s" % module.args["src"])
+                module.fail("the archive %s does not exist" % module.args["src"])
 
     def close(self):
         """Remove the archive that was fetched."""
@@ -474,7 +482,7 @@ def choose(module, path):
         archive = kind(module, path)
         if archive.opens():
             return archive
-    return module.fail("%s is no archive that the host can unpack (tar, zip)" % module.args["src"])
+    return module.fail("%s is not an archive that the host can unpack (tar, zip)" % module.args["src"])
 
 
 def unpack(module, archive, members, there):

@@ -14,7 +14,7 @@ OLD_FOLLOWS = {"yes": "all", "no": "none"}
 OPTIONS = {
     "options": {
         "url": {"type": "str", "required": True, "doc": "The URL."},
-        "method": {"type": "str", "default": "GET", "doc": "The request's method."},
+        "method": {"type": "str", "default": "GET", "doc": "The HTTP method."},
         "body": {"type": "raw", "doc": "The content to send."},
         "body_format": {
             "type": "str",
@@ -22,7 +22,7 @@ OPTIONS = {
             "choices": ["form-urlencoded", "json", "raw", "form-multipart"],
             "doc": "The encoding of `body`.",
         },
-        "src": {"type": "path", "doc": "A file to send, on the controller or, with remote_src, on the host."},
+        "src": {"type": "path", "doc": "A file to send. It is on the controller, or on the host with remote_src."},
         "remote_src": {"type": "bool", "default": False, "doc": "`src` is on the host."},
         "headers": {"type": "dict", "default": {}, "doc": "Extra request headers."},
         "status_code": {
@@ -52,14 +52,14 @@ OPTIONS = {
         },
         "force_basic_auth": {"type": "bool", "default": False, "doc": "Send the credentials with the first request."},
         "validate_certs": {"type": "bool", "default": True, "doc": "Check the server's certificate."},
-        "ca_path": {"type": "path", "doc": "Certificates to trust, PEM."},
-        "client_cert": {"type": "path", "doc": "Certificate to present, PEM; may hold the key."},
-        "client_key": {"type": "path", "doc": "The client certificate's key, PEM."},
+        "ca_path": {"type": "path", "doc": "CA certificates to trust, in PEM format."},
+        "client_cert": {"type": "path", "doc": "The client certificate, in PEM format; it may include the key."},
+        "client_key": {"type": "path", "doc": "The client certificate's key, in PEM format."},
         "ciphers": {"type": "list", "elements": "str", "doc": "TLS ciphers, as OpenSSL names them."},
         "decompress": {"type": "bool", "default": True, "doc": "Decompress a gzip-encoded response."},
         "http_agent": {"type": "str", "default": "ansible-httpget", "doc": "The User-Agent header."},
         "unix_socket": {"type": "path", "doc": "Connect to this socket instead of the URL's host."},
-        "use_proxy": {"type": "bool", "default": True, "doc": "Use the proxy that the environment names."},
+        "use_proxy": {"type": "bool", "default": True, "doc": "Use the proxy set in the environment."},
         "use_netrc": {"type": "bool", "default": True, "doc": "Look up credentials in ~/.netrc."},
         "use_gssapi": {
             "type": "bool",
@@ -83,7 +83,7 @@ OPTIONS = {
         "url": "The final URL.",
         "content": "The content, with return_content.",
         "json": "The parsed content, if it is JSON.",
-        "msg": "The status in words.",
+        "msg": "The status message.",
         "redirected": "Whether a redirect was followed.",
         "path": "The file that was stored.",
         "elapsed": "The duration in seconds.",
@@ -129,7 +129,7 @@ def outgoing(module, headers):
         try:
             headers["Content-Type"], data = forms.multipart(body)
         except (TypeError, ValueError, OSError) as error:
-            module.fail("cannot write the body as a form: %s" % error)
+            module.fail("cannot encode the body as a form: %s" % error)
         return data
     return body.encode("utf-8") if isinstance(body, str) else json.dumps(body).encode("utf-8")
 
@@ -152,7 +152,7 @@ def source(module):
         try:
             return b"".join(channel.request_blob("src"))
         except KeyError:
-            module.fail("there is no file %s to send" % path)
+            module.fail("cannot send %s: the file does not exist" % path)
     try:
         return files.read_bytes(path)
     except OSError as error:
@@ -214,13 +214,13 @@ def run(module):
             word = "exists" if there else "does not exist"
             return {"changed": False, "skipped": True, "stdout": "skipped, since %s %s" % (args[name], word)}
     if args["use_gssapi"]:
-        module.fail("use_gssapi needs the Python package gssapi on the host, which modules here do without")
+        module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
     headers = {str(name): str(value) for name, value in args["headers"].items()}
     if args["force"]:
         headers["Cache-Control"] = "no-cache"
     if args["follow_redirects"] in OLD_FOLLOWS:
         instead = OLD_FOLLOWS[args["follow_redirects"]]
-        text = "'%s' as follow_redirects is deprecated; write %s" % (args["follow_redirects"], instead)
+        text = "the follow_redirects value '%s' is deprecated; write %s" % (args["follow_redirects"], instead)
         module.deprecate(text, version="2.22", collection="ansible.builtin")
     if args["dest"] and os.path.isfile(args["dest"]) and not args["force"]:
         headers.setdefault("If-Modified-Since", formatdate(os.path.getmtime(args["dest"]), usegmt=True))
@@ -255,7 +255,7 @@ def run(module):
     result["redirected"] = result["url"] != request.url
     if not accepted:
         expected = ", ".join(str(code) for code in args["status_code"])
-        module.fail("the server answered with status %d, not %s: %s" % (status, expected, msg), **_without_msg(result))
+        module.fail("the server returned status %d, not %s: %s" % (status, expected, msg), **_without_msg(result))
     return result
 
 

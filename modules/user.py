@@ -23,7 +23,7 @@ OPTIONS = {
         "groups": {
             "type": "list",
             "elements": "str",
-            "doc": "Supplementary groups; an empty list removes the user from all.",
+            "doc": "Supplementary groups; an empty list removes the user from all of them.",
         },
         "append": {"type": "bool", "default": False, "doc": "Add the user to `groups` and keep other memberships."},
         "home": {"type": "path", "doc": "Home directory."},
@@ -38,7 +38,7 @@ OPTIONS = {
         "umask": {"type": "str", "doc": "umask for a new home directory."},
         "shell": {"type": "path", "doc": "Login shell."},
         "system": {"type": "bool", "default": False, "doc": "Make it a system account."},
-        "password": {"type": "str", "no_log": True, "doc": "Hashed password, as crypt(3) makes it."},
+        "password": {"type": "str", "no_log": True, "doc": "The password hash, in crypt(3) format."},
         "update_password": {
             "type": "str",
             "default": "always",
@@ -53,12 +53,12 @@ OPTIONS = {
             "type": "int",
             "doc": "Days from password expiry until the account is disabled.",
         },
-        "expires": {"type": "float", "doc": "When the account expires, seconds since 1970; negative: never."},
+        "expires": {"type": "float", "doc": "When the account expires, in seconds since 1970; negative for never."},
         "local": {"type": "bool", "default": False, "doc": "Use only the files in /etc, not directory services."},
         "force": {"type": "bool", "default": False, "doc": "Remove the user even if logged in."},
-        "remove": {"type": "bool", "default": False, "doc": "Remove home directory and mail spool too."},
+        "remove": {"type": "bool", "default": False, "doc": "Also remove the home directory and mail spool."},
         "generate_ssh_key": {"type": "bool", "default": False, "doc": "Generate an SSH key if there is none."},
-        "ssh_key_type": {"type": "str", "default": "rsa", "doc": "Kind of key."},
+        "ssh_key_type": {"type": "str", "default": "rsa", "doc": "The key type."},
         "ssh_key_bits": {"type": "int", "doc": "The key's size; ssh-keygen's default if unset."},
         "ssh_key_file": {"type": "path", "doc": "The key's path, relative to the home; .ssh/id_TYPE if unset."},
         "ssh_key_comment": {"type": "str", "default": "ansible-generated on $HOSTNAME", "doc": "The key's comment."},
@@ -149,7 +149,7 @@ class Account:
                 continue
             group = accounts.find_group(name.strip(), self.args["local"])
             if group is None:
-                self.module.fail("the group %s is not there" % name.strip(), lacks=("group", name.strip()))
+                self.module.fail("the group %s does not exist" % name.strip(), lacks=("group", name.strip()))
             names.add(group.gr_name)
         return names
 
@@ -157,7 +157,7 @@ class Account:
         """Return the primary group's entry that is asked for; fails if it is missing."""
         group = accounts.find_group(self.args["group"], self.args["local"])
         if group is None:
-            self.module.fail("the group %s is not there" % self.args["group"], lacks=("group", self.args["group"]))
+            self.module.fail("the group %s does not exist" % self.args["group"], lacks=("group", self.args["group"]))
         return group
 
 
@@ -303,7 +303,7 @@ def home_directory(account):
         finally:
             os.close(held)
     except (OSError, ValueError, shutil.Error) as error:
-        account.module.fail("cannot make the home directory %s: %s" % (home, error))
+        account.module.fail("cannot create the home directory %s: %s" % (home, error))
 
 
 def login_umask():
@@ -368,7 +368,9 @@ def make_key(account, home, path):
     """Run ssh-keygen and install the key files for the user."""
     entry = account.entry
     if not os.path.isdir(home):
-        account.module.fail("the home directory %s is not there, an SSH key needs it" % home, lacks=("path", home))
+        account.module.fail(
+            "cannot create an SSH key: the home directory %s does not exist" % home, lacks=("path", home)
+        )
     scratch = tempfile.mkdtemp()  # not where the user could put links in the way
     try:
         generate(account, os.path.join(scratch, "key"))
@@ -442,19 +444,19 @@ def run(module):
     """Bring the user into the wanted state."""
     args = module.args
     for name in [name for name in _FOREIGN if args[name] is not None]:
-        module.warn("%s changes nothing: it is for %s" % (name, _FOREIGN[name]))
+        module.warn("%s has no effect: it applies only to %s" % (name, _FOREIGN[name]))
     if args["password"] is not None and not re.match(r"[!*]*$|!?\$\w+\$|!?[./0-9A-Za-z]{13}$|!?_", args["password"]):
-        module.warn("the password does not look hashed: give what password_hash makes of it")
+        module.warn("the password does not look hashed: use the password_hash filter")
     if args["seuser"] is not None and os.uname().sysname == "Linux" and not files.selinux_enabled():
-        module.warn("seuser changes nothing: SELinux is not enabled on this host")
+        module.warn("seuser has no effect: SELinux is not enabled on this host")
         args["seuser"] = None
     account = Account(module)
     if args["login_class"] is not None and not account.programs.login_classes:
-        module.warn("login_class changes nothing: it is for BSD")
+        module.warn("login_class has no effect: it applies only to BSD")
         args["login_class"] = None
     ages = [option for option, _, _ in _AGES if args[option] is not None]
     if ages and not account.programs.ages:
-        module.fail("this host has no chage, which %s needs: install the package shadow" % ", ".join(ages))
+        module.fail("%s needs chage, which is not installed: install the shadow package" % ", ".join(ages))
     result = absent(account) if args["state"] == "absent" else present(account)
     for key, text in (("stdout", account.programs.out), ("stderr", account.programs.err)):
         if text:

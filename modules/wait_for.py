@@ -21,8 +21,8 @@ OPTIONS = {
             "doc": "started/present: open or existing; stopped/absent: closed or missing; drained: no connections.",
         },
         "search_regex": {"type": "str", "doc": "Text that the file or the port's answer must contain."},
-        "timeout": {"type": "int", "default": 300, "doc": "Seconds to wait at most."},
-        "connect_timeout": {"type": "int", "default": 5, "doc": "Seconds for one attempt to connect."},
+        "timeout": {"type": "int", "default": 300, "doc": "Maximum seconds to wait."},
+        "connect_timeout": {"type": "int", "default": 5, "doc": "Timeout for each connection attempt, in seconds."},
         "delay": {"type": "int", "default": 0, "doc": "Seconds before the first check."},
         "sleep": {"type": "int", "default": 1, "doc": "Seconds between checks."},
         "active_connection_states": {
@@ -224,15 +224,15 @@ def run(module):
     wait = Wait(module)
     state = args["state"]
     if args["path"] and state in ("stopped", "drained"):
-        module.fail("state=%s is for ports, not for files" % state)
+        module.fail("state=%s applies only to ports, not to files" % state)
     if args["port"] is None and state == "drained":
         module.fail("state=drained needs a port")
     unknown = [name for name in args["active_connection_states"] if name not in _STATES]
     if args["exclude_hosts"] and state != "drained":
-        module.fail("exclude_hosts is only for state=drained")
+        module.fail("exclude_hosts needs state=drained")
     if unknown:
         known = ", ".join(sorted(_STATES))
-        module.fail("unknown active_connection_state (%s), there are: %s" % (unknown[0], known), elapsed=0)
+        module.fail("unknown active_connection_state (%s); choose from: %s" % (unknown[0], known), elapsed=0)
     if args["delay"]:
         time.sleep(args["delay"])
     where = args["path"] or "%s:%s" % (args["host"], args["port"])

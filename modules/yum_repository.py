@@ -29,9 +29,9 @@ OPTIONS = {
         "async": {"type": "bool", "doc": "Download in parallel (no effect since RHEL 8)."},
         "bandwidth": {"type": "str", "doc": "Bytes per second that a percentage in `throttle` refers to."},
         "cost": {"type": "str", "doc": "Relative cost of this repository."},
-        "countme": {"type": "bool", "doc": "Let this host be counted by the repository's owner."},
-        "deltarpm_metadata_percentage": {"type": "str", "doc": "Size limit of delta metadata, in per cent."},
-        "deltarpm_percentage": {"type": "str", "doc": "Size limit of delta packages, in per cent."},
+        "countme": {"type": "bool", "doc": "Let the repository's owner count this host."},
+        "deltarpm_metadata_percentage": {"type": "str", "doc": "Size limit of delta metadata, in percent."},
+        "deltarpm_percentage": {"type": "str", "doc": "Size limit of delta packages, in percent."},
         "enablegroups": {"type": "bool", "doc": "Allow the repository's package groups."},
         "exclude": {
             "type": "list",
@@ -39,9 +39,13 @@ OPTIONS = {
             "aliases": ["excludepkgs"],
             "doc": "Never use these packages; globs are allowed.",
         },
-        "failovermethod": {"type": "str", "choices": ["roundrobin", "priority"], "doc": "Order of trying mirrors."},
+        "failovermethod": {
+            "type": "str",
+            "choices": ["roundrobin", "priority"],
+            "doc": "The order in which mirrors are tried.",
+        },
         "http_caching": {"type": "str", "choices": ["all", "packages", "none"], "doc": "What HTTP caches may keep."},
-        "include": {"type": "str", "doc": "Another configuration file to read here."},
+        "include": {"type": "str", "doc": "Another configuration file to include."},
         "includepkgs": {"type": "list", "elements": "str", "doc": "Use only these packages."},
         "ip_resolve": {
             "type": "str",
@@ -60,7 +64,7 @@ OPTIONS = {
         "password": {"type": "str", "no_log": True, "doc": "Password for basic authentication."},
         "priority": {"type": "str", "doc": "Priority, 1 (first) to 99."},
         "protect": {"type": "bool", "doc": "Keep other repositories from updating its packages (no effect with dnf)."},
-        "proxy": {"type": "str", "doc": "URL of a proxy, _none_ for none."},
+        "proxy": {"type": "str", "doc": "URL of a proxy, or _none_ for no proxy."},
         "proxy_password": {"type": "str", "no_log": True, "doc": "Password for the proxy."},
         "proxy_username": {"type": "str", "doc": "User for the proxy."},
         "retries": {"type": "str", "doc": "Attempts per file; 0 for no limit."},
@@ -79,7 +83,7 @@ OPTIONS = {
             "doc": "Path of the client certificate's key.",
         },
         "sslverify": {"type": "bool", "aliases": ["validate_certs"], "doc": "Check the server's certificate."},
-        "throttle": {"type": "str", "doc": "Limit for downloads: bytes a second, or per cent of bandwidth."},
+        "throttle": {"type": "str", "doc": "Download limit, in bytes per second or as a percentage of `bandwidth`."},
         "timeout": {"type": "str", "doc": "Seconds to wait for a connection."},
         "ui_repoid_vars": {"type": "str", "doc": "Variables shown after the id (no effect with dnf)."},
         "username": {"type": "str", "doc": "User for basic authentication."},
@@ -137,7 +141,9 @@ def read(path, module):
         original = files.Original(path)
         parser.read_string(original.text(), path)
     except configparser.Error as error:
-        module.fail("%s is no file of repositories: %s" % (path, str(error).splitlines()[0]), repo=module.args["name"])
+        module.fail(
+            "%s is not a valid repository file: %s" % (path, str(error).splitlines()[0]), repo=module.args["name"]
+        )
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error), repo=module.args["name"])
     return original, parser
@@ -174,7 +180,7 @@ def run(module):
     path = os.path.join(args["reposdir"], (args["file"] or args["name"]) + ".repo")
     for name in _OBSOLETE:
         if args[name] is not None:
-            module.deprecate("option %r has no effect where dnf is the package manager" % name, version="2.22")
+            module.deprecate("option %r has no effect with dnf" % name, version="2.22")
     original, parser = read(path, module)
     before = dump(parser)
     edit(parser, args)

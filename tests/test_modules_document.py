@@ -15,7 +15,7 @@ from pyplay.playbook.statements import STATEMENTS
 ROOT = Path(__file__).parents[1]
 DOCUMENT = ROOT / "docs" / "modules.md"
 MARK = "<!-- generated: PYPLAY_WRITE_DOCS=1 pytest tests/test_modules_document.py -->\n"
-UNDO = {"remove": "removes", "restore": "puts back", "roll_back": "rolls back"}
+UNDO = {"remove": "removes", "restore": "restores", "roll_back": "rolls back"}
 HEAD = "\n| module | what it does | check mode | diff | identity | undo | platforms |\n|---|---|---|---|---|---|---|\n"
 
 

@@ -153,12 +153,12 @@ def _plain_type(match: re.Match[str]) -> str:
 OWN_WORDS = (
     (r"Failed to import the required Python library \((?P<what>[^)]*)", "{what} is missing"),
     (r"Invalid value", "Invalid value"),
-    (r"returned <class '\w+'> instead of", "must give a list"),
+    (r"returned <class '\w+'> instead of", "must return a list"),
     (r"No setting was provided for required|required", "is required"),
-    (r"cannot be converted to", "is not|is no"),
+    (r"cannot be converted to", "is not"),
     (r"Undefined|undefined", "undefined"),
     (r"gaierror|unreachable|resolve", "gaierror|resol|unreach"),
-    (r"could not parse JSON or key=value|boolean", "is not a mapping|is no boolean|must be a mapping"),
+    (r"could not parse JSON or key=value|boolean", "is not a mapping|is not a boolean|must be a mapping"),
     (r"Supported parameters", "Unsupported parameters"),
     (
         r"should be string|must be a dictionary|Unrecognized type",
@@ -206,7 +206,7 @@ def figures(rows: list[dict[str, Any]]) -> list[str]:
 
 
 NOT_LOADED = re.compile(
-    "pyplay gives plugins no|cannot be loaded|broken-plugin|cannot import name|there is no (filter|lookup|test)"
+    "not available to plugins|cannot be loaded|broken-plugin|cannot import name|unknown (filter|lookup|test)"
 )
 
 

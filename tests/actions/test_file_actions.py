@@ -188,7 +188,7 @@ def test_what_a_script_writes_others_may_read(bench: Bench, there: Path, tmp_pat
 def test_where_a_script_cannot_run(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "s.sh").write_text("#!/bin/sh\n")
     relative = bench.run("script: s.sh\nargs: {chdir: some/where}").result
-    assert relative["msg"] == "option 'chdir' must be an absolute path of the host, not some/where"
+    assert relative["msg"] == "option 'chdir' must be an absolute path on the host, not some/where"
     gone = bench.run("script: s.sh\nargs: {chdir: /nowhere}").result
     assert (gone["failed"], gone["rc"]) == (True, 2)
 

@@ -47,9 +47,9 @@ ROWS = [
      {**FAILED, "msg": ["a", "b"], "assertion": "1 == 2", "evaluated_to": False}),
     ("assert: {that: 1 == 1, success_msg: ''}", {**OK, "msg": ""}),
     ("assert: {that: 1 == 1, success_msg: 12}",
-     {**FAILED, "msg": "option 'success_msg' must be text or a list of texts, not 12"}),
+     {**FAILED, "msg": "option 'success_msg' must be a string or a list of strings, not 12"}),
     ("assert: {that: 1 == 2, fail_msg: [a, {b: 1}]}",
-     {**FAILED, "msg": "option 'fail_msg' must be text or a list of texts, not ['a', {'b': 1}]"}),
+     {**FAILED, "msg": "option 'fail_msg' must be a string or a list of strings, not ['a', {'b': 1}]"}),
     ("assert:", {**FAILED, "msg": "missing required arguments: that"}),
     ("set_fact: {x: 1, y: '{{ [1] }}'}", {**OK, "ansible_facts": {"x": 1, "y": [1]}}),
     ("set_fact: {cacheable: true}",
@@ -58,7 +58,7 @@ ROWS = [
      {**OK, "ansible_stats": {"data": {"a": 1}, "per_host": True, "aggregate": False}}),
     ("set_stats: {data: {'n_{{ 1 + 1 }}': 1}, aggregate: neither}",
      {**OK, "ansible_stats": {"data": {"n_2": 1}, "per_host": False, "aggregate": False}}),
-    ("set_stats: {data: {a b: 1}}", {**FAILED, "msg": "Invalid variable name 'a b': names start with a letter or underscore and hold letters, digits and underscores of ASCII; true, false, none and not are reserved"}),
+    ("set_stats: {data: {a b: 1}}", {**FAILED, "msg": "Invalid variable name 'a b': names start with a letter or underscore and contain only ASCII letters, digits and underscores; true, false, none and not are reserved"}),
     ("set_stats: {data: text}", {**FAILED, "msg": "The 'data' option needs to be a dictionary/hash"}),
     ("group_by: {key: os y}", {"changed": True, "failed": False, "add_group": "os-y", "parent_groups": ["all"]}),
     ("group_by: {key: k, parents: [p q]}", {"changed": True, "failed": False, "add_group": "k", "parent_groups": ["p-q"]}),
@@ -71,7 +71,7 @@ ROWS = [
     ("add_host: {host: z, groupname: g}",
      {"changed": True, "failed": False, "add_host": {"host_name": "z", "groups": ["g"], "host_vars": {"host": "z"}}}),
     ("add_host:", {**FAILED, "msg": "name, host or hostname needs to be provided"}),
-    ("pause: {seconds: x}", {**FAILED, "msg": "argument 'seconds' is not a whole number: 'x'"}),
+    ("pause: {seconds: x}", {**FAILED, "msg": "argument 'seconds' is not an integer: 'x'"}),
     ("pause: {seconds: 1, minutes: 1}", {**FAILED, "msg": "parameters are mutually exclusive: minutes|seconds"}),
     ("pause: {prompt: who}",
      {**OK, "delta": 0, "echo": True, "rc": 0, "stderr": "", "stderr_lines": [], "stdout": "Paused for 0.0 minutes",
@@ -99,7 +99,7 @@ def test_assert_takes_no_empty_condition(bench: Bench, that: str) -> None:
 def test_a_type_that_there_is_not_is_a_fault_of_the_specification(bench: Bench) -> None:
     text = "validate_argument_spec: {argument_spec: {a: {type: nope}}, provided_arguments: {a: 1}}"
     (fault,) = bench.run(text).result["argument_errors"]
-    assert fault.startswith("type 'nope' of option 'a' is none of: ")
+    assert fault.startswith("type 'nope' of option 'a' is not one of: ")
 
 
 @pytest.mark.parametrize(("module", "named"), [("setup", "ansible.legacy.setup"), ("nope", "nope")])
@@ -253,7 +253,7 @@ class TestIncludeVars:
             ("dir: one.yml", "is not a directory"),
             ("name: x", "Could not find file"),
             ("dir: odd", "does not have a valid extension"),
-            ("file: list.yml", "must hold a mapping (dictionary) of variables, this is list"),
+            ("file: list.yml", "must contain a mapping (dictionary) of variables, not list"),
         ],
     )
     def test_faults_have_the_words_that_scripts_look_for(self, bench: Bench, options: str, said: str) -> None:

@@ -34,7 +34,7 @@ def task(manager: str) -> str:
 def test_a_manager_whose_collection_is_missing(bench: Bench, manager: str) -> None:
     result = bench.run(task(manager)).result
     assert result["failed"] is True
-    assert f"there is no module `{manager}`" in result["msg"]
+    assert f"module `{manager}` not found" in result["msg"]
     assert "pyplay install community.general" in result["msg"]
 
 
@@ -45,7 +45,7 @@ def test_a_manager_whose_collection_is_missing(bench: Bench, manager: str) -> No
 )  # fmt: skip
 def test_looking_for_the_manager_says_nothing_of_the_playbook(bench: Bench, variables: str) -> None:
     found = bench.run(f"package: {{name: a}}\nvars: {variables}")
-    assert "there is no module `pacman`" in found.result["msg"]
+    assert "module `pacman` not found" in found.result["msg"]
     assert not {"deprecations", "warnings"} & set(found.result)
 
 

@@ -42,5 +42,5 @@ def test_words(given: list[str], meant: list[str]) -> None:
 
 @pytest.mark.parametrize("word", ["--list", "--s", "--v=1"])
 def test_a_beginning_that_several_share(word: str) -> None:
-    with pytest.raises(click.UsageError, match="could be any of"):
+    with pytest.raises(click.UsageError, match="is ambiguous: it matches"):
         words(word)

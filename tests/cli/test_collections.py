@@ -135,7 +135,7 @@ def test_plugins_go_by_full_name_and_by_short_name(project: CommandLine) -> None
     ("expression", "told"),
     [
         ("'a' | acme.tools.lost", "cry instead"),
-        ("'a' | acme.tools.none", "there is no filter 'acme.tools.none'"),
+        ("'a' | acme.tools.none", "unknown filter 'acme.tools.none'"),
         ("'a' | json_query('x')", "pyplay install community.general"),
         ("lookup('community.hashi_vault.vault_read', 'x')", "install community.hashi_vault"),
     ],
@@ -253,7 +253,7 @@ def test_module_defaults_name_what_is_there(project: CommandLine) -> None:
           module_defaults: {acme.tools.nope: {}, group/acme.tools.nope: {}, group/aws: {}}
     """)
     assert "the collection acme.tools has no module `nope`" in done.err
-    assert "there is no group of modules 'acme.tools.nope'" in done.err
+    assert "unknown module group 'acme.tools.nope'" in done.err
     assert "aws" not in done.err.replace("group/aws: {}}", "")
 
 

@@ -41,7 +41,7 @@ def test_include_is_an_import_or_an_include(pyplay: CommandLine) -> None:
     for text in ("told 12", "told 34", "other"):
         assert f'"{text}"' in done.out
     for name in ("import_tasks", "include_tasks", "import_playbook"):
-        assert f"'include' is no longer there; it is taken as '{name}'" in done.err
+        assert f"'include' has been removed; treating it as '{name}'" in done.err
 
 
 def test_include_is_a_fault_that_names_the_setting(pyplay: CommandLine) -> None:
@@ -49,7 +49,7 @@ def test_include_is_a_fault_that_names_the_setting(pyplay: CommandLine) -> None:
     done = pyplay("site.yml")
     assert done.code == 4
     assert done.err.count("error[removed-include]") == 3
-    assert "compat = 2.18 in the section [pyplay] of ansible.cfg" in done.err
+    assert "to accept the old syntax, set compat = 2.18 under [pyplay] in ansible.cfg" in done.err
 
 
 @pytest.mark.parametrize(

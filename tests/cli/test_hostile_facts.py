@@ -61,7 +61,7 @@ def test_no_word_of_a_host_is_a_file_here(pyplay: CommandLine, name: str, task: 
 
 def test_a_hosts_manager_is_one_that_is_known(pyplay: CommandLine) -> None:
     shown, _ = start(pyplay, {"ansible_pkg_mgr": "command"}, "  - package: {name: touch pwned, state: x}\n")
-    assert "which is none that is known here" in shown
+    assert "reports an unknown package manager" in shown
 
 
 def test_a_users_own_variable_names_any_module(pyplay: CommandLine) -> None:
@@ -108,7 +108,7 @@ def test_nor_does_one_that_a_playbook_sets_by_the_hosts_names(pyplay: CommandLin
     shown, left = start(pyplay, facts, tasks)
     assert left == []
     if any(set_by(name) is By.USERS for name in WAYS[way]) or way == "local":
-        assert "its value is data" in shown or "its value came from a result" in shown
+        assert "its value is untrusted" in shown or "its value came from a result" in shown
 
 
 @pytest.mark.parametrize("way", ["paramiko", "ssh", "chroot"])
@@ -120,7 +120,7 @@ def test_nor_for_a_host_that_add_host_made(pyplay: CommandLine, way: str) -> Non
     )
     shown, left = start(pyplay, {"word": value}, tasks)
     assert left == []
-    assert f"{name} chooses a program" in shown
+    assert f"{name} selects a program" in shown
 
 
 def test_items_of_a_loop_do_not_see_more_facts_than_tasks_do(pyplay: CommandLine) -> None:
@@ -171,7 +171,7 @@ def test_users_words_stay_theirs_from_one_set_fact_to_the_next(pyplay: CommandLi
     )
     shown, _ = start(pyplay, {"word": "/bin"}, tasks)
     assert "ok: [h0 -> new" in shown
-    assert "ansible_shell_executable chooses a program" in shown
+    assert "ansible_shell_executable selects a program" in shown
 
 
 def test_addresses_may_be_data(pyplay: CommandLine) -> None:
@@ -195,7 +195,7 @@ def test_but_nothing_that_a_shell_reads(pyplay: CommandLine, address: str, way: 
     shown, left = start(pyplay, {"word": address}, tasks)
     assert left == []
     if name == "ansible_host" or address != "x y":
-        assert "holds what a shell would read, or begins with '-'" in shown
+        assert "contains shell syntax or starts with '-'" in shown
 
 
 def test_magic_variables_are_never_a_hosts(pyplay: CommandLine) -> None:
@@ -268,7 +268,7 @@ def test_no_word_of_a_host_is_an_action_of_the_controller(pyplay: CommandLine, n
     for task in ('action: "{{ word }} name=x"', 'action: "{{ ansible_facts.word }} name=x"',
                  'action: "{{ hostvars.h0.word | trim }} name=x"', 'action: {module: "{{ word }}", name: x}'):  # fmt: skip
         shown, _ = start(pyplay, {"word": name}, f"  - {task}\n")
-        assert f"'{name}' works on the controller, and its name came from a result" in shown
+        assert f"'{name}' runs on the controller, but its name came from a result" in shown
     shown, _ = start(pyplay, {"word": "ping"}, "  - action: '{{ word }}'\n")
     assert "ok=2" in shown
 

@@ -33,15 +33,15 @@ def run(pyplay: CommandLine, words: tuple[str, ...]) -> str:
 def test_a_directory_in_the_hands_of_others_brings_no_code(pyplay: CommandLine, words: tuple[str, ...]) -> None:
     pyplay.write(FILES)
     here = pyplay.root / "here"
-    assert "there is no module" not in run(pyplay, words)
+    assert "' not found" not in run(pyplay, words)
     here.chmod(0o777)
     shown = run(pyplay, words)
-    assert "there is no module" in shown
-    assert f"plugins and modules in {here} are not used: anybody may write to it" in shown
+    assert "' not found" in shown
+    assert f"plugins and modules in {here} are ignored: it is world-writable" in shown
     here.chmod(0o755)
     if os.geteuid() == 0:
         os.chown(here, 12345, -1)
-        assert "are not used: it belongs to another user, 12345" in run(pyplay, words)
+        assert "are ignored: it belongs to another user, 12345" in run(pyplay, words)
 
 
 def test_but_one_that_is_named_does(pyplay: CommandLine) -> None:
@@ -49,7 +49,7 @@ def test_but_one_that_is_named_does(pyplay: CommandLine) -> None:
     (pyplay.root / "here").chmod(0o777)
     shown = run(pyplay, (*COMMANDS[0], "--playbook-dir", "."))
     assert "from the module" in shown
-    assert "are not used" not in shown
+    assert "are ignored" not in shown
 
 
 def test_a_poisoned_fact_cache_says_no_more_than_a_host(pyplay: CommandLine) -> None:
@@ -84,7 +84,7 @@ def test_fetch_stays_below_its_directory_whatever_a_host_is_called(pyplay: Comma
     before = {path.name for path in pyplay.root.iterdir()} | {"got", "site.yml"}
     done = pyplay.play(tasks, "-e", f"word={name}")
     assert {path.name for path in pyplay.root.iterdir()} <= before
-    assert ("leads out of its directory" in done.out) is (".." in name.split("/"))
+    assert ("escapes its directory" in done.out) is (".." in name.split("/"))
     if ".." not in name.split("/"):
         parts = [part for part in name.split("/") if part not in ("", ".")]
         assert (pyplay.root.joinpath("got", *parts) / str(pyplay.root / "src").lstrip("/")).read_text() == "content"
@@ -126,8 +126,8 @@ sys.stdin.buffer.read()
     ("digits", "task", "reason"),
     [
         (1, "fetch: src=/a dest=b", "did not send /a"),
-        (1, "{command: id, async: 5, poll: 1}", "did not name the async job"),
-        (5000, "ping:", "does not say which version"),
+        (1, "{command: id, async: 5, poll: 1}", "did not return an id for the async job"),
+        (5000, "ping:", "did not report its version"),
     ],
 )
 def test_a_useless_answer_fails_with_its_reason(pyplay: CommandLine, digits: int, task: str, reason: str) -> None:

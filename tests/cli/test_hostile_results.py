@@ -133,8 +133,8 @@ def test_every_reporter_shows_any_answer_and_any_file_name(pyplay: CommandLine, 
     }
     done = pyplay("site.json", "-vvv", "--diff", **environ)
     assert done.code == 0, done.err
-    assert "pyplay has a bug" not in done.err + done.out
-    assert "gave no result" not in done.out
+    assert "internal error in pyplay" not in done.err + done.out
+    assert "returned no result" not in done.out
     if reporter == "json":
         json.loads(done.out)
         assert "a\\udcffb" in done.out

@@ -65,7 +65,7 @@ def test_set_fact_makes_no_expression_or_option_of_a_hosts_text(pyplay: CommandL
     """
     done = pyplay.play(tasks, ANSIBLE_HASH_BEHAVIOUR="merge")
     assert not (pyplay.root / "pwned").exists()
-    assert "its value is data" in done.out
+    assert "its value is untrusted" in done.out
     assert "ignored=4" in done.out
 
 
@@ -85,7 +85,7 @@ def test_parsed_output_and_names_fail_their_task_at_most(pyplay: CommandLine) ->
     """
     done = pyplay.play(tasks, ANSIBLE_CACHE_PLUGIN="jsonfile", ANSIBLE_CACHE_PLUGIN_CONNECTION="cache")
     assert done.code == 0, done.out + done.err
-    assert "has a bug" not in done.out + done.err
+    assert "internal error in pyplay" not in done.out + done.err
     assert "ignored=4" in done.out
 
 

@@ -163,7 +163,7 @@ def test_other_inventory_caches_are_warned_of(pyplay: CommandLine) -> None:
     pyplay.write({"inventory_plugins/kept.py": CACHING, "kept.yml": "plugin: kept\n"})
     on = {"ANSIBLE_INVENTORY_CACHE": "yes", "ANSIBLE_INVENTORY_ENABLED": "kept"}
     done = pyplay("inventory", "-i", "kept.yml", "--graph", **on, ANSIBLE_CACHE_PLUGIN="community.general.redis")
-    assert ("h1" in done.out, "no cache_plugin 'redis'" in done.err) == (True, True)
+    assert ("h1" in done.out, "unknown cache_plugin 'redis'" in done.err) == (True, True)
     done = pyplay("inventory", "-i", "kept.yml", "--graph", **on, ANSIBLE_CACHE_PLUGIN="jsonfile")
     assert "needs a directory" in done.err
 

@@ -63,8 +63,8 @@ def test_templates_are_rendered_here(tree: CommandLine, template: str, text: str
     [
         pytest.param("{template: one.j2, src: x}", "mutually exclusive", id="two sources"),
         pytest.param("{template: absent.j2}", "absent.j2", id="absent"),
-        pytest.param("{template: {pth: one.j2}}", "takes the path", id="no path"),
-        pytest.param("{template: {path: one.j2, trim: true}}", "knows no trim", id="unknown option"),
+        pytest.param("{template: {pth: one.j2}}", "takes a file path", id="no path"),
+        pytest.param("{template: {path: one.j2, trim: true}}", "has no option trim", id="unknown option"),
     ],
 )
 def test_what_a_template_cannot_be(tree: CommandLine, options: str, message: str) -> None:

@@ -70,7 +70,7 @@ def test_includes_without_end_are_shown_as_the_cycle(pyplay: CommandLine, files:
     pyplay.write(files)
     done = pyplay.play("- include_tasks: x.yml")
     assert done.code == 4
-    assert f"error[include-cycle]: these files include each other without end: {circle}\n" in done.err
+    assert f"error[include-cycle]: these files include each other endlessly: {circle}\n" in done.err
 
 
 def test_an_include_inside_of_itself_may_end(pyplay: CommandLine) -> None:

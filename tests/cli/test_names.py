@@ -44,7 +44,7 @@ def test_what_a_name_stands_for(path: str, expected: tuple[str, str | None]) -> 
 def test_names_that_it_is_not(name: str) -> None:
     said = refusal(f"/usr/bin/{name}")
     assert said is not None
-    assert said.startswith(f"[ERROR]: pyplay is no {name}: ")
+    assert said.startswith(f"[ERROR]: pyplay does not provide {name}: ")
     assert "\n" not in said
 
 
@@ -84,7 +84,7 @@ def test_a_module_is_run_without_a_command_word(pyplay: CommandLine) -> None:
 
 def test_a_command_word_of_pyplay_is_a_playbook_under_this_name(pyplay: CommandLine) -> None:
     done = pyplay.called("ansible-playbook", "vault")
-    assert (done.code, "the playbook vault is not there" in done.err) == (1, True)
+    assert (done.code, "the playbook vault was not found" in done.err) == (1, True)
 
 
 def test_faults_in_the_form_that_linters_parse(pyplay: CommandLine) -> None:
@@ -93,7 +93,7 @@ def test_faults_in_the_form_that_linters_parse(pyplay: CommandLine) -> None:
     assert done.code == 4
     found = re.search(r"^\[ERROR\]: (.+)\nOrigin: ([\w/.-]+):(\d+):(\d+)$", done.err, re.MULTILINE)
     assert found is not None
-    assert found.groups() == ("there is no module 'debgu'", f"{pyplay.root}/site.yml", "3", "7")
+    assert found.groups() == ("module 'debgu' not found", f"{pyplay.root}/site.yml", "3", "7")
 
 
 @pytest.mark.parametrize("word", ["invntory", "vualt", "plabook"])
@@ -172,4 +172,4 @@ def test_the_version_that_is_told_is_a_setting(pyplay: CommandLine, version: str
 def test_what_is_no_version_is_refused(pyplay: CommandLine, version: str) -> None:
     pyplay.write({"ansible.cfg": f"[pyplay]\ncompatible_version = {version}\n"})
     done = pyplay.play("- debug:")
-    assert (done.code, "ansible.cfg:2" in done.err, "three numbers" in done.err) == (5, True, True), done.err
+    assert (done.code, "ansible.cfg:2" in done.err, "three-part version" in done.err) == (5, True, True), done.err

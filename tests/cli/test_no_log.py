@@ -66,7 +66,7 @@ def test_nothing_hidden_is_shown(pyplay: CommandLine, callback: str) -> None:
     assert "SECRET" not in done.out + done.err
     assert len(kept) == 3
     assert not [path for path in kept if "SECRET" in path.read_text()]
-    assert "warnings of this task are hidden by no_log" in done.err
+    assert "this task's warnings are hidden by no_log" in done.err
     assert "site.yml:8:11" in done.err
 
 

@@ -48,11 +48,11 @@ CORES = len(os.sched_getaffinity(0))
         (
             BEGIN.format(allowed=0),
             1,
-            "the system refuses what pyplay needs: a process for its workers (no process is left)",
+            "out of system resources: cannot start a worker process (no process is left)",
         ),
-        (BEGIN.format(allowed=1), 1, "the system refuses what pyplay needs: a process for its workers (Resource"),
-        (BEGIN.format(allowed=9) + KILLED, 1, "the process that forks pyplay's workers is gone: killed by SIGKILL"),
-        (BEGIN.format(allowed=9) + BROKEN, 250, "the process that forks pyplay's workers is gone: exit status 70"),
+        (BEGIN.format(allowed=1), 1, "out of system resources: cannot start a worker process (Resource"),
+        (BEGIN.format(allowed=9) + KILLED, 1, "the process that forks pyplay's workers has exited: killed by SIGKILL"),
+        (BEGIN.format(allowed=9) + BROKEN, 250, "the process that forks pyplay's workers has exited: exit status 70"),
     ],
 )
 def test_it_is_one_line_and_no_traceback(tmp_path: Path, script: str, code: int, said: str, cores: int) -> None:
@@ -65,4 +65,4 @@ def test_it_is_one_line_and_no_traceback(tmp_path: Path, script: str, code: int,
     )  # fmt: skip
     assert (done.returncode, done.stderr.count(f": {said}")) == (code, 1), done.stderr
     assert "Traceback" not in done.stderr
-    assert done.stderr.count("has a bug") == (code == 250)
+    assert done.stderr.count("internal error in pyplay") == (code == 250)

@@ -117,7 +117,7 @@ def test_answers_are_typed_behind_the_questions_of_a_play(tmp_path: Path) -> Non
     ]
     written = on_a_terminal(tmp_path, "-i", "localhost,", "-c", "local", "site.yml", answers=answers)
     assert re.search(r"bob, 6, \$6\$\S*abcdefgh\$\S+, \{\{ 1 \+ 1 \}\}", written)
-    assert "the two answers differ" in written
+    assert "the two entries do not match" in written
     assert "hidden" not in written
     assert "slipped" not in written
     assert "Braces: {{ 1 + 1 }}" in written, "what may be seen is not shown where it is typed"

@@ -63,10 +63,10 @@ def test_a_login_password(files: CommandLine, words: list[str], length: int) -> 
 @pytest.mark.parametrize(
     ("file", "said"),
     [
-        ("broken", "the password script broken ended with 3"),
+        ("broken", "the password script broken exited with status 3"),
         ("empty", "the password from empty is empty"),
         ("absent", "cannot read the password file absent: No such file"),
-        ("noexec", "must not be executable"),
+        ("noexec", "remove its execute permission"),
         (".", "cannot read the password file ."),
     ],
 )
@@ -82,7 +82,7 @@ def test_a_password_file_that_gives_none(files: CommandLine, option: str, file: 
 )
 def test_asking_and_a_file_exclude_each_other(files: CommandLine, words: list[str]) -> None:
     done = files("site.yml", *words)
-    assert (done.code, "exclude each other" in done.err) == (2, True)
+    assert (done.code, "are mutually exclusive" in done.err) == (2, True)
 
 
 @pytest.mark.parametrize(

@@ -15,9 +15,9 @@ PLAY = "- hosts: localhost\n  gather_facts: false\n  tasks:\n    - debug:\n"
 @pytest.mark.parametrize(
     ("words", "code", "said"),
     [
-        pytest.param(["nope.yml"], 1, "the playbook nope.yml is not there", id="no playbook"),
-        pytest.param(["."], 1, "is no file", id="a directory"),
-        pytest.param(["site.yml", "-e", "@nope.yml"], 1, "nope.yml is not there", id="no extra vars"),
+        pytest.param(["nope.yml"], 1, "the playbook nope.yml was not found", id="no playbook"),
+        pytest.param(["."], 1, "is not a file", id="a directory"),
+        pytest.param(["site.yml", "-e", "@nope.yml"], 1, "nope.yml not found", id="no extra vars"),
         pytest.param(["site.yml", "-b", "--become-method", "nope"], 2, "unknown become method", id="become method"),
         pytest.param(["site.yml", "--tags", ""], 0, "", id="tags that select nothing"),
         pytest.param(["name.yml"], 4, "'nope' is undefined", id="a play's name"),
@@ -106,7 +106,7 @@ def test_pythons_to_search_for(pyplay: CommandLine) -> None:
     done = pyplay.play("- ping:", "-e", extra)
     assert "No python interpreters found for host 'localhost' among /nope/python3: " in done.err
     done = pyplay.play("- ping:", "-e", extra.replace("/nope/python3", "a b"))
-    assert "names no program: 'a b'" in done.out
+    assert "is not a valid program: 'a b'" in done.out
 
 
 def test_aliases_are_resolved_once(pyplay: CommandLine) -> None:
@@ -138,12 +138,14 @@ def test_a_misspelt_action_without_a_module_file_is_known(pyplay: CommandLine, w
 @pytest.mark.parametrize(
     ("words", "code", "said"),
     [
-        pytest.param(["inventory", "--host", "nope"], 5, "there is no host 'nope'", id="inventory host"),
-        pytest.param(["inventory", "--graph", "nope"], 5, "there is no group 'nope'", id="inventory group"),
-        pytest.param(["inventory"], 5, "give one of --list, --host NAME, --graph", id="inventory without an action"),
-        pytest.param(["inventory", "--list", "--graph"], 5, "give one of --list", id="inventory with two"),
-        pytest.param(["config", "view"], 1, "there is no configuration file", id="no configuration"),
-        pytest.param(["config", "view", "-c", "nope"], 5, "there is no configuration file nope", id="not that one"),
+        pytest.param(["inventory", "--host", "nope"], 5, "host 'nope' is not in the inventory", id="inventory host"),
+        pytest.param(["inventory", "--graph", "nope"], 5, "group 'nope' is not in the inventory", id="inventory group"),
+        pytest.param(
+            ["inventory"], 5, "specify one of --list, --host NAME or --graph", id="inventory without an action"
+        ),
+        pytest.param(["inventory", "--list", "--graph"], 5, "specify one of --list", id="inventory with two"),
+        pytest.param(["config", "view"], 1, "no configuration file found", id="no configuration"),
+        pytest.param(["config", "view", "-c", "nope"], 5, "no configuration file found nope", id="not that one"),
     ],
 )
 def test_other_commands_end_with_the_codes_of_core(pyplay: CommandLine, words: list[str], code: int, said: str) -> None:
@@ -229,7 +231,7 @@ def test_a_run_that_has_only_the_implicit_localhost_says_so(
 ) -> None:
     pyplay.write({"site.yml": "- {hosts: all, gather_facts: false}", "empty": ""})
     done = pyplay(*words, **environment)
-    assert ("no inventory was parsed" in done.err, "which 'all' does not match" in done.err) == told
+    assert ("no inventory was parsed" in done.err, "and 'all' does not match it" in done.err) == told
 
 
 @pytest.mark.parametrize(("value", "shown"), [("false", False), ("0", False), ("true", True), ("maybe", False)])
@@ -255,4 +257,4 @@ def test_a_template_for_all_options_is_told(
 ) -> None:
     done = pyplay.play(task, "-e", '{"x": {"msg": "hi"}}', **environment)
     assert "ok=1 " in done.out
-    assert ("a template for all options of a task" in done.err) == told
+    assert ("using one template for all of a task" in done.err) == told

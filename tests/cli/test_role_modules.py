@@ -56,7 +56,7 @@ def test_modules_that_no_role_has_are_told_with_their_places(pyplay: CommandLine
     )
     done = pyplay("site.yml")
     assert done.code == 4
-    assert "there is no module `great`" in done.err
+    assert "module `great` not found" in done.err
     assert "site.yml:3:21" in done.err
-    assert "there is no module 'greed'" in done.err
+    assert "module 'greed' not found" in done.err
     assert "site.yml:6:7" in done.err

@@ -83,7 +83,7 @@ def test_a_current_directory_that_is_gone_is_told(site: Path, words: str) -> Non
     line = f"cd gone; rmdir ../gone; '{sys.executable}' -m pyplay {words.format(site=site / 'site.yml')}"
     run = subprocess.run(["sh", "-c", line], cwd=site, capture_output=True, text=True, timeout=60, check=False)
     assert run.returncode == 1
-    assert run.stderr.startswith("error[no-directory]: the current directory is gone: ")
+    assert run.stderr.startswith("error[no-directory]: the current directory no longer exists: ")
 
 
 def test_output_that_nobody_reads_ends_the_run(site: Path) -> None:

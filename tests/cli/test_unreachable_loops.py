@@ -109,4 +109,4 @@ JOB = """
 
 def test_a_job_that_a_reboot_ended_says_so(pyplay: CommandLine) -> None:
     done = pyplay.play(JOB)
-    assert "True the job has ended without a result: the host was started anew while it ran False" in done.out, done.out
+    assert "True the job ended without a result: the host rebooted while it was running False" in done.out, done.out

@@ -77,7 +77,7 @@ def test_packer_on_the_machine_itself(project: CommandLine) -> None:
     )  # fmt: skip
     assert done.code == 0, done.out + done.err
     assert "build=demo on default" in done.out
-    assert "these words among extra variables set nothing: -o" in done.err
+    assert "these words in the extra variables are ignored: -o" in done.err
 
 
 def test_molecule(project: CommandLine) -> None:

@@ -52,7 +52,7 @@ def test_a_missing_proxy_program_is_named(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
             options = ssh_options(fleet, fleet.hosts[0], ssh_extra_args="-o 'ProxyCommand=no-such-proxy %h'")
-            with pytest.raises(HostUnreachable, match="there is no program `no-such-proxy` here"):
+            with pytest.raises(HostUnreachable, match="program `no-such-proxy` was not found on the controller"):
                 await connector.open(options)
 
     drive(go())

@@ -63,23 +63,23 @@ def web(waits: list[float] | None = None, **more: object) -> HttpWeb:
         ("ftp://x.example/", "is not https"),
         ("x.example/providers/", "is not https"),
         ("", "is not https"),
-        ("https://", "is no URL"),
-        ("https:///path", "is no URL"),
-        ("https://x.example:/", "is no URL"),
-        ("https://x.example:0/", "is no URL"),
-        ("https://x.example:99999/", "is no URL"),
-        ("https://x.example:port/", "is no URL"),
-        ("https://[::1/", "is no URL"),
-        ("https://x.example/a b", "is no URL"),
-        ("https://x.example/\r\nHost: y", "is no URL"),
-        ("https://x.example\\@y.example/", "is no URL"),
-        ("https://x.example/\0", "is no URL"),
-        ("https://x.example/\ud800", "is no URL"),
-        ("https://x\ud800.example/", "is no URL"),
-        ("https://x.example/" + "a" * 5000, "is no URL"),
-        ("https://" + "ü" * 80 + ".example/", "is no URL"),
-        ("https://me:secret@x.example/", "holds a user's name or a password"),
-        ("https://me@x.example/", "holds a user's name or a password"),
+        ("https://", "is not a valid URL"),
+        ("https:///path", "is not a valid URL"),
+        ("https://x.example:/", "is not a valid URL"),
+        ("https://x.example:0/", "is not a valid URL"),
+        ("https://x.example:99999/", "is not a valid URL"),
+        ("https://x.example:port/", "is not a valid URL"),
+        ("https://[::1/", "is not a valid URL"),
+        ("https://x.example/a b", "is not a valid URL"),
+        ("https://x.example/\r\nHost: y", "is not a valid URL"),
+        ("https://x.example\\@y.example/", "is not a valid URL"),
+        ("https://x.example/\0", "is not a valid URL"),
+        ("https://x.example/\ud800", "is not a valid URL"),
+        ("https://x\ud800.example/", "is not a valid URL"),
+        ("https://x.example/" + "a" * 5000, "is not a valid URL"),
+        ("https://" + "ü" * 80 + ".example/", "is not a valid URL"),
+        ("https://me:secret@x.example/", "contains a user name or a password"),
+        ("https://me@x.example/", "contains a user name or a password"),
     ],
 )
 def test_urls_that_are_refused(url: str, why: str) -> None:
@@ -122,35 +122,38 @@ def test_what_credentials_are_kept_under(url: str, key: str) -> None:
 
 # -- documents -----------------------------------------------------------------------------------------------------------
 
-NOT_FOUND = "answers 404"
+NOT_FOUND = "returned 404"
 
 
 @pytest.mark.parametrize(
     ("answer", "why"),
     [
-        (Answer(b"{}", kind="text/html"), "is called text/html, not application/json"),
-        (Answer(b"{}", kind="application/jsonp"), "is called application/jsonp"),
-        (Answer(b"<html>", kind="application/json"), "what is no JSON: '<html>'"),
-        (Answer(b"", kind="application/json"), "what is no JSON: ''"),
-        (Answer(b"\xff\xfe{", kind="application/json"), "what is no JSON"),
+        (Answer(b"{}", kind="text/html"), "has the content type text/html, not application/json"),
+        (Answer(b"{}", kind="application/jsonp"), "has the content type application/jsonp"),
+        (Answer(b"<html>", kind="application/json"), "did not return JSON: '<html>'"),
+        (Answer(b"", kind="application/json"), "did not return JSON: ''"),
+        (Answer(b"\xff\xfe{", kind="application/json"), "did not return JSON"),
         (Answer(b"[" * 200_000, kind="application/json"), "nested too deep"),
         (Answer(b'{"a":' * 100_000 + b"1" + b"}" * 100_000, kind="application/json"), "nested too deep"),
-        (Answer(b"9" * 10_000, kind="application/json"), "what is no JSON"),
-        (Answer(b"{}", kind="application/json", length=MAX_JSON + 1), "more than 32 MB"),
-        (Answer(b"[" + b" " * MAX_JSON + b"]", kind="application/json", length=None), "more than 32 MB"),
-        (Answer(b"{}", kind="application/json", headers={"Content-Encoding": "gzip"}), "encoded as gzip"),
-        (Answer(b"{}", kind="application/json", cut=1), "was cut before the end"),
-        (Answer(b"", 401), "answers 401 Unauthorized"),
-        (Answer(b"", 403), "answers 403 Forbidden"),
+        (Answer(b"9" * 10_000, kind="application/json"), "did not return JSON"),
+        (Answer(b"{}", kind="application/json", length=MAX_JSON + 1), "larger than 32 MB"),
+        (Answer(b"[" + b" " * MAX_JSON + b"]", kind="application/json", length=None), "larger than 32 MB"),
+        (
+            Answer(b"{}", kind="application/json", headers={"Content-Encoding": "gzip"}),
+            "with the unexpected encoding gzip",
+        ),
+        (Answer(b"{}", kind="application/json", cut=1), "was closed early"),
+        (Answer(b"", 401), "returned 401 Unauthorized"),
+        (Answer(b"", 403), "returned 403 Forbidden"),
         (Answer(b"", 404), NOT_FOUND),
-        (Answer(b"", 410), "answers 410 Gone"),
-        (Answer(b"", 500), "answers 500"),
-        (Answer(b"", 302), "answers 302"),
-        (Answer(b"", 302, headers={"Location": "http://localhost/"}), "leads from https to http"),
-        (Answer(b"", 302, headers={"Location": "file:///etc/passwd"}), "leads from https to file"),
-        (Answer(b"", 302, headers={"Location": "https://["}), "is no URL"),
-        (Answer(b"", 302, headers={"Location": "https://me:secret@localhost/"}), "holds a user's name"),
-        (Answer(b"", 307, headers={"Location": "/document"}), "more than 5 redirects"),
+        (Answer(b"", 410), "returned 410 Gone"),
+        (Answer(b"", 500), "returned 500"),
+        (Answer(b"", 302), "returned 302"),
+        (Answer(b"", 302, headers={"Location": "http://localhost/"}), "redirects from https to http"),
+        (Answer(b"", 302, headers={"Location": "file:///etc/passwd"}), "redirects from https to file"),
+        (Answer(b"", 302, headers={"Location": "https://["}), "is not a valid URL"),
+        (Answer(b"", 302, headers={"Location": "https://me:secret@localhost/"}), "contains a user name"),
+        (Answer(b"", 307, headers={"Location": "/document"}), "more than 5 times"),
     ],
 )
 def test_documents_that_are_refused(site: TlsSite, answer: Answer, why: str) -> None:
@@ -176,11 +179,11 @@ def test_documents_may_have_parameters_of_their_type_and_come_by_redirects(site:
         ([Answer(b"", 503, headers={"Retry-After": formatdate(NOW - 30, usegmt=True)})], [0.0], ""),
         ([Answer(b"", 503, headers={"Retry-After": "soon"})], [1.0], ""),
         ([Answer(b"", 503, headers={"Retry-After": "-5"})], [1.0], ""),
-        ([Answer(b"", 429, headers={"Retry-After": "3600"})], [], "asks to come again in 3600 seconds"),
-        ([Answer(b"", 429, headers={"Retry-After": "9" * 400})], [], "asks to come again"),
-        ([Answer(b"", 503)] * ATTEMPTS, [1.0, 2.0, 4.0, 8.0], "answers 503"),
+        ([Answer(b"", 429, headers={"Retry-After": "3600"})], [], "asks to retry in 3600 seconds"),
+        ([Answer(b"", 429, headers={"Retry-After": "9" * 400})], [], "asks to retry"),
+        ([Answer(b"", 503)] * ATTEMPTS, [1.0, 2.0, 4.0, 8.0], "returned 503"),
         ([Answer(b"{}", kind="application/json", cut=1)] * 2, [1.0, 2.0], ""),
-        ([Answer(b"", 401)], [], "valid token|answers 401"),
+        ([Answer(b"", 401)], [], "valid token|returned 401"),
     ],
 )
 def test_when_it_is_asked_again(site: TlsSite, answers: list[Answer], waited: list[float], fault: str) -> None:
@@ -226,7 +229,7 @@ def test_certificates_that_are_refused(
 
 
 def test_a_server_without_tls_is_told(site: TlsSite) -> None:
-    with serving(TlsSite(None)) as plain, pytest.raises(ContentError, match="does not speak TLS"):
+    with serving(TlsSite(None)) as plain, pytest.raises(ContentError, match="does not use TLS"):
         web().json(plain.base.replace("http:", "https:"))
 
 
@@ -264,7 +267,7 @@ def test_a_cut_download_goes_on(
 
 def test_a_download_of_an_earlier_run_goes_on(site: TlsSite, tmp_path: Path) -> None:
     site.answers["/a.zip"] = Answer(CONTENT, headers=TAG, cut=1000)
-    with pytest.raises(ContentError, match="was cut before the end"):
+    with pytest.raises(ContentError, match="was closed early"):
         web().download(site.base + "a.zip", tmp_path / "a")
     reached = (tmp_path / "a").stat().st_size
     assert reached >= 1000
@@ -294,7 +297,7 @@ def test_a_server_that_cuts_again_and_again_ends_it_only_without_progress(site: 
     assert web().download(site.base + "a.zip", tmp_path / "a") == SHA256
     assert len(site.asked) > ATTEMPTS
     site.answers["/a.zip"] = Answer(CONTENT, headers=TAG, cut=10)
-    with pytest.raises(ContentError, match="was cut before the end"):
+    with pytest.raises(ContentError, match="was closed early"):
         web().download(site.base + "a.zip", tmp_path / "b")
 
 
@@ -310,10 +313,10 @@ def test_another_part_than_was_asked_for_is_not_taken(site: TlsSite, tmp_path: P
 @pytest.mark.parametrize(
     ("answer", "why"),
     [
-        (Answer(b"x", length=5 << 30), "more than 4096 MB"),
-        (Answer(b"", 404), "answers 404"),
-        (Answer(b"x", headers={"Content-Encoding": "br"}), "encoded as br"),
-        (Answer(b"", 302, headers={"Location": "http://localhost/a.zip"}), "leads from https to http"),
+        (Answer(b"x", length=5 << 30), "is larger than 4096 MB"),
+        (Answer(b"", 404), "returned 404"),
+        (Answer(b"x", headers={"Content-Encoding": "br"}), "with the unexpected encoding br"),
+        (Answer(b"", 302, headers={"Location": "http://localhost/a.zip"}), "redirects from https to http"),
     ],
 )
 def test_downloads_that_are_refused(site: TlsSite, tmp_path: Path, answer: Answer, why: str) -> None:
@@ -411,7 +414,7 @@ def test_where_credentials_come_from(
     places = {key: str(tmp_path / value) for key, value in environ.items() if key in {"NETRC", "TF_CLI_CONFIG_FILE"}}
     environ = {**environ, **places, "HOME": str(tmp_path)}
     if expected is None:
-        with pytest.raises(ContentError, match="characters that no token has"):
+        with pytest.raises(ContentError, match="contains invalid characters"):
             read_credentials(environ)
     else:
         assert read_credentials(environ).by_host == expected
@@ -421,16 +424,16 @@ def test_where_credentials_come_from(
     ("text", "place", "why"),
     [
         ('credentials "x" {\n  token = \n}', ":2:11", "the end of the line"),
-        ('credentials "x" {', "", "ends within a block"),
-        ("}", ":1:1", "cannot stand here"),
-        ('a = "x\n"', ":1:5", "cannot stand here"),
-        ("a = [1 2]", ":1:8", "cannot stand here"),
-        ('credentials "a b" { token = "x" }', ":1:1", "is no host name"),
-        ("a {\n" * 100, ":21:", "cannot stand here"),
-        ("a = " + "[" * 100_000, ":1:", "cannot stand here"),
-        ('{"credentials": ', ":1:17", "is no JSON"),
+        ('credentials "x" {', "", "ends inside a block"),
+        ("}", ":1:1", "is not allowed here"),
+        ('a = "x\n"', ":1:5", "is not allowed here"),
+        ("a = [1 2]", ":1:8", "is not allowed here"),
+        ('credentials "a b" { token = "x" }', ":1:1", "is not a valid host name"),
+        ("a {\n" * 100, ":21:", "is not allowed here"),
+        ("a = " + "[" * 100_000, ":1:", "is not allowed here"),
+        ('{"credentials": ', ":1:17", "invalid JSON"),
         ('{"a":' * 100_000, "", "JSON"),
-        ("a = ${x}", ":1:5", "cannot stand here"),
+        ("a = ${x}", ":1:5", "is not allowed here"),
     ],
 )
 def test_faulty_configuration_is_told_with_its_place(tmp_path: Path, text: str, place: str, why: str) -> None:

@@ -45,7 +45,7 @@ def test_a_conflict_says_who_wants_what_and_changes_nothing(project: Project) ->
     project.galaxy.add("acme.base", "1.0.0")
     project.galaxy.add("acme.app", "1.0.0", {"acme.base": ">=2.0.0"})
     said = project("acme.app", code=1)
-    assert "acme.app 1.0.0 wants acme.base >=2.0.0" in said
+    assert "acme.app 1.0.0 requires acme.base >=2.0.0" in said
     assert "the newest versions are 1.0.0" in said
     assert project.version("acme.app") == ""
 
@@ -54,10 +54,10 @@ def test_what_is_installed_asks_no_server(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
     project.galaxy.requests.clear()
-    assert "is there already" in project("acme.app")
-    assert "is there already" in project("--offline", "acme.app:>=1.0.0")
+    assert "is already installed" in project("acme.app")
+    assert "is already installed" in project("--offline", "acme.app:>=1.0.0")
     assert project.galaxy.requests == []
-    assert "--offline asks no server" in project("--offline", "acme.other", code=1)
+    assert "--offline prevents downloading it" in project("--offline", "acme.other", code=1)
 
 
 def test_a_failed_install_leaves_what_was_there(project: Project) -> None:
@@ -65,7 +65,7 @@ def test_a_failed_install_leaves_what_was_there(project: Project) -> None:
     project("acme.app")
     archive = project.galaxy.add("acme.app", "2.0.0")
     archive.write_bytes(archive.read_bytes()[:-1] + b"x")
-    assert "is not what" in project("--upgrade", "acme.app", code=1)
+    assert "does not match" in project("--upgrade", "acme.app", code=1)
     assert project.version("acme.app") == "1.0.0"
     assert list((project.root / ".ansible/collections").glob(".pyplay-install-*/")) == []
 
@@ -75,8 +75,8 @@ def test_busy_servers_are_asked_again_and_refusals_told(project: Project) -> Non
     project.galaxy.failures["/api/v3/collections/acme/app/versions/"] = [503, 429]
     project("acme.app")
     project.galaxy.failures["/api/"] = [403]
-    assert "answers 403 Forbidden" in project("acme.other", code=1)
-    assert "there is no collection acme.other" in project("acme.other", code=1)
+    assert "returned 403 Forbidden" in project("acme.other", code=1)
+    assert "collection acme.other was not found" in project("acme.other", code=1)
 
 
 def test_servers_of_the_list_are_asked_in_order_each_with_its_own_token(project: Project, tmp_path: Path) -> None:
@@ -159,7 +159,7 @@ def test_frozen_refuses_other_bytes_under_the_same_version(project: Project) -> 
     other = make_collection(project.galaxy.root, "acme.app", "1.0.0", text="other 1.0.0\n")
     path = pack_collection(other, project.galaxy.root / "files")
     project.galaxy.collections.append(project.galaxy.archive("acme.app", "1.0.0", path))
-    assert "is not what was locked" in project("-r", "requirements.yml", "--frozen", code=1)
+    assert "does not match the lock" in project("-r", "requirements.yml", "--frozen", code=1)
     assert project.version("acme.app") == ""
 
 

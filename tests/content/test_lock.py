@@ -66,7 +66,7 @@ def test_a_changed_requirement_fails_a_strict_install_and_updates_a_plain_one(pr
     form = form.replace("BASE", project.galaxy.base)
     project.require(form.replace("VERSION", "1.0.0"))
     project(*FILE)
-    assert "is there already" in project(*FILE, "--frozen", "--offline")
+    assert "is already installed" in project(*FILE, "--frozen", "--offline")
     project.require(form.replace("VERSION", "2.0.0"))
     for option in ("--frozen", "--locked"):
         assert "the lock has" in project(*FILE, option, code=1)
@@ -117,7 +117,7 @@ def test_a_directory_is_locked_by_its_relative_path_and_may_be_edited(project: I
     project("-r", str(project.root / "requirements.yml"))
     assert "role db - ./my%20roles/db h1:" in project.lock
     make_role(project.root / "my roles/db", "two")
-    assert "is not what was locked" in project(*FILE, "--frozen", code=1)
+    assert "does not match the lock" in project(*FILE, "--frozen", code=1)
     project(*FILE)
     assert "two" in contents(project)
 

@@ -58,14 +58,14 @@ def test_each_documented_form_is_read(tmp_path: Path, text: str, fields: dict[st
 FAULTS = [
     ("collections:\n- nme: a.b\n", "unknown key 'nme'", 2),
     ("collection: []\n", "unknown key 'collection'", 1),
-    ("collections: {a: b}\n", "`collections` is no list", 1),
-    ("collections:\n- a b\n", "no name of a collection", 2),
+    ("collections: {a: b}\n", "`collections` is not a list", 1),
+    ("collections:\n- a b\n", "not a valid collection name", 2),
     ("collections:\n- name: a.b\n  version: '>x'\n", "the version of a.b", 3),
-    ("collections:\n- name: a.b\n  type: gti\n", "no type 'gti'", 3),
+    ("collections:\n- name: a.b\n  type: gti\n", "unknown collection type 'gti'", 3),
     ("roles:\n- src: x\n  scm: svn\n", "unknown scm 'svn'", 3),
     ("roles:\n- src: --upload-pack=x\n", "", 2),
-    ("collections:\n- name: git+https://x/y.git\n  version: --help\n", "begins its place or version with -", 3),
-    ("just text\n", "is a mapping with `collections`", 1),
+    ("collections:\n- name: git+https://x/y.git\n  version: --help\n", "starts with -", 3),
+    ("just text\n", "must be a mapping with `collections`", 1),
     ("roles:\n- include: requirements.yml\n", "include each other", 1),
 ]
 

@@ -48,7 +48,7 @@ CASES = [
     pytest.param(["good"], "empty", "1", "NO_PUBKEY", id="unknown key"),
     pytest.param([], "pubring", "1", "", id="none, and none must be"),
     pytest.param([], "pubring", "+1", "there are no more", id="none, and there must be"),
-    pytest.param(["good"], "pubring", "x", "no number", id="no number"),
+    pytest.param(["good"], "pubring", "x", "not a valid number", id="no number"),
     pytest.param(["good"], "", "1", "without a keyring", id="no keyring"),
     pytest.param(["missing"], "pubring", "1", "cannot be read", id="no signature there"),
 ]

@@ -29,23 +29,23 @@ def archive(path: Path, members: list[tarfile.TarInfo]) -> Path:
 
 SYM, HARD = tarfile.SYMTYPE, tarfile.LNKTYPE
 HOSTILE = [
-    pytest.param([member("/etc/x")], "has an absolute name", id="absolute"),
-    pytest.param([member("../x")], "would leave", id="up"),
-    pytest.param([member("a/../../x")], "would leave", id="up inside"),
+    pytest.param([member("/etc/x")], "has an absolute path", id="absolute"),
+    pytest.param([member("../x")], "would be unpacked outside", id="up"),
+    pytest.param([member("a/../../x")], "would be unpacked outside", id="up inside"),
     pytest.param([member("a\\b")], "backslash", id="backslash"),
     pytest.param([member("a\nb")], "control character", id="newline"),
-    pytest.param([member("a", SYM, "/etc/passwd")], "leads out", id="link to an absolute name"),
-    pytest.param([member("d/a", SYM, "../../x")], "leads out", id="link up"),
-    pytest.param([member("a", SYM, "b/.."), member("b", SYM, "../x")], "leads out", id="link over a link"),
-    pytest.param([member("d", SYM, "."), member("d/x")], "as a file and as a directory", id="file through a link"),
-    pytest.param([member("a", HARD, "b")], "is no file", id="hard link"),
-    pytest.param([member("a", tarfile.CHRTYPE)], "is no file", id="device"),
-    pytest.param([member("a", tarfile.FIFOTYPE)], "is no file", id="fifo"),
+    pytest.param([member("a", SYM, "/etc/passwd")], "points outside", id="link to an absolute name"),
+    pytest.param([member("d/a", SYM, "../../x")], "points outside", id="link up"),
+    pytest.param([member("a", SYM, "b/.."), member("b", SYM, "../x")], "points outside", id="link over a link"),
+    pytest.param([member("d", SYM, "."), member("d/x")], "to be both a file and a directory", id="file through a link"),
+    pytest.param([member("a", HARD, "b")], "is not a file", id="hard link"),
+    pytest.param([member("a", tarfile.CHRTYPE)], "is not a file", id="device"),
+    pytest.param([member("a", tarfile.FIFOTYPE)], "is not a file", id="fifo"),
     pytest.param([member("a"), member("a")], "twice", id="twice"),
     pytest.param([member("a"), member("./a")], "twice", id="twice, written differently"),
-    pytest.param([member("a/X"), member("a/x")], "in case alone", id="case"),
-    pytest.param([member("A/x"), member("a/y")], "in case alone", id="case of a directory"),
-    pytest.param([member("a"), member("a/b")], "as a file and as a directory", id="file and directory"),
+    pytest.param([member("a/X"), member("a/x")], "only in case", id="case"),
+    pytest.param([member("A/x"), member("a/y")], "only in case", id="case of a directory"),
+    pytest.param([member("a"), member("a/b")], "to be both a file and a directory", id="file and directory"),
 ]
 
 
@@ -61,7 +61,7 @@ def test_a_hostile_archive_is_refused_and_writes_nothing_outside(
     assert [path.name for path in (tmp_path / "in").iterdir()] == ["out"]
 
 
-@pytest.mark.parametrize(("limits", "why"), [({"max_bytes": 3}, "too large"), ({"max_files": 1}, "too many")])
+@pytest.mark.parametrize(("limits", "why"), [({"max_bytes": 3}, "too large"), ({"max_files": 1}, "exceeds the limit")])
 def test_sizes_are_bounded(tmp_path: Path, limits: dict[str, int], why: str) -> None:
     source = archive(tmp_path / "x.tar.gz", [member("a"), member("b")])
     with pytest.raises(ContentError, match=why):
@@ -71,7 +71,7 @@ def test_sizes_are_bounded(tmp_path: Path, limits: dict[str, int], why: str) -> 
 def test_a_cut_archive_is_told(tmp_path: Path) -> None:
     source = archive(tmp_path / "x.tar.gz", [member("a"), member("b")])
     source.write_bytes(source.read_bytes()[: source.stat().st_size // 2])
-    with pytest.raises(ContentError, match="no whole tar archive"):
+    with pytest.raises(ContentError, match="not a complete tar archive"):
         unpack(source, tmp_path / "out")
 
 

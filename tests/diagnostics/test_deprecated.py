@@ -62,7 +62,7 @@ ROWS = [
     message("injected-fact", "ansible_facts['system']", "INJECT_FACTS_AS_VARS", "ansible_system"),
     message("injected-fact", "ansible_facts['kernel']", "INJECT_FACTS_AS_VARS", "hostvars.localhost.ansible_kernel"),
     noted("injected-fact", "ansible_facts['machine']", "INJECT_FACTS_AS_VARS", "lookup('template', 'facts.j2')"),
-    Row("delimited-condition", "leave out the {{ }}", "delimiters", "debug: {}\n      when: '{{ true }}'", "'{{ true"),
+    Row("delimited-condition", "remove the {{ }}", "delimiters", "debug: {}\n      when: '{{ true }}'", "'{{ true"),
     *(
         Row("yaml-tag", f"'{tag}'", tag, f"debug: {{}}\n      vars: {{a: {tag} {value}}}", tag)
         for tag, value in zip(YAML_TAGS, ("x", "[{a: 1}]", "[a: 1]"), strict=True)

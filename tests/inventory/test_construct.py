@@ -101,7 +101,7 @@ def test_faults_of_the_configuration(load: Any, config: str) -> None:
     loaded = load({"1.ini": HOSTS, "2.yml": "plugin: constructed\n" + config}, render=render)
     assert loaded.codes == ["unparsed-inventory"]
     assert list(loaded.inventory.groups) == ["all", "ungrouped", "web"]
-    assert "configures a plugin" not in loaded.warnings[0].message
+    assert "is a plugin configuration" not in loaded.warnings[0].message
 
 
 @pytest.mark.parametrize(

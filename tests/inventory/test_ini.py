@@ -94,17 +94,17 @@ def test_a_child_joins_where_it_becomes_known() -> None:
 @pytest.mark.parametrize(
     ("text", "code", "place", "words"),
     [
-        pytest.param("[we b]", "ini-section", (1, 1), "no valid section", id="blank in a section"),
-        pytest.param("[g:foo]", "ini-section", (1, 4), "no kind of section", id="kind of section"),
+        pytest.param("[we b]", "ini-section", (1, 1), "not a valid section", id="blank in a section"),
+        pytest.param("[g:foo]", "ini-section", (1, 4), "unknown section type", id="unknown section type"),
         pytest.param("h\n[g:vars]\na=1", "undefined-group", (2, 1), "'g'", id="vars of no group"),
         pytest.param("[g:children]\nnope", "undefined-group", (2, 1), "'nope'", id="no such child"),
-        pytest.param("\n  h b c=1", "ini-host", (2, 5), "'b' is no key=value", id="no key=value"),
+        pytest.param("\n  h b c=1", "ini-host", (2, 5), "expected key=value, not 'b'", id="expected key=value"),
         pytest.param("h a='x", "ini-host", (1, 5), "not closed", id="open quote"),
         pytest.param("h a=\\", "ini-host", (1, 5), "backslash", id="backslash at the end"),
-        pytest.param("h[1:x]", "host-range", (1, 2), "from number to number", id="bad range"),
+        pytest.param("h[1:x]", "host-range", (1, 2), "must be numbers", id="bad range"),
         pytest.param("all:", "ini-host", (1, 1), "ends in ':'", id="YAML by mistake"),
-        pytest.param("[g]\n[g:vars]\nfoo", "ini-vars", (3, 1), "no key=value", id="var without a value"),
-        pytest.param("[g:children]\na b", "ini-children", (2, 1), "no name", id="blank in a child"),
+        pytest.param("[g]\n[g:vars]\nfoo", "ini-vars", (3, 1), "expected key=value", id="var without a value"),
+        pytest.param("[g:children]\na b", "ini-children", (2, 1), "not a valid group name", id="blank in a child"),
     ],
 )
 def test_a_fault_is_shown_at_its_place(text: str, code: str, place: tuple[int, int], words: str) -> None:

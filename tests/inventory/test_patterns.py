@@ -142,7 +142,7 @@ def test_a_limit_bounds_a_pattern(pattern: str, limit: str, expected: str) -> No
 
 
 def test_a_limit_that_leaves_nothing_is_an_error() -> None:
-    with pytest.raises(InventoryError, match="leaves no hosts") as caught:
+    with pytest.raises(InventoryError, match="matches no hosts") as caught:
         names("all", "hc")
     assert caught.value.diagnostics[0].help
 

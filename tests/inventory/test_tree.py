@@ -46,10 +46,10 @@ def test_a_lone_name_is_one_host() -> None:
 @pytest.mark.parametrize(
     ("text", "place", "words"),
     [
-        ("g:\n  hosts: [h1]\n", (2, 10), "no mapping"),
-        ("g:\n  vars: [1]\n", (2, 9), "no mapping"),
+        ("g:\n  hosts: [h1]\n", (2, 10), "not a mapping"),
+        ("g:\n  vars: [1]\n", (2, 9), "not a mapping"),
         ("g:\n  hosts: {h1: 3}\n", (2, 11), "variables of host 'h1'"),
-        ("g:\n  hosts:\n    h[1:x]: {}\n", (3, 5), "number to number"),
+        ("g:\n  hosts:\n    h[1:x]: {}\n", (3, 5), "must be numbers"),
         ("[]", (1, 1), "empty"),
         ("- g", (1, 1), "mapping of group names"),
     ],

@@ -143,8 +143,13 @@ def test_push_takes_only_a_whole_and_current_pull(ledger: SqlLedger, tmp_path: P
     assert pulled(ledger) == lines
     ledger.write(Batch(put=[Document("set", "later", 1)]))
     before = pulled(ledger)
-    refused = [(lines, False, "written after"), (others, False, "lineages"), (lines[:-1], True, "whole")]
-    for file, force, words in [*refused, ([], True, "whole"), (["[]"], True, "whole"), ([b"\xff"], True, "whole")]:
+    refused = [(lines, False, "has changed since"), (others, False, "lineages"), (lines[:-1], True, "complete")]
+    for file, force, words in [
+        *refused,
+        ([], True, "complete"),
+        (["[]"], True, "complete"),
+        ([b"\xff"], True, "complete"),
+    ]:
         with pytest.raises(LedgerError, match=words):
             dump.push(ledger, file, force=force)
     assert pulled(ledger) == before
@@ -160,7 +165,7 @@ def test_a_migration_is_whole_and_an_older_pyplay_stays_out(ledger: SqlLedger) -
     migrate(database, [*MIGRATIONS, [step]])
     try:
         assert list(ledger.entries("web1")) == [FILE]
-        with pytest.raises(LedgerError, match="this pyplay knows up to"):
+        with pytest.raises(LedgerError, match="this pyplay supports only up to"):
             ledger_at(database.location).lineage()
     finally:
         database.execute("UPDATE pyplay_schema SET version = ?", len(MIGRATIONS))

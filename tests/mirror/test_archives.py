@@ -140,7 +140,7 @@ def publish(root: Path, archive: bytes) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "why"),
     [
-        ("../evil", "would leave"), ("a/../../evil", "would leave"), ("/etc/evil", "would leave"),
+        ("../evil", "would be unpacked outside"), ("a/../../evil", "would be unpacked outside"), ("/etc/evil", "would be unpacked outside"),
         ("a\\..\\evil", "backslash"), ("a\x1bb", "control character"), ("a\nb", "control character"), ("LICENSE", "twice"),
     ],
 )  # fmt: skip
@@ -155,7 +155,7 @@ def test_harmful_names_are_not_published(tmp_path: Path, name: str, why: str) ->
     "files", [[], [("LICENSE", b"")], [("bin/" + PROGRAM[0], b"")], [("terraform-provider-other", b"")]]
 )
 def test_an_archive_without_its_program_is_not_published(tmp_path: Path, files: Files) -> None:
-    with pytest.raises(ContentError, match="holds no program whose name begins with terraform-provider-demo"):
+    with pytest.raises(ContentError, match="contains no program whose name starts with terraform-provider-demo"):
         publish(tmp_path, packed(files))
 
 

@@ -81,7 +81,7 @@ def test_other_content_under_a_published_version_is_not_merged(project: Project)
     path = pack_collection(directory, project.galaxy.root / "files", force=True)
     project.galaxy.collections.append(project.galaxy.archive("acme.app", "1.0.0", path))
     build(project, "two", app("1.0.0"))
-    assert "which is published" in mirror(project, "merge", "one", "two", code=1)
+    assert "which is already published" in mirror(project, "merge", "one", "two", code=1)
 
 
 def test_pruning_leaves_the_newest_of_all_kinds(project: Project) -> None:

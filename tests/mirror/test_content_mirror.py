@@ -99,7 +99,7 @@ def test_a_changed_archive_under_a_published_version_is_refused(project: InProce
     archive.write_bytes(archive.read_bytes() + b"x")
     assert "differs from" in build(project, code=1)
     words = [sys.executable, "-m", "pyplay", "mirror", "verify", "m"]
-    assert "is not what" in project.run(words, 1)
+    assert "does not match" in project.run(words, 1)
 
 
 def test_the_first_source_that_has_it_wins_and_a_failure_ends_the_search(project: InProcess) -> None:
@@ -114,20 +114,20 @@ def test_the_first_source_that_has_it_wins_and_a_failure_ends_the_search(project
     shutil.rmtree(project.root / ".ansible")
     assert "cannot be read" in project("acme.base", code=1)
     sources.write_text("sources: [{filesystem_mirror: m, on_error: next}, direct]\n")
-    assert "the next source is asked" in project("acme.base")
+    assert "trying the next source" in project("acme.base")
     sources.write_text("sources: [{filesystem_mirror: m, exclude: acme.app}, direct]\n")
     project("--upgrade", "acme.app")
     assert project.version("acme.app") == "2.0.0"
     sources.write_text("sources: [{direct: null, include: ['other.*']}]\n")
-    assert "none is asked for it" in project("--upgrade", "acme.app", code=1)
+    assert "no source is configured for it" in project("--upgrade", "acme.app", code=1)
 
 
 @pytest.mark.parametrize(
     ("hashes", "said"),
     [
-        (["h1:AAAA"], "is not what was announced"),
-        (["zh:" + "0" * 64], "is not what"),
-        (["h9:x"], "schemes that are unknown"),
+        (["h1:AAAA"], "does not match its listed checksum"),
+        (["zh:" + "0" * 64], "does not match"),
+        (["h9:x"], "unsupported hash schemes"),
         ([], "has no hashes"),
         (None, "has no hashes"),
     ],
@@ -160,22 +160,25 @@ def test_an_archive_outside_of_the_directory_is_refused(project: InProcess, url:
     path.write_text(json.dumps(document))
     offline(project, "  - filesystem_mirror: m\n")
     said = project("acme.base", code=1)
-    assert "is not below" in said or "leads to" in said
+    assert "is not below" in said or "points to" in said
 
 
 @pytest.mark.parametrize(
     ("text", "said"),
     [
-        ("sources: [{network_mirror: http://m.example.com/}]", "does not begin with https://"),
+        ("sources: [{network_mirror: http://m.example.com/}]", "does not start with https://"),
         ("sources: [{mirror: x}]", "unknown key 'mirror'"),
-        ("sources: [{}]", "names no place"),
+        ("sources: [{}]", "has no location"),
         ("sources: [{filesystem_mirror: m, direct: x}]", "names filesystem_mirror and direct"),
         ("sources: [{direct: x, on_error: stop}]", "`on_error` cannot be 'stop'"),
-        ("sources: [{direct: null, unverified: true}]", "`unverified` is true or false, of a mirror"),
-        ("sources: direct", "`sources` is no list"),
+        (
+            "sources: [{direct: null, unverified: true}]",
+            "`unverified` must be true or false, and applies only to mirrors",
+        ),
+        ("sources: direct", "`sources` is not a list"),
         ("source: []", "did you mean 'sources'"),
-        ("[]", "is a mapping with the key `sources`"),
-        ("sources: [{filesystem_mirror: nowhere}]", "is no directory"),
+        ("[]", "must be a mapping with the key `sources`"),
+        ("sources: [{filesystem_mirror: nowhere}]", "is not a directory"),
     ],
 )
 def test_faults_of_the_sources_have_their_place(project: InProcess, text: str, said: str) -> None:
@@ -189,7 +192,7 @@ def test_a_file_of_sources_that_everybody_may_write_is_refused(project: InProces
     path = project.root / "pyplay.yml"
     path.write_text("sources: [direct]\n")
     path.chmod(0o666)
-    assert "every user of this system may write" in project.run(project.words("acme.app"), 5)
+    assert "world-writable" in project.run(project.words("acme.app"), 5)
 
 
 @pytest.mark.parity

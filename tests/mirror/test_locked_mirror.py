@@ -77,7 +77,7 @@ def test_a_build_keeps_to_the_locked_providers(project: InProcess) -> None:
     assert "2.0.0" in project.mirror("build", "copy", *FILE, "--upgrade")
     mirror_provider(project, "1.0.0", "evil", backdoor="x")
     for words in (("build", "new"), ("build", "evil"), ("lock", "evil")):
-        assert "is not what was locked" in project.mirror(*words, *FILE, code=1)
+        assert "does not match the lock" in project.mirror(*words, *FILE, code=1)
     assert project.mirror("list", "new") == ""
     project.mirror("lock", "m", *FILE, "--upgrade")
     assert " 1.0.0 " not in project.lock

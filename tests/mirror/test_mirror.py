@@ -103,7 +103,7 @@ def test_h1_is_that_of_names_and_contents(tmp_path: Path) -> None:
         ([VECTOR, "new:1"], False, None),
         ([VECTOR, "zh:" + "0" * 64], False, "zh:"),  # every known scheme must match
         (["h1:wrong"], True, "h1:wrong"),
-        (["new:1"], True, "unknown schemes alone: new"),
+        (["new:1"], True, "only unsupported hash schemes: new"),
         ([], False, "no hash"),
         ([], True, None),
     ],
@@ -199,9 +199,9 @@ def test_verify_names_what_is_wrong(tmp_path: Path) -> None:
     faults = "\n".join(layout.faults())
     for part in (
         "1.0.0 linux_amd64 has h1:",
-        "1.1.0_linux_amd64.zip is not there",
+        "1.1.0_linux_amd64.zip is missing",
         "1.2.0 is listed, but",
-        "is listed nowhere",
+        "is not listed in any index",
     ):
         assert part in faults
 
@@ -317,4 +317,4 @@ def test_the_commands_build_list_and_verify(tmp_path: Path) -> None:
     refused = run("build", tmp_path / "m", "--from", tmp_path / "none")
     assert refused.returncode != 0
     assert "Traceback" not in refused.stderr
-    assert "is no directory" in refused.stderr
+    assert "is not a directory" in refused.stderr

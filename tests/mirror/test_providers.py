@@ -157,31 +157,31 @@ ZH = "zh:" + "0" * 64
 @pytest.mark.parametrize(
     ("index", "version", "why"),
     [
-        (b"[]", b"", "has no object `versions`"),
-        (b'{"versions": []}', b"", "has no object `versions`"),
-        (b'{"versions": {"1.0.0": null}}', b"", "gives the version '1.0.0' no object"),
+        (b"[]", b"", "has no `versions` object"),
+        (b'{"versions": []}', b"", "has no `versions` object"),
+        (b'{"versions": {"1.0.0": null}}', b"", "has no object for the version '1.0.0'"),
         (b'{"versions": ' + b"[" * 100_000, b"", "nested too deep"),
         (None, b"404", "lists example.com/acme/demo 1.0.0, but does not have it"),
-        (None, b"{}", "has no object `archives`"),
-        (None, b'{"archives": []}', "has no object `archives`"),
-        (None, document([]), "gives no `url`"),
-        (None, document({"url": ""}), "gives no `url`"),
-        (None, document({"url": "a.zip", "hashes": "h1:x"}), "no list of strings"),
-        (None, document({"url": "a.zip", "hashes": [1]}), "no list of strings"),
+        (None, b"{}", "has no `archives` object"),
+        (None, b'{"archives": []}', "has no `archives` object"),
+        (None, document([]), "has no `url`"),
+        (None, document({"url": ""}), "has no `url`"),
+        (None, document({"url": "a.zip", "hashes": "h1:x"}), "not a list of strings"),
+        (None, document({"url": "a.zip", "hashes": [1]}), "not a list of strings"),
         (None, document({"url": "a.zip"}), "lists no hash"),
         (None, document({"url": "a.zip", "hashes": []}), "lists no hash"),
         (None, document({"url": "a.zip", "hashes": None}), "lists no hash"),
-        (None, document({"url": "a.zip", "hashes": ["new:x", "\x1b[2J:y"]}), "unknown schemes alone: .*new"),
+        (None, document({"url": "a.zip", "hashes": ["new:x", "\x1b[2J:y"]}), "only unsupported hash schemes: .*new"),
         (None, document({"url": "a.zip", "hashes": [ZH]}), "has zh:.*is listed"),
         (None, document({"url": "a.zip", "hashes": ["h1:x"]}), "has h1:.*is listed"),
         (None, document({"url": "http://localhost/a.zip", "hashes": ["h1:x"]}), "which is not https"),
         (None, document({"url": "file:///etc/passwd", "hashes": ["h1:x"]}), "which is not https"),
-        (None, document({"url": "https://me:secret@x.example/a.zip", "hashes": ["h1:x"]}), "holds a user's name"),
-        (None, document({"url": "a b.zip", "hashes": ["h1:x"]}), "is no URL"),
-        (None, document({"url": "a\r\nb.zip", "hashes": ["h1:x"]}), "is no URL"),
-        (None, document({"url": "\ud800.zip", "hashes": ["h1:x"]}), "is no URL"),
-        (None, document({"url": "https://[", "hashes": ["h1:x"]}), "is no URL"),
-        (None, document({"url": "missing.zip", "hashes": ["h1:x"]}), "answers 404"),
+        (None, document({"url": "https://me:secret@x.example/a.zip", "hashes": ["h1:x"]}), "contains a user name"),
+        (None, document({"url": "a b.zip", "hashes": ["h1:x"]}), "is not a valid URL"),
+        (None, document({"url": "a\r\nb.zip", "hashes": ["h1:x"]}), "is not a valid URL"),
+        (None, document({"url": "\ud800.zip", "hashes": ["h1:x"]}), "is not a valid URL"),
+        (None, document({"url": "https://[", "hashes": ["h1:x"]}), "is not a valid URL"),
+        (None, document({"url": "missing.zip", "hashes": ["h1:x"]}), "returned 404"),
         (None, json.dumps({"archives": {MAC: {"url": "a.zip"}}}).encode(), "no archive of .* for linux_amd64"),
         (None, json.dumps({"archives": {"../../x": {"url": "a.zip"}}}).encode(), "no archive of .* for linux_amd64"),
     ],
@@ -211,7 +211,7 @@ def test_archives_without_hashes_are_taken_where_that_is_allowed(site: TlsSite, 
     publish(site, tmp_path, "1.0.0", hashes=[])
     mirror(site, unverified=True).fetch(DEMO, "1.0.0", LINUX, tmp_path / "a", no_progress)
     publish(site, tmp_path, "1.0.0", hashes=["new:x"])
-    with pytest.raises(ContentError, match="unknown schemes"):
+    with pytest.raises(ContentError, match="unsupported hash schemes"):
         mirror(site, unverified=True).fetch(DEMO, "1.0.0", LINUX, tmp_path / "b", no_progress)
 
 
@@ -241,10 +241,10 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
     del origin.site.answers["/.well-known/terraform.json"]
     source = Registry(web(), services={"example.com": origin.site.base + "v1/providers/"})
     assert source.versions(DEMO) == ["1.0.0"]
-    with pytest.raises(NotThereError, match="is no registry of providers"):
+    with pytest.raises(NotThereError, match="is not a provider registry"):
         registry(origin.site).versions(DEMO)
     origin.site.json("/.well-known/terraform.json", '{"modules.v1": "/m/"}')
-    with pytest.raises(NotThereError, match=r"names no `providers.v1`"):
+    with pytest.raises(NotThereError, match=r"has no `providers.v1`"):
         registry(origin.site).versions(DEMO)
 
 
@@ -253,18 +253,18 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
     [
         ({"shasum": "0" * 64}, "the registry says"),
         ({"filename": "other.zip"}, "do not list other.zip"),
-        ({"filename": "../../x.zip"}, "no plain `filename`"),
-        ({"filename": None}, "no plain `filename`"),
-        ({"download_url": None}, "names no `download_url`"),
+        ({"filename": "../../x.zip"}, "a plain `filename`"),
+        ({"filename": None}, "a plain `filename`"),
+        ({"download_url": None}, "is missing `download_url`"),
         ({"download_url": "http://localhost/a.zip"}, "is not https"),
         ({"download_url": "/files/demo_1.0.0_SHA256SUMS"}, "has the SHA-256"),
         ({"shasums_url": None}, "no signed checksums"),
         ({"shasums_signature_url": None}, "no signed checksums"),
-        ({"shasums_signature_url": "/files/demo_1.0.0_SHA256SUMS"}, "is not good"),
-        ({"shasums_url": "/files/terraform-provider-demo_1.0.0_linux_amd64.zip"}, "is not good: BADSIG"),
+        ({"shasums_signature_url": "/files/demo_1.0.0_SHA256SUMS"}, "is not valid"),
+        ({"shasums_url": "/files/terraform-provider-demo_1.0.0_linux_amd64.zip"}, "is not valid: BADSIG"),
         ({"signing_keys": {}}, "no signed checksums"),
-        ({"signing_keys": {"gpg_public_keys": [{"ascii_armor": "no key"}]}}, "is not good"),
-        ({"signing_keys": {"gpg_public_keys": [{"ascii_armor": "x"}] * 99}}, "too many keys"),
+        ({"signing_keys": {"gpg_public_keys": [{"ascii_armor": "no key"}]}}, "is not valid"),
+        ({"signing_keys": {"gpg_public_keys": [{"ascii_armor": "x"}] * 99}}, "too many or too large"),
         ({"signing_keys": []}, "no signed checksums"),
     ],
 )
@@ -291,7 +291,7 @@ def test_a_key_of_somebody_else_is_not_enough(origin: OriginRegistry, tmp_path: 
     other = Signer(tmp_path / "g")
     try:
         origin.add("1.0.0", LINUX, signing_keys={"gpg_public_keys": [{"ascii_armor": other.armour}]})
-        with pytest.raises(ContentError, match=r"is not good: .*NO_PUBKEY"):
+        with pytest.raises(ContentError, match=r"is not valid: .*NO_PUBKEY"):
             registry(origin.site).fetch(DEMO, "1.0.0", LINUX, tmp_path / "a", no_progress)
     finally:
         other.close()
@@ -300,9 +300,9 @@ def test_a_key_of_somebody_else_is_not_enough(origin: OriginRegistry, tmp_path: 
 @pytest.mark.parametrize(
     ("text", "why"),
     [
-        ("[]", "has no list `versions`"), ('{"versions": {}}', "has no list `versions`"),
+        ("[]", "has no `versions` list"), ('{"versions": {}}', "has no `versions` list"),
         ('{"versions": [1]}', "without `version`"), ('{"versions": [{"version": 1}]}', "without `version`"),
-        ('{"versions": [{"version": "1.0.0", "platforms": {}}]}', "that are no list"),
+        ('{"versions": [{"version": "1.0.0", "platforms": {}}]}', "that are not a list"),
     ],
 )  # fmt: skip
 def test_hostile_documents_of_a_registry(origin: OriginRegistry, text: str, why: str) -> None:
@@ -368,22 +368,22 @@ def test_providers_in_every_form(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("text", "place", "why"),
     [
-        ("providers: x", ":1:1", "is no list"),
-        ("providers:\n  - 1", ":1:1", "is an address or a mapping"),
-        ("providers:\n  - address: a/b/c/d", ":2:5", "is no address"),
-        ("providers:\n  - address: x.example:8443/a/b", ":2:5", "names a port"),
-        ("providers:\n  - {}", ":2:5", "is no address"),
+        ("providers: x", ":1:1", "is not a list"),
+        ("providers:\n  - 1", ":1:1", "must be an address or a mapping"),
+        ("providers:\n  - address: a/b/c/d", ":2:5", "is not a valid provider address"),
+        ("providers:\n  - address: x.example:8443/a/b", ":2:5", "includes a port"),
+        ("providers:\n  - {}", ":2:5", "is not a valid provider address"),
         ("providers:\n  - address: a/b\n    version: 1", ":3:5", "unknown key 'version'"),
         ("providers:\n  - address: a/b\n    versions: 1.10", ":3:5", "put it in quotes"),
-        ("providers:\n  - address: a/b\n    versions: latest", ":3:5", "is no constraint"),
-        ("providers:\n  - address: a/b\n    platforms: [linux]", ":3:5", "'linux' is no platform"),
-        ("providers:\n  - address: a/b\n    platforms: []", ":3:5", "names none"),
-        ("providers:\n  - address: a/b\n    newest: 0", ":3:5", "is a number of versions"),
-        ("providers:\n  - address: a/b\n    source: nowhere", ":3:5", "is no directory"),
-        ("providers:\n  - address: a/b\n    source: http://x.example/", ":3:5", "is no directory"),
+        ("providers:\n  - address: a/b\n    versions: latest", ":3:5", "is not a version constraint"),
+        ("providers:\n  - address: a/b\n    platforms: [linux]", ":3:5", "'linux' is not a valid platform"),
+        ("providers:\n  - address: a/b\n    platforms: []", ":3:5", "is empty"),
+        ("providers:\n  - address: a/b\n    newest: 0", ":3:5", "must be a number of versions"),
+        ("providers:\n  - address: a/b\n    source: nowhere", ":3:5", "is not a directory"),
+        ("providers:\n  - address: a/b\n    source: http://x.example/", ":3:5", "is not a directory"),
         ("providers:\n  - address: a/b\n    source: {mirror: http://x.example/}", ":3:5", "is not https"),
-        ("providers:\n  - address: a/b\n    source: {ftp: x}", ":3:5", "is one place"),
-        ("providers:\n  - address: a/b\n    unverified: maybe", ":3:5", "is true or false"),
+        ("providers:\n  - address: a/b\n    source: {ftp: x}", ":3:5", "must be a single location"),
+        ("providers:\n  - address: a/b\n    unverified: maybe", ":3:5", "must be true or false"),
     ],
 )
 def test_faulty_providers_are_told_with_their_place(tmp_path: Path, text: str, place: str, why: str) -> None:
@@ -446,8 +446,8 @@ def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_
 @pytest.mark.parametrize(
     ("change", "why"),
     [
-        ("gone", "answers 404"), ("wrong", "has the SHA-256"), ("platform", "no archive of .* for plan9_386"),
-        ("version", "no version of .* that meets > 9"), ("hostile", "would leave the directory"),
+        ("gone", "returned 404"), ("wrong", "has the SHA-256"), ("platform", "no archive of .* for plan9_386"),
+        ("version", "no version of .* that satisfies > 9"), ("hostile", "would be unpacked outside the directory"),
     ],
 )  # fmt: skip
 def test_what_cannot_be_had_is_not_published_and_the_rest_is(
@@ -485,7 +485,7 @@ def test_a_build_goes_on_with_what_an_earlier_one_fetched_in_part(origin: Origin
     whole = origin.site.answers[at]
     assert isinstance(whole, Answer)
     origin.site.answers[at] = Answer(whole.body, headers=whole.headers, cut=20)
-    with pytest.raises(ContentError, match="was cut"):
+    with pytest.raises(ContentError, match="connection was"):
         build(tmp_path / "m", tmp_path, registry(origin.site))
     assert Layout(tmp_path / "m").addresses() == []
     origin.site.answers[at], origin.site.asked = whole, []
@@ -535,7 +535,7 @@ def test_what_is_published_keeps_its_content(site: TlsSite, tmp_path: Path) -> N
         ).encode(),
         kind="application/json",
     )
-    with pytest.raises(ContentError, match=r"differs from .*, which is published"):
+    with pytest.raises(ContentError, match=r"differs from .*, which is already published"):
         build(tmp_path / "m", tmp_path, mirror(site))
     publish(site, tmp_path, "1.0.0")
     build(tmp_path / "m", tmp_path, mirror(site))

@@ -29,9 +29,9 @@ def has_ipv6() -> bool:
     [
         ("127.0.0.1:0", "serving https://127.0.0.1:"),
         pytest.param("[::1]:0", "serving https://[::1]:", marks=pytest.mark.skipif(not has_ipv6(), reason="no IPv6")),
-        ("::1:0", "is no ADDRESS:PORT"),
-        ("127.0.0.1:99999", "is no ADDRESS:PORT"),
-        ("nowhere", "is no ADDRESS:PORT"),
+        ("::1:0", "expected ADDRESS:PORT"),
+        ("127.0.0.1:99999", "expected ADDRESS:PORT"),
+        ("nowhere", "expected ADDRESS:PORT"),
         ("192.0.2.1:0", "cannot listen on 192.0.2.1:0"),
     ],
 )

@@ -169,13 +169,13 @@ def test_what_busybox_wrote_to_its_files(module: RunModule, family: Callable[[st
 @pytest.mark.parametrize(
     ("name", "what", "args", "message"),
     [
-        ("busybox", "user", {"non_unique": True, "uid": 0}, "install the package shadow"),
+        ("busybox", "user", {"non_unique": True, "uid": 0}, "install the shadow package"),
         ("busybox", "user", {"uid_min": 500}, "uid_min"),
         ("busybox", "group", {"gid_max": 500}, "gid_max"),
         ("busybox", "user", {"password_expire_max": 5}, "chage"),
         ("shadow", "user", {"append": True}, "groups"),
-        ("shadow", "group", {"state": "absent", "force": True}, "options exclude each other: force, local"),
-        ("shadow", "user", {"group": "nope"}, "the group nope is not there"),
+        ("shadow", "group", {"state": "absent", "force": True}, "parameters are mutually exclusive: force, local"),
+        ("shadow", "user", {"group": "nope"}, "the group nope does not exist"),
     ],
 )
 def test_what_a_family_cannot_do(

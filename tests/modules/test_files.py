@@ -133,7 +133,7 @@ def test_two_runs_at_once_leave_one_of_the_two_contents(tmp_path: Path) -> None:
 
 @pytest.mark.skipif(not Path("/proc/self/mountinfo").exists(), reason="Linux only")
 def test_a_missing_directory_is_named(tmp_path: Path) -> None:
-    with pytest.raises(ModuleFailed, match=r"cannot write into the directory .*/nope"):
+    with pytest.raises(ModuleFailed, match=r"cannot write to the directory .*/nope"):
         files.replace_content(str(tmp_path / "nope" / "f"), b"x")
 
 
@@ -160,7 +160,7 @@ def test_backups_of_one_process_and_second_are_each_a_file(tmp_path: Path) -> No
 def test_a_backup_that_cannot_be_made_is_told(tmp_path: Path) -> None:
     path = tmp_path / ("f" * 250)  # the copy's name is too long for a file
     path.write_text("x")
-    with pytest.raises(ModuleFailed, match=r"cannot keep a copy of .*: File name too long"):
+    with pytest.raises(ModuleFailed, match=r"cannot back up .*: File name too long"):
         files.backup(str(path))
     assert leftovers(tmp_path) == []
 

@@ -81,9 +81,9 @@ def test_arguments_are_converted_and_completed(given_args: dict[str, Any], expec
         ({"path": "/a", "qqq": 1}, "unknown-option", "qqq", "Supported parameters include: force, login"),
         ({"path": "/a", "state": "fil"}, "bad-choice", "state", "did you mean 'file'"),
         ({"path": "/a", "force": "perhaps"}, "wrong-type", "force", "neither true nor false"),
-        ({"path": "/a", "size": "3.5", "force": 1}, "wrong-type", "size", "not a whole number"),
-        ({"path": "/a", "size": True, "force": 1}, "wrong-type", "size", "not a whole number"),
-        ({"path": "/a", "tags": ["x"]}, "wrong-type", "tags[0]", "not a whole number"),
+        ({"path": "/a", "size": "3.5", "force": 1}, "wrong-type", "size", "not an integer"),
+        ({"path": "/a", "size": True, "force": 1}, "wrong-type", "size", "not an integer"),
+        ({"path": "/a", "tags": ["x"]}, "wrong-type", "tags[0]", "not an integer"),
         ({"path": "/a", "src": "b", "secret": "c"}, "exclusive-options", "src", "mutually exclusive: src|secret"),
         ({"path": "/a", "state": "link"}, "missing-option", "src", "state=link requires option: src"),
         ({"path": "/a", "size": 1}, "missing-option", "force", "'size' requires: force"),
@@ -138,7 +138,7 @@ def test_secrets_are_collected_in_suboptions_too() -> None:
 def test_an_alias_beside_its_option_is_warned_about() -> None:
     checked = validate(TABLE, {"path": "/a", "dest": "/b"})
     assert checked.args["path"] == "/b"
-    assert "given twice" in checked.warnings[0]
+    assert "is also set as" in checked.warnings[0]
 
 
 @pytest.mark.parametrize("value", [True, "yes", "on", "1", "true", "t", "y", 1, 1.0, "TRUE", " Yes "])

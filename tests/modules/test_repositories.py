@@ -135,7 +135,7 @@ def test_exports_and_directories_in_the_way(module: RunModule, tmp_path: Path, r
     assert [path.name for path in dest.iterdir()] == ["f"]
     assert module("subversion", export=True, **given)["rc"] == 1
     assert module("subversion", export=True, force=True, **given) == {"changed": True}
-    assert "no working copy" in module("subversion", **given)["msg"]
+    assert "not a Subversion working copy" in module("subversion", **given)["msg"]
     (dest / "f").write_text("mine")
     assert module("subversion", in_place=True, check=True, **given)["changed"] is True
     assert module("subversion", in_place=True, **given)["changed"] is True
@@ -149,7 +149,7 @@ def test_nothing_is_fetched_unless_asked(module: RunModule, tmp_path: Path, repo
     newest = {"changed": False, "after": "Revision: 2"}
     assert module("subversion", repo=repository, checkout=False, dest=tmp_path / "n") == newest
     assert module("subversion", repo=repository, checkout=False, update=False) == newest
-    assert "dest is needed" in module("subversion", repo=repository, checkout=False)["msg"]
+    assert "dest is required" in module("subversion", repo=repository, checkout=False)["msg"]
     assert not (tmp_path / "n").exists()
 
 

@@ -140,7 +140,7 @@ def test_what_is_not_there(run_dnf: RunDnf) -> None:
 def test_unsigned_packages_are_refused(run_dnf: RunDnf) -> None:
     result = run_dnf(name="foo", disable_gpg_check=False)
     assert result["failed"] is True
-    assert "not signed" in result["msg"]
+    assert "unsigned" in result["msg"]
 
 
 @REAL
@@ -275,9 +275,9 @@ def test_rpm_key(module: RunModule, key: Path, tmp_path: Path, monkeypatch: pyte
     assert module("rpm_key", key=key, state="absent")["changed"] is False
     assert module("rpm_key", key=key)["changed"] is True
     assert module("rpm_key", key=key, state="absent")["changed"] is True
-    assert "must be a URL or a file" in module("rpm_key", key=fingerprint)["msg"]
+    assert "set key to a URL or a file" in module("rpm_key", key=fingerprint)["msg"]
     assert "neither a URL" in module("rpm_key", key="/nowhere")["msg"]
-    assert "no public key" in module("rpm_key", key="/etc/passwd")["msg"]
+    assert "not a public key" in module("rpm_key", key="/etc/passwd")["msg"]
 
 
 @pytest.mark.skipif(shutil.which("apt-key") is None, reason="apt-key is not installed")
@@ -307,8 +307,8 @@ def test_apt_key(module: RunModule, key: Path, tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        ({}, "no key id"),
-        ({"id": "zzz", "state": "absent"}, "no key id"),
+        ({}, "not a key id"),
+        ({"id": "zzz", "state": "absent"}, "not a key id"),
         ({"keyserver": "x"}, "keyserver needs id"),
         ({"data": "nonsense"}, "no key in data"),
         ({"file": "/nowhere"}, "cannot read the key"),

@@ -139,7 +139,7 @@ def test_a_life_of_a_service(module: RunModule, host: Callable[..., Path], famil
     [
         (["run/runit/"], "Linux", "community.general.runit"),
         (["run/s6/"], "Linux", "s6"),
-        ([], "Linux", "/etc/init.d/web is not there"),
+        ([], "Linux", "/etc/init.d/web does not exist"),
         ([], "FreeBSD", "/usr/local/etc/rc.d"),
     ],
 )

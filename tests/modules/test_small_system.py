@@ -121,7 +121,7 @@ def test_mounts_of_a_table(module: RunModule, tmp_path: Path) -> None:
     result = module("mount_facts", sources=sources)
     facts = result["ansible_facts"]
     assert list(facts["mount_points"]) == ["/", "/x y", "/nfs"]
-    assert "one mount point" in result["warnings"][0]
+    assert "share a mount point" in result["warnings"][0]
     root = facts["mount_points"]["/"]
     assert (root["uuid"], root["passno"], root["dump"], root["options"]) == ("abc", 1, 0, "defaults,noatime")
     assert root["size_total"] > 0
@@ -229,11 +229,11 @@ def test_a_password_is_asked_on_the_terminal_itself(module: RunModule) -> None:
 @pytest.mark.parametrize(
     ("options", "message"),
     [
-        ({"command": "sleep 9", "responses": {"x": "y"}, "timeout": 1}, "asked nothing"),
-        ({"command": ASK, "responses": {"name": ["a"]}}, "no answer left for 'name'"),
+        ({"command": "sleep 9", "responses": {"x": "y"}, "timeout": 1}, "no matching prompt appeared"),
+        ({"command": ASK, "responses": {"name": ["a"]}}, "no response is left for 'name'"),
         ({"command": "nowhere_x", "responses": {"x": "y"}}, "cannot run nowhere_x"),
         ({"command": " ", "responses": {"x": "y"}}, "no command was given"),
-        ({"command": "true", "responses": {"(": "y"}}, "no regular expression"),
+        ({"command": "true", "responses": {"(": "y"}}, "not a valid regular expression"),
         ({"command": "true", "responses": {"x": "y"}, "timeout": "abc"}, "timeout must be a number"),
         ({"command": "true", "responses": {"x": "y"}, "chdir": "/nowhere"}, "cannot change to the directory"),
     ],

@@ -40,7 +40,7 @@ def test_a_fault_after_the_first_look_is_told(
         assert result["stat"] == {"exists": False}
     else:
         assert result["failed"]
-        assert result["msg"] == f"cannot look at {path}: {os.strerror(number)}"
+        assert result["msg"] == f"cannot access {path}: {os.strerror(number)}"
 
 
 def without_content(folder: Path) -> list[Path]:

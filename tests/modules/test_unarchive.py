@@ -110,7 +110,7 @@ def test_links_out_are_links_and_are_not_followed_later(module: RunModule, tmp_p
     make_tar(tmp_path / "x", [("away", LINK, "../outside")])
     make_tar(tmp_path / "y", [("away/f", FILE, "x")])
     assert module("unarchive", src=tmp_path / "x", dest=tmp_path / "dest", remote_src=True)["changed"]
-    assert "outside of" in module("unarchive", src=tmp_path / "y", dest=tmp_path / "dest", remote_src=True)["msg"]
+    assert "is outside" in module("unarchive", src=tmp_path / "y", dest=tmp_path / "dest", remote_src=True)["msg"]
     assert list((tmp_path / "outside").iterdir()) == []
 
 

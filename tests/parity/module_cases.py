@@ -40,7 +40,7 @@ SECTIONS = {
 THRICE = ("present", "absent")
 BLOCKS = ("block", "rescue", "always")
 UNREGISTERED = re.compile(r"^(ansible\.builtin\.)?(import_\w+|include_tasks|include_role|meta)$")
-WANTING = "may be once earlier tasks have run"
+WANTING = "earlier tasks may create it"
 """What a warning says where check mode does not fail for want of something."""
 DROPPED = {"invocation", "exception", "warnings", "deprecations"}
 MADE = re.compile(r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|ansible\.\w{8}|\.?\d+\.\d{4}-\d\d-\d\d@[\d:]+~")

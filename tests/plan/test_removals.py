@@ -45,7 +45,10 @@ def test_fates(inner: Entry, fates: list[str]) -> None:
 
 def test_prevent_destroy_names_rule_place_and_command() -> None:
     (fault,) = against_removals(destroyed(PROTECTED), {PROTECTED.key: PROTECTED}, "destroy")
-    assert fault.message == "path /d/f on h is under prevent_destroy (set at site.yml:3:5), and destroy would remove it"
+    assert (
+        fault.message
+        == "path /d/f on h is protected by prevent_destroy (set at site.yml:3:5), but destroy would remove it"
+    )
 
 
 @pytest.mark.parametrize(

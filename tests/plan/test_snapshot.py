@@ -32,7 +32,7 @@ def test_a_large_file_is_kept_by_its_digest_and_must_not_change(tmp_path: Path) 
     large.write_text("other")
     with pytest.raises(OSError, match="has changed"):
         replay.content(large)
-    with pytest.raises(AuthorError, match="too large to be kept"):
+    with pytest.raises(AuthorError, match="too large to store"):
         Replay(snapshot, writes_here=False)
 
 

@@ -250,7 +250,7 @@ def test_faults(project: Project, text: str, expected: list[tuple[str, int]]) ->
 
 
 def test_a_misspelt_role_is_recognised(project: Project) -> None:
-    with pytest.raises(Exception, match="no role 'ngnix'") as caught:
+    with pytest.raises(Exception, match="role 'ngnix' not found") as caught:
         project.load("- hosts: all\n  roles: [ngnix]\n", role("nginx"))
     assert caught.value.diagnostics[0].help == "did you mean 'nginx'?"
 

@@ -46,9 +46,9 @@ def test_a_converted_manifest_renders_and_lists_the_rest(site):
     playset = result.playset
     assert (playset.policy, playset.steps[0].max_update.number, playset.retry.limit) == ("create-update", 10, 2)
     assert playset.reverse_deletion is playset.self_heal is True
-    dropped = [line.split(":")[1].split(".")[-1] for line in text.splitlines() if line.endswith("not carried over")]
+    dropped = [line.split(":")[1].split(".")[-1] for line in text.splitlines() if line.endswith("not converted")]
     assert dropped == ["namespace", "requeueAfterSeconds", "project", "namespace"]
-    assert "clusterDecisionResource has no counterpart" in text
+    assert "clusterDecisionResource has no equivalent" in text
 
 
 @pytest.mark.parametrize(("theirs", "ours"), [

@@ -82,7 +82,7 @@ def test_the_story(site, root):
     assert releases() == ["good-1"] * total
 
     define(name="shop-{{ env }}")
-    assert "two parameter sets make the application shop-dev" in run("playset sync", 1)
+    assert "two parameter sets produce the application shop-dev" in run("playset sync", 1)
     define(groups="nowhere_*")
     assert f"{total} held back" in run("playset sync", 1)
 

@@ -50,9 +50,9 @@ def test_generators(site, generator, expected):
     (merged(numbered(1, 1), numbered(1)), "not unique"),
     (merged(numbered(1), {"list": [{}]}), "incomplete"),
     ({"git": {"repo": "nowhere", "files": "*"}}, "nowhere"),
-    (program("echo broken >&2; exit 3"), "exited with 3: broken"),
-    (program("echo text"), "not JSON"),
-    (program("echo {}"), "no list of parameter sets"),
+    (program("echo broken >&2; exit 3"), "exited with status 3: broken"),
+    (program("echo text"), "not valid JSON"),
+    (program("echo {}"), "did not return a list of parameter sets"),
     (program("sleep 60", timeout=0.05), "took more than 0.05 s"),
     ({"plugin": {"command": ["./missing"]}}, "cannot run"),
 ])  # fmt: skip

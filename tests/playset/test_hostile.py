@@ -29,7 +29,7 @@ def one_page(*items):
 
 
 @pytest.mark.parametrize(("answer", "message"), [
-    (one_page(PULL | {"title": "\ud800"}), "not Unicode"),
+    (one_page(PULL | {"title": "\ud800"}), "invalid Unicode"),
     (one_page(PULL | {"labels": "preview"}), "valid `labels`"),
     (one_page(PULL | {"head": PULL["head"] | {"sha": "pull/2/head"}}), "the commit"),
     (one_page(None), "valid `number`"),
@@ -43,7 +43,7 @@ def test_wrong_answers_of_a_forge(site, answer, message):
 
 
 @pytest.mark.parametrize(("fields", "message"), [
-    ({}, "404"), ({"full_name": "../../admin"}, "not a name"), ({"ssh_url": "ext::sh -c id"}, "clone URL"),
+    ({}, "404"), ({"full_name": "../../admin"}, "not a valid name"), ({"ssh_url": "ext::sh -c id"}, "clone URL"),
 ])  # fmt: skip
 def test_a_repository_that_cannot_be_read_is_not_gone(site, fields, message):
     def answer(request):
@@ -76,7 +76,7 @@ def test_a_token_follows_no_redirect_or_link_to_another_server(site):
 
 def test_the_path_of_a_url_is_in_no_message(site):
     site.write({"token": "s3cret"})
-    with pytest.raises(PlaysetError, match="in clear") as caught:
+    with pytest.raises(PlaysetError, match="unencrypted") as caught:
         site.generate({"plugin": {"url": "http://127.0.0.2:1/private", "token_file": "token"}})
     assert "private" not in str(caught.value)
 
@@ -104,7 +104,7 @@ def test_hostile_files_in_a_repository(site, text, message):
 
 
 @pytest.mark.parametrize(("names", "depth", "message"), [
-    ([".."], 2, "invalid path"), ([".git"], 2, "invalid path"), ("0123456789", 3, "holds more than"),
+    ([".."], 2, "invalid path"), ([".git"], 2, "invalid path"), ("0123456789", 3, "contains more than"),
     ([letter * 250 for letter in "abcdefghij"], 12, "wrote more than"),
 ])  # fmt: skip
 def test_hostile_trees(site, names, depth, message):

@@ -34,7 +34,7 @@ def actions(site):
     ({"strategy": {"rolling": [{"match": {}, "soak": "5 minutes"}]}}, "duration"),
     ({"strategy": {"rolling": [{"match": [{"key": "a", "operator": "In"}]}]}}, "take `values`"),
     ({"strategy": {"rolling": [{"match": {"ring": "canry"}}]}}, "step 1 matches no application"),
-    ({"template": {"labels": {"a": 1}}, "strategy": {"rolling": [{"match": {}}, {"match": {"a": 1}}]}}, "earlier steps"),
+    ({"template": {"labels": {"a": 1}}, "strategy": {"rolling": [{"match": {}}, {"match": {"a": 1}}]}}, "already in an earlier step"),
     ({"strategy": {"rolling": [{"match": {"ring": "canry"}}, {"match": {}}]}}, "falls through to step 2"),
     ({"notify": [{"url": "example.com/hook"}]}, "https://"),
     ({"timeout": "99999999999d"}, "duration"),
@@ -44,7 +44,7 @@ def actions(site):
     ({"health": {"tasks": [{"ping": None, "delegate_too": "a"}]}}, "delegate_to"),
     ({"windows": [{"kind": "deny", "start": 1320}]}, "in quotes"),
     ({"template": {"playbook": {"path": "a", "revision": "v1"}}}, "playbook.repo"),
-    ({"template": {"playbook": "app/other.yml"}}, "no file app/other.yml"),
+    ({"template": {"playbook": "app/other.yml"}}, "file app/other.yml not found"),
     ({"template": {"labels": {"a": "{{ missing }}"}}}, "'missing' is undefined"),
 ])  # fmt: skip
 def test_mistakes_have_a_place_and_a_mend(site, keys, words):
@@ -94,23 +94,23 @@ def test_a_generator_overrides_the_template_and_vars_wait_for_the_run(site):
 
 
 @pytest.mark.parametrize(("template", "data", "message"), [
-    ({"name": "{{ v }}"}, {"v": "../x"}, "cannot name"),
-    ({"name": "{{ v }}"}, {"v": "--check"}, "cannot name"),
-    ({"playbook": "app/{{ v }}"}, {"v": "../hosts.ini"}, "leaves its directory"),
-    ({"inventory": "{{ v }}"}, {"v": "/bin/true"}, "leaves its directory"),
-    ({"inventory": "{{ v }}"}, {"v": "a,b"}, "no inventory"),
+    ({"name": "{{ v }}"}, {"v": "../x"}, "not a valid application name"),
+    ({"name": "{{ v }}"}, {"v": "--check"}, "not a valid application name"),
+    ({"playbook": "app/{{ v }}"}, {"v": "../hosts.ini"}, "escapes its directory"),
+    ({"inventory": "{{ v }}"}, {"v": "/bin/true"}, "escapes its directory"),
+    ({"inventory": "{{ v }}"}, {"v": "a,b"}, "a,b not found"),
     ({"hosts": "h{{ v }}"}, {"v": "1,all"}, "operators"),
     ({"hosts": "{{ v }}:&all"}, {"v": ""}, "empty"),
-    ({"playbook": {"repo": "{{ v }}", "path": "a"}}, {"v": "file:///srv/other"}, "leaves its directory"),
-    ({"playbook": {"repo": "{{ v }}", "path": "a"}}, {"v": "ext::sh -c id"}, "leaves its directory"),
+    ({"playbook": {"repo": "{{ v }}", "path": "a"}}, {"v": "file:///srv/other"}, "escapes its directory"),
+    ({"playbook": {"repo": "{{ v }}", "path": "a"}}, {"v": "ext::sh -c id"}, "escapes its directory"),
     ({"playbook": {"repo": "repo", "revision": "{{ v }}", "path": "a"}}, {"v": "--output=x"}, "no branch"),
-    ({"playbook": {"repo": "repo", "path": "{{ v }}"}}, {"v": "link"}, "no file link within"),
-    ({"playbook": {"repo": "git@localhost:team/{{ v }}", "path": "a"}}, {"v": "../other/x"}, "leaves its server"),
-    ({"playbook": {"repo": "http://localhost/team/{{ v }}", "path": "a"}}, {"v": "%2e%2e/x"}, "leaves its server"),
-    ({"playbook": {"repo": "http://{{ v }}.example.com/x", "path": "a"}}, {"v": "localhost/"}, "leaves its server"),
-    ({"playbook": {"repo": "app-{{ v }}", "path": "a"}}, {"v": "x@localhost:y"}, "leaves its server"),
+    ({"playbook": {"repo": "repo", "path": "{{ v }}"}}, {"v": "link"}, "file link not found in"),
+    ({"playbook": {"repo": "git@localhost:team/{{ v }}", "path": "a"}}, {"v": "../other/x"}, "escapes its server"),
+    ({"playbook": {"repo": "http://localhost/team/{{ v }}", "path": "a"}}, {"v": "%2e%2e/x"}, "escapes its server"),
+    ({"playbook": {"repo": "http://{{ v }}.example.com/x", "path": "a"}}, {"v": "localhost/"}, "escapes its server"),
+    ({"playbook": {"repo": "app-{{ v }}", "path": "a"}}, {"v": "x@localhost:y"}, "escapes its server"),
     ({"playbook": {"repo": "git://127.0.0.{{ n }}:1/{{ v }}", "path": "a"}}, {"v": "a/b"}, "unable to connect"),
-    ({"inventory": "{{ v }}"}, {"v": ".pyplay/playsets/default/shop/snapshots"}, "leaves its directory"),
+    ({"inventory": "{{ v }}"}, {"v": ".pyplay/playsets/default/shop/snapshots"}, "escapes its directory"),
     ({}, {"ansible_ssh_common_args": "-oProxyCommand=id"}, "cannot be named"),
     ({}, {"hostvars": 1}, "cannot be named"),
 ])  # fmt: skip
@@ -149,7 +149,7 @@ def test_secrets_are_stored_encrypted_or_not_at_all(site):
 
     assert reconcile({}).applications["app-1"].spec["parameters"]["secret"] == {"!vault": sealed}
     for label in ("{{ secret }}", "a{{ secret | upper }}"):
-        with pytest.raises(PlaysetError, match="in clear"):
+        with pytest.raises(PlaysetError, match="in plain text"):
             reconcile({"labels": {"a": label}})
     with pytest.raises(PlaysetError, match=r"no attribute '\*+'"):
         reconcile({"labels": {"a": "{{ {}[secret] }}"}})

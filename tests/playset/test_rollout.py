@@ -186,7 +186,7 @@ def test_a_gate_does_not_trust_old_health():
 def test_promotion_counts_for_one_revision():
     world = World(a={"soak": 100}, b={"pause": True}, c={"max_update": Amount(0)})
     for revision in ("v1", "v2"):
-        with pytest.raises(PlaysetError, match="no step waits"):
+        with pytest.raises(PlaysetError, match="no step is waiting"):
             world.push(revision).order("promote")
         assert [world.settle(), world.order("promote").settle(), world.order("promote").settle()] == [
             "a1 a2",
@@ -232,7 +232,7 @@ def test_new_hosts_and_drift_are_synced():
     assert world.push("v1", ["b1"], ("new",)).settle() == ""
     world.rollout = refresh(world.rollout, world.playset)
     assert world.settle(drift={"b2": BAD, "b3": AWAY}) == "b2"
-    assert world.verdict.reason == "6 healthy; cannot look for drift: b3"
+    assert world.verdict.reason == "6 healthy; cannot check for drift: b3"
     world.rollout = refresh(world.rollout, world.playset)
     assert (world.settle(), world.verdict.reason) == ("", "6 healthy")
 

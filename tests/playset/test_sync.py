@@ -96,7 +96,7 @@ def test_the_controller_takes_orders_heals_rereads_and_prunes(site):
             assert "drift: path:" in read_until(controller, '"completed"')
             site.write({"playset.yml": "["})
             controller.send_signal(signal.SIGHUP)
-            read_until(controller, "stay as they were")
+            read_until(controller, "remain in use")
             define(site, numbered(2))
             controller.send_signal(signal.SIGHUP)
             assert '"removed"' in read_until(controller, '"completed"')
@@ -142,7 +142,7 @@ def test_pruning_resources_and_cascading(site):
     )
     site.run("playset sync")
     site.write({"app/site.yml": playbook(COPY % "text")})
-    assert "app-2: waits for step 1" in site.run("playset sync --app app-2", 3)
+    assert "app-2: waiting for step 1" in site.run("playset sync --app app-2", 3)
     site.run("playset sync --app app-1")
     assert files() == ["text", "text", "old"]
     assert "--auto-approve" in site.run("playset delete --cascade", 5)
@@ -259,6 +259,6 @@ def test_resources_on_a_host_that_left_the_inventory_are_not_called_removed(site
     define(site, numbered(3), preserve_on_deletion=False)
     site.run("playset sync")
     site.write({"hosts.ini": INVENTORY.replace("h3", "h4")})
-    assert "left alone: h3" in site.run("playset delete --auto-approve", 1)
+    assert "not in the inventory: h3" in site.run("playset delete --auto-approve", 1)
     assert "hosts are left alone" in site.run("playset delete --no-cascade")
     assert files() == ["text"]

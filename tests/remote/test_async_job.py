@@ -9,7 +9,7 @@ import pytest
 from pyplay.remote.async_job import outcome
 
 CRASH = "Traceback (most recent call last):\n  File ...\nValueError: no such thing\n"
-MORE = "the module wrote more than its result: "
+MORE = "the module printed extra output around its result: "
 
 
 @pytest.mark.parametrize(
@@ -41,7 +41,7 @@ MORE = "the module wrote more than its result: "
             3 << 8,
             "[1]",
             "why",
-            {"failed": True, "rc": 3, "msg": "the module ended with status 3 and gave no result"},
+            {"failed": True, "rc": 3, "msg": "the module exited with status 3 and returned no result"},
             id="no result",
         ),
         pytest.param(9, "", "", {"failed": True, "rc": -9}, id="ended by a signal"),

@@ -99,7 +99,7 @@ def test_a_cut_network_ends_both_sides(tmp_path: Path) -> None:
         process = await asyncio.create_subprocess_exec(str(LAB), "cut", "h3")
         await process.wait()
         try:
-            with pytest.raises(HostUnreachable, match="nothing was heard"):
+            with pytest.raises(HostUnreachable, match="has been silent"):
                 await asyncio.wait_for(call, 15)
             assert await until(lambda: not running(), 20)
             left = lab_exec("h3", f"ps ax -o args | grep {client.marker} | grep -v grep || true")

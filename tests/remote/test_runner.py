@@ -433,7 +433,7 @@ def test_a_runner_that_stopped_answering_is_lost(tmp_path: Path) -> None:
         pids = pids_of(client.marker)
         for pid in pids:
             os.kill(pid, signal.SIGSTOP)
-        with pytest.raises(HostUnreachable, match="nothing was heard"):
+        with pytest.raises(HostUnreachable, match="has been silent"):
             await client.call(builder().build("ping"), {})
         for pid in pids:
             os.kill(pid, signal.SIGCONT)

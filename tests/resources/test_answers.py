@@ -22,12 +22,12 @@ if TYPE_CHECKING:
 ENTRY = {"kind": "note", "id": "a", "change": "update", "before": {}, "after": {}}
 LIES = [
     ({"change": "explode"}, "'change' must be"),
-    ({"change": "create"}, "do not fit"),
+    ({"change": "create"}, "do not match"),
     ({"kind": "\x1b[2J"}, "names of kinds"),
     ({"id": "x" * 10_000}, "an identity"),
     ({"writes": ["relative"]}, "absolute"),
     ({"after": {"a": {"b": 1}}}, "an attribute must be"),
-    ({"after": {"text": "other"}}, "value of that option"),
+    ({"after": {"text": "other"}}, "the option's value"),
     ({"endpoint": "production"}, "endpoint"),
 ]
 VALUES = st.recursive(
@@ -94,7 +94,7 @@ def test_shipped_declarations(module: str, args: dict[str, Any], expected: Any) 
         ("{kind: a, identiy: [b]}", "unknown key"),
         ("{kind: a, identity: b}", "'identity'"),
         ("{kind: a, created: {msg: '('}}", "'created'"),
-        ("{kind: path}", "not named"),
+        ("{kind: path}", "not specified"),
     ],
 )
 def test_a_mistake_has_its_place_and_its_mend(table: str, message: str, tmp_path: Path) -> None:

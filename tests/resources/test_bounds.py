@@ -18,7 +18,7 @@ def made(path: str, **more: Any) -> dict[str, Any]:
 
 
 REPORTS = {
-    "come along": (2200, lambda n: made(f"/{n}", implied=n % 2)),
+    "imply too many": (2200, lambda n: made(f"/{n}", implied=n % 2)),
     "too deep": (20, lambda n: made(f"/{n}" + "/a" * 4000)),
     "repeated": (20, lambda _: made("/a")),
     "directories": (200, lambda n: made(f"/{n}", change="remove", before={"type": "directory"}, after=None)),

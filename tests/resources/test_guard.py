@@ -36,7 +36,7 @@ def test_nothing_runs_after_a_contradiction(machine: Machine, tmp_path: Path) ->
     machine.shell("echo mine >raced")
     applied = project.pyplay("apply", "x.plan")
     assert applied.returncode
-    assert "not as planned" in applied.stdout
+    assert "no longer matches the plan" in applied.stdout
     assert machine.shell("ls; cat raced").split() == [*machine.case.get("left", "raced").split(), "mine"]
 
 

@@ -73,13 +73,13 @@ def test_roles_of_the_run_lend_their_modules_behind_all_others(tmp_path: Path) -
     write_module(tmp_path / "lender/library", "lent.py", OURS)
     write_module(tmp_path / "lender/library", "only.py", OURS)
     search = layout(tmp_path)
-    with pytest.raises(PlaybookError, match="no module `lent`"):
+    with pytest.raises(PlaybookError, match="module `lent` not found"):
         search.find("lent")
     search.add_role(str(tmp_path / "lender"))
     for name in ("lent", "ansible.legacy.lent"):
         assert search.find(name).path == tmp_path / "lender/library/lent.py"
     assert search.find("only").builtin
-    with pytest.raises(PlaybookError, match="no module"):
+    with pytest.raises(PlaybookError, match="not found"):
         search.find("ansible.builtin.lent")
 
 
@@ -120,7 +120,7 @@ def test_without_the_role_its_library_is_not_seen(tmp_path: Path) -> None:
 
 def test_an_unknown_name_is_told_with_the_nearest(tmp_path: Path) -> None:
     search = layout(tmp_path)
-    with pytest.raises(PlaybookError, match="there is no module `evrywhere`") as caught:
+    with pytest.raises(PlaybookError, match="module `evrywhere` not found") as caught:
         search.find("evrywhere")
     assert caught.value.diagnostics[0].help == "did you mean `everywhere`?"
     assert list(search.names()) == ["_old", "beside", "everywhere", "only"]
@@ -129,7 +129,7 @@ def test_an_unknown_name_is_told_with_the_nearest(tmp_path: Path) -> None:
 def test_a_path_is_a_module_too(tmp_path: Path) -> None:
     path = write_module(tmp_path / "somewhere", "mine.py", OURS)
     assert builder().build_file(path).name == "mine"
-    with pytest.raises(PlaybookError, match="there is no module file"):
+    with pytest.raises(PlaybookError, match="module file"):
         builder().build_file(tmp_path / "missing.py")
 
 

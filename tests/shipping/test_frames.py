@@ -60,7 +60,7 @@ def test_both_ends_have_the_same_words_and_bounds() -> None:
     ],
 )
 def test_what_is_no_frame_is_refused_before_it_is_read(data: bytes) -> None:
-    with pytest.raises(RunnerError, match="something else than frames"):
+    with pytest.raises(RunnerError, match="invalid data instead of frames"):
         list(FrameSplitter().feed(data))
 
 

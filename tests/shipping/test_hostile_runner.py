@@ -77,9 +77,9 @@ BREACHES = {
     "an answer to no call": ('out(frame(RESULT, 0, {"rc": 0, "out": 0, "used": False}))', "RESULT of call 0"),
     "a status that is none": (
         'out(frame(RESULT, 1, {"rc": None, "out": 0, "used": False}))',
-        "a header that no Runner",
+        "an invalid header",
     ),
-    "a list for a header": ('out(bytes((RESULT,)) + b"\\0\\0\\0\\1\\0\\0\\0\\2\\0\\0\\0\\0[]")', "a header that no"),
+    "a list for a header": ('out(bytes((RESULT,)) + b"\\0\\0\\0\\1\\0\\0\\0\\2\\0\\0\\0\\0[]")', "an invalid header"),
     "a name that is no text": ('out(frame(NEED, 1, None, b"\\xff") * 100)', "NEED of call 1"),
     "contents asked for without end": ('while True: out(frame(NEED, 1, None, b"x"))', "NEED of call 1"),
     "acknowledged what was not sent": ("out(frame(ACK, 1))", "ACK of call 1"),
@@ -88,9 +88,9 @@ BREACHES = {
     "renewed what it was not asked": ("out(frame(RENEW, 0))", "RENEW of call 0"),
     "lines that nobody listens to": ('out(frame(LINE, 1, None, b"x"))', "LINE of call 1"),
     "a stream that nobody takes": ('out(frame(STREAM, 1, None, b"x"))', "STREAM of call 1"),
-    "text": ('out(b"Segmentation fault (core dumped)")', "something else than frames"),
-    "zeros": ("while True: out(bytes(65536))", "something else than frames"),
-    "a renewed Runner that wants to be renewed": ("out(frame(RENEW, 1))", f"{RENEWALS} Runners one after another"),
+    "text": ('out(b"Segmentation fault (core dumped)")', "invalid data instead of frames"),
+    "zeros": ("while True: out(bytes(65536))", "invalid data instead of frames"),
+    "a renewed Runner that wants to be renewed": ("out(frame(RENEW, 1))", f"{RENEWALS} Runners in a row"),
     "output without end": ('while True: out(frame(OUT, 1, None, b"x" * 65536))', "wrote more than"),
     "errors without end": ("while True: os.write(2, bytes(65536))", "bytes to standard error"),
 }
@@ -132,7 +132,7 @@ def test_a_program_that_writes_for_ever_before_its_first_word_is_given_up_at_onc
             await connector.close()
 
     begin, before = time.monotonic(), resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    with pytest.raises(RunnerError, match="it wrote more than 1048576 bytes before it began"):
+    with pytest.raises(RunnerError, match="it wrote more than 1048576 bytes before the command started"):
         drive(go(), 20)
     assert time.monotonic() - begin < 10
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000

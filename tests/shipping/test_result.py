@@ -22,18 +22,18 @@ from pyplay.shipping.result import LEVELS, CallResult, parse_result
         pytest.param(CallResult(0, b'{\n "a": {\n"b": 1\n}\n}', b""), {"a": {"b": 1}}, id="on several lines"),
         pytest.param(
             CallResult(0, b'hello\n{"a": 1}\n', b""),
-            {"a": 1, "warnings": ["the module wrote more than its result: hello"]},
+            {"a": 1, "warnings": ["the module printed extra output around its result: hello"]},
             id="noise before",
         ),
         pytest.param(
             CallResult(0, b'{"a": 1}\nbye {"b": 2}\n', b""),
-            {"a": 1, "warnings": ['the module wrote more than its result: bye {"b": 2}']},
+            {"a": 1, "warnings": ['the module printed extra output around its result: bye {"b": 2}']},
             id="noise after",
         ),
         pytest.param(CallResult(1, b'{"failed": true, "msg": "m"}', b""), {"failed": True, "msg": "m"}, id="failed"),
         pytest.param(
             CallResult(2, b'{"a": 1}', b"why"),
-            {"a": 1, "warnings": ["the module ended with status 2, its result does not say why: why"]},
+            {"a": 1, "warnings": ["the module exited with status 2, and its result does not say why: why"]},
             id="status",
         ),
         pytest.param(
@@ -67,8 +67,8 @@ from pyplay.shipping.result import LEVELS, CallResult, parse_result
             CallResult(0, b'{"diff": 7, "warnings": {"a": 1}, "deprecations": 5}', b""),
             {
                 "warnings": [
-                    "'warnings' of the module's result is left out: it is no list, but dict",
-                    "'deprecations' of the module's result is left out: it is no list, but int",
+                    "'warnings' in the module's result is ignored: expected a list, not dict",
+                    "'deprecations' in the module's result is ignored: expected a list, not int",
                 ]
             },
             id="notices that are none",
@@ -98,24 +98,26 @@ def test_answers(call: CallResult, expected: dict[str, Any]) -> None:
 @pytest.mark.parametrize(
     ("call", "msg"),
     [
-        pytest.param(CallResult(0, b"", b""), "the module ended with status 0 and gave no result", id="nothing"),
+        pytest.param(CallResult(0, b"", b""), "the module exited with status 0 and returned no result", id="nothing"),
         pytest.param(
             CallResult(3, b"[1]", b"a\nlast\n"),
-            "the module ended with status 3 and gave no result: last",
+            "the module exited with status 3 and returned no result: last",
             id="no object",
         ),
-        pytest.param(CallResult(-9, b"", b""), "the module was ended by signal 9", id="signal"),
+        pytest.param(CallResult(-9, b"", b""), "the module was killed by signal 9", id="signal"),
         pytest.param(
             CallResult(0, b'{"a": ' + b"[" * 20000 + b"]" * 20000 + b"}", b""),
-            "the module ended with status 0 and gave no result",
+            "the module exited with status 0 and returned no result",
             id="too deep",
         ),
         pytest.param(
             CallResult(0, b'{"a": ' + b"9" * 10000 + b"}", b""),
-            "the module ended with status 0 and gave no result",
+            "the module exited with status 0 and returned no result",
             id="a number too long",
         ),
-        pytest.param(CallResult(0, b'{"cut": ', b""), "the module ended with status 0 and gave no result", id="cut"),
+        pytest.param(
+            CallResult(0, b'{"cut": ', b""), "the module exited with status 0 and returned no result", id="cut"
+        ),
     ],
 )
 def test_no_answer_is_a_failure_that_shows_everything(call: CallResult, msg: str) -> None:
@@ -183,9 +185,9 @@ def test_where_no_candidate_is_there_the_usual_python_is_taken(
     [
         (77, "", "older than 3.6"),
         (2, "Unknown option: -I", "older than 3.6"),
-        (127, "not found", "there is no Python that runs at /x"),
-        (1, "ImportError: zlib", "ended with status 1: ImportError: zlib"),
-        (None, "nothing", "gave no answer"),
+        (127, "not found", "there is no working Python at /x"),
+        (1, "ImportError: zlib", "exited with status 1: ImportError: zlib"),
+        (None, "nothing", "did not answer"),
     ],
 )
 def test_why_a_python_did_not_start(status: int | None, said: str, match: str) -> None:
@@ -194,7 +196,7 @@ def test_why_a_python_did_not_start(status: int | None, said: str, match: str) -
 
 @pytest.mark.parametrize("line", ["", "x.y.z /usr/bin/python3", "3.9 /usr/bin/python3", "' none"])
 def test_an_answer_that_is_none_is_told(line: str) -> None:
-    with pytest.raises(RunnerError, match="does not say which version it is"):
+    with pytest.raises(RunnerError, match="did not report its version"):
         parse_hello(line, None)
 
 

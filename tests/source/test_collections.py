@@ -84,7 +84,7 @@ def test_deprecations_and_removals_say_the_collections_text(installed: Collectio
     assert found.notices[0].message == "'acme.tools.old' will be removed in version 9.0.0: say new"
     with pytest.raises(PlaybookError, match=r"'acme.tools.gone' was removed after 2024-01-01: use new"):
         installed.resolve("modules", "acme.tools.gone")
-    with pytest.raises(PlaybookError, match="circle"):
+    with pytest.raises(PlaybookError, match="redirect loop"):
         installed.resolve("modules", "acme.tools.ring")
 
 

@@ -33,7 +33,7 @@ def test_every_clause_must_hold(text: str, version: str, *, met: bool) -> None:
 
 
 def test_what_is_no_comparison_is_said() -> None:
-    with pytest.raises(ValueError, match="'newest' is no comparison"):
+    with pytest.raises(ValueError, match="'newest' is not a version constraint"):
         fits(">=2.9,newest")
 
 

@@ -127,7 +127,7 @@ def test_a_config_that_anybody_may_write_to_is_passed_over(place: Path) -> None:
     settings = load(place)
     assert settings.forks == 50
     (warning,) = settings.warnings
-    assert (warning.code, warning.message) == ("unsafe-config", f"{path} is not used: anybody may write to it")
+    assert (warning.code, warning.message) == ("unsafe-config", f"{path} is ignored: it is world-writable")
     assert load(place, ANSIBLE_CONFIG=str(path)).forks == 3
 
 
@@ -156,7 +156,7 @@ def test_who_sets_what_cannot_be_honoured_is_warned_and_the_rest_is_only_named(p
     found = read_settings(table, {"HARMLESS": "2", "AS_EVER": "1"}, str(place))
     (warning,) = found.warnings
     assert (warning.message, str(warning.origin)) == (
-        "[defaults] harmful changes nothing: why",
+        "[defaults] harmful has no effect: why",
         f"{place}/ansible.cfg:3:1",
     )
     assert found.idle == ("[defaults] harmful", "HARMLESS")
@@ -167,7 +167,7 @@ def test_who_sets_what_cannot_be_honoured_is_warned_and_the_rest_is_only_named(p
     ("config", "message", "place_", "help_"),
     [
         ("timeout = abc", "the setting DEFAULT_TIMEOUT has an invalid value: [defaults] timeout", ":2:1", ""),
-        ("  timeout : 3 # s", "DEFAULT_TIMEOUT has an invalid value", ":2:3", "';' begins a comment"),
+        ("  timeout : 3 # s", "DEFAULT_TIMEOUT has an invalid value", ":2:3", "comments start with ';'"),
         ("gathering = smrt", "DEFAULT_GATHERING has an invalid value", ":2:1", "did you mean 'smart'"),
         ("[pyplay]\nfork = 1", "[pyplay] has no setting 'fork'", ":3:1", "did you mean 'forks'"),
     ],
@@ -202,9 +202,9 @@ def test_the_config_in_the_home_is_read_last(place: Path) -> None:
         ("[defaults]\ngathering = sometimes\n", "must be one of"),
         ("[defaults]\nhost_key_checking = maybe\n", "must be yes or no"),
         ("[pyplay]\nfroks = 3\n", "no setting 'froks'"),
-        ("forks = 3\n", "no ini file"),
-        ("[defaults]\nforks = 3\nforks = 4\n", "'forks' is given twice"),
-        ("[defaults]\nforks = 3\n[ssh_connection]\n[defaults]\n", r"\[defaults\] is given twice"),
+        ("forks = 3\n", "not a valid INI file"),
+        ("[defaults]\nforks = 3\nforks = 4\n", "'forks' appears twice"),
+        ("[defaults]\nforks = 3\n[ssh_connection]\n[defaults]\n", r"\[defaults\] appears twice"),
     ],
 )
 def test_what_does_not_fit_is_refused(place: Path, config: str, match: str) -> None:

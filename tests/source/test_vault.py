@@ -75,7 +75,7 @@ def test_without_the_right_password_the_file_is_named(secrets: VaultSecrets | No
     ["", "plain", "$ANSIBLE_VAULT;9.9;AES256\n61", "$ANSIBLE_VAULT;1.1;AES256\nzz", "$ANSIBLE_VAULT;1.1;AES256\n6161"],
 )
 def test_damaged_text_is_refused(text: str) -> None:
-    with pytest.raises(PlaybookError, match="no vault text"):
+    with pytest.raises(PlaybookError, match="invalid vault data"):
         VaultText(text, None, VaultSecrets((PW,))).reveal()
 
 

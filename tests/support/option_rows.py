@@ -224,7 +224,7 @@ ROWS = [
             (GIT_LOGGED, "ssh_opts", "-C -4", "-C -4"),
             (GIT_LOGGED, "accept_hostkey", True, "StrictHostKeyChecking=no"),
             (GIT_LOGGED, "accept_newhostkey", True, "StrictHostKeyChecking=accept-new"),
-            (GIT_LOGGED.but(verify_commit=True), "gpg_allowlist", ["CC"], "by a key that is not allowed"),
+            (GIT_LOGGED.but(verify_commit=True), "gpg_allowlist", ["CC"], "signed with a key that is not allowed"),
             (GIT, "verify_commit", True, "signature"),
             (FIND.but(patterns=["^o"]), "use_regex", True, "'path': '@/dir/other'"),
             (

@@ -124,15 +124,15 @@ READ_ONLY = "mount --bind /home/deploy /home/deploy; mount -o remount,ro,bind /h
 MATRIX = (
     Row("`MaxSessions 1`", sshd=("MaxSessions 1",)),
     Row("`Banner`, and a `.bashrc` that prints", sshd=("Banner /etc/passwd",), before=NOISE, after="mv /run/bashrc ~deploy/.bashrc"),
-    forced("/bin/echo not here", "does not run what it is told: its shell (nologin?) or a forced command"),
-    forced("internal-sftp", "ended with status 1: This service allows sftp connections only."),
-    forced("/bin/echo $SSH_ORIGINAL_COMMAND", "does not run what it is told"),
+    forced("/bin/echo not here", "cannot run commands: its shell (nologin?) or a forced command"),
+    forced("internal-sftp", "exited with status 1: This service allows sftp connections only."),
+    forced("/bin/echo $SSH_ORIGINAL_COMMAND", "cannot run commands"),
     shell("/bin/tcsh", WORKS, "tcsh"),
     shell("/bin/bsd-csh", WORKS, "csh"),
     shell("/usr/bin/fish", WORKS, "fish", "libpcre2-32-0"),
     shell("/bin/dash"),
-    shell("/usr/sbin/nologin", "ended with status 1: This account is currently not available."),
-    shell("/bin/false", "does not run what it is told"),
+    shell("/usr/sbin/nologin", "exited with status 1: This account is currently not available."),
+    shell("/bin/false", "cannot run commands"),
     shell("/usr/bin/git-shell", "fatal: unrecognized command '…'"),
     Row("only `ssh-rsa`, `diffie-hellman-group14-sha1`, `hmac-sha1`, `aes128-cbc`; these named in the words", sshd=OLD, before=OLD_KEY, words=OLD_WORDS),
     Row("only `ssh-ed25519`, `curve25519-sha256`, `chacha20-poly1305@openssh.com`, an `-etm` MAC", sshd=NEW),
@@ -153,20 +153,20 @@ MATRIX = (
     defaults("rootpw", "Incorrect sudo password"),
     defaults("rootpw", password="root-pass"),
     defaults("insults", "Incorrect sudo password", password="wrong"),
-    sudo("sudo: no password given", "Missing sudo password: give it with -K or ansible_become_password", password=""),
+    sudo("sudo: no password given", "Missing sudo password: provide it with -K or ansible_become_password", password=""),
     sudo("sudo: `NOPASSWD` for `/usr/bin/id` alone, no password given", "Missing sudo password", sudoers="ops ALL=(ALL) NOPASSWD: /usr/bin/id", password=""),
     Row("sudo: one command allowed", "sudo does not allow it: Sorry, user plain is not allowed to execute '…'", sudoers="plain ALL=(ALL) /usr/bin/id", user="plain", before="echo plain:plain-pass | chpasswd", variables={"ansible_become_password": "plain-pass"}),
     Row("sudo: not in sudoers", "sudo does not allow it: plain is not in the sudoers file", user="plain", before="echo plain:plain-pass | chpasswd", variables={"ansible_become_password": "plain-pass"}),
-    sudo("sudo: unknown user", "the user does not exist there: sudo: unknown user nobody2", become_user="nobody2"),
+    sudo("sudo: unknown user", "the user does not exist on the host: sudo: unknown user nobody2", become_user="nobody2"),
     *(flags(words) for words in ("-i", "-H -S -n", "-n", "-E", "-s", "-k")),
     sudo("`become_exe: env LANG=C sudo`", become_exe="env LANG=C sudo"),
-    sudo("sudo is not there", "there is no /opt/sudo on the host", become_exe="/opt/sudo"),
+    sudo("sudo is not there", "/opt/sudo was not found on the host", become_exe="/opt/sudo"),
     su("to root"),
     su("to another user", password="suser-pass", become_user="suser"),
     su("`become_flags: -`", become_flags='"-"'),
     su("wrong password", "Incorrect su password", password="wrong"),
     su("no password given", "Missing su password", password=""),
-    su("unknown user", "the user does not exist there", become_user="nobody2"),
+    su("unknown user", "the user does not exist on the host", become_user="nobody2"),
     doas("nopass", "permit nopass deploy"),
     doas("a password", "permit persist deploy", password="deploy-pass"),
     doas("to another user", "permit nopass deploy as suser", become_user="suser"),
@@ -337,7 +337,7 @@ def test_many_keys_in_an_agent(lab) -> None:
     finally:
         os.kill(int(agent["SSH_AGENT_PID"]), signal.SIGTERM)
     assert good.code == 0, good.out
-    assert "Too many authentication failures (offered: 6 keys of the agent); name the right key" in bad.out
+    assert "Too many authentication failures (offered: 6 keys from the agent); select the right key" in bad.out
 
 
 BETWEEN_USERS = """

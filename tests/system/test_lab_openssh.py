@@ -53,8 +53,8 @@ MATRIX = (
     Row("", "-o RevokedHostKeys=KNOWN", "the host key was REVOKED"),
     Row("", "-o RemoteCommand=false -N -q -vvv -t", ASYNCSSH),
     Row("", "-o RequiredRSASize=2048 -o CASignatureAlgorithms=ssh-ed25519", ASYNCSSH),
-    Row("", "-o Frobnicate=yes", "ssh's option `frobnicate` is not known"),
-    Row("", "-W 198.18.0.12:22", "ssh's -W cannot be honoured"),
+    Row("", "-o Frobnicate=yes", "unknown ssh option `frobnicate` is ignored"),
+    Row("", "-W 198.18.0.12:22", "the ssh option -W is not supported"),
     Row("MaxAuthTries=1 PubkeyAuthentication=no PasswordAuthentication=no KbdInteractiveAuthentication=yes", "", "login as deploy was refused"),
 )  # fmt: skip
 

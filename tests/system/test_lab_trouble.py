@@ -173,5 +173,5 @@ def test_a_user_who_may_start_no_process_is_told_so(lab, processes: int) -> None
     assert run.recap["h2"]["ok"] == 1
     assert run.recap["h1"]["ok"] == 0
     assert "process" in run.out + run.err or "Resource temporarily unavailable" in run.out + run.err, run.out
-    assert "something else than frames" not in run.out
+    assert "invalid data instead of frames" not in run.out
     assert "import sys" not in run.out, "our own command is shown"

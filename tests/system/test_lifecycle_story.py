@@ -57,5 +57,5 @@ def test_the_story(lab: Any) -> None:
     assert "+/- path /srv/app/2" in apply("version=2 health=ok", 0)
     assert releases() == ["2", "current", "/srv/app/2"]
     lab.write("site.yml", SITE)
-    assert "/srv/db on h1 is under prevent_destroy" in apply("version=2 health=ok", 1, "--prune")
+    assert "/srv/db on h1 is protected by prevent_destroy" in apply("version=2 health=ok", 1, "--prune")
     assert lab.exec("h1", "cat /srv/agent.conf; ls -d /srv/db").split() == ["token=abc", "/srv/db"]

@@ -24,7 +24,7 @@ TASKS = """
     - reboot: {msg: own words}
     - reboot: {search_paths: ["DIR/none"]}
       register: nowhere
-      failed_when: "'there is no shutdown in DIR/none' not in nowhere.msg"
+      failed_when: "'shutdown not found in DIR/none' not in nowhere.msg"
     - reboot: {reboot_command: "DIR/bin/other now", connect_timeout: 5}
     - reboot: {post_reboot_delay: 1}
       register: waited

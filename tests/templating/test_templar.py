@@ -195,25 +195,30 @@ FAULTS: list[tuple[str, type[Exception], str, str]] = [
     (
         "{{ [a if false] }}",
         UndefinedError,
-        "the condition of an `if` without `else` did not hold",
+        "the condition of an `if` without `else` was false",
         "undefined-variable",
     ),
-    ("{{ a if false }}", UndefinedError, "the condition of an `if` without `else` did not hold", "undefined-variable"),
+    ("{{ a if false }}", UndefinedError, "the condition of an `if` without `else` was false", "undefined-variable"),
     ("{{ a.__class__ }}", UndefinedError, "access to attribute '__class__' of", "undefined-attribute"),
     ("{{ a b }}", TemplateError, "syntax error", "template-syntax"),
     ("{{ badsyn }}", TemplateError, "syntax error", "template-syntax"),
     ("{{", TemplateError, "syntax error", "template-syntax"),
-    ("{{ a | nope }}", TemplateError, "there is no filter 'nope'", "unknown-filter"),
-    ("{{ a is nope }}", TemplateError, "there is no test 'nope'", "unknown-test"),
-    ("{{ lookup('nope') }}", TemplateError, "there is no lookup 'nope'", "template-failed"),
+    ("{{ a | nope }}", TemplateError, "unknown filter 'nope'", "unknown-filter"),
+    ("{{ a is nope }}", TemplateError, "unknown test 'nope'", "unknown-test"),
+    ("{{ lookup('nope') }}", TemplateError, "unknown lookup 'nope'", "template-failed"),
     ("{{ lookup('file', '/nope') }}", TemplateError, "/nope", "template-failed"),
-    ("{{ lookup('file', '/nope', errors='maybe') }}", TemplateError, "errors is 'maybe'", "template-failed"),
+    (
+        "{{ lookup('file', '/nope', errors='maybe') }}",
+        TemplateError,
+        "invalid value 'maybe' for errors",
+        "template-failed",
+    ),
     ("{{ 1 / 0 }}", TemplateError, "division by zero", "template-failed"),
     ("{{ a | int(1, 2, 3, 4) }}", TemplateError, "filter 'int'", "template-failed"),
-    ("{{ now }}", TemplateError, "no value that a variable can hold", "template-failed"),
-    ("{% include 'none.j2' %}", TemplateError, "there is no template file 'none.j2'", "template-not-found"),
+    ("{{ now }}", TemplateError, "cannot be stored in a variable", "template-failed"),
+    ("{% include 'none.j2' %}", TemplateError, "template file 'none.j2' not found", "template-not-found"),
     ("{{ loop_a }}", TemplateError, "loop_a → loop_b → loop_c → loop_a", "recursive-variable"),
-    ("{{ self_bad.a }}", TemplateError, "in a circle", "recursive-variable"),
+    ("{{ self_bad.a }}", TemplateError, "recursive variable definition", "recursive-variable"),
     ("{% do a %}", TemplateError, "unknown tag 'do'", "template-syntax"),
 ]
 
@@ -232,9 +237,9 @@ def test_a_fault_is_told(templar: Templar, template: str, kind: type[Exception],
     [
         ("{{ a = 1 }}", "'==' compares; write: {{ a == 1 }}"),
         ("{% if a = 1 %}{% endif %}", "'==' compares; write: {% if a == 1 %}{% endif %}"),
-        ("{{ a && n }}", "write 'and' for '&&'; write: {{ a and n }}"),
-        ("{{ a || n }}", "write 'or' for '||'; write: {{ a or n }}"),
-        ("{{ !a }}", "write 'not' for '!'; write: {{ not a }}"),
+        ("{{ a && n }}", "write 'and' instead of '&&'; write: {{ a and n }}"),
+        ("{{ a || n }}", "write 'or' instead of '||'; write: {{ a or n }}"),
+        ("{{ !a }}", "write 'not' instead of '!'; write: {{ not a }}"),
         ("{% set = 1 %}", ""),
         ("{{ a b }}", "an operator, a comma or a quote is missing before this word"),
     ],
@@ -363,7 +368,7 @@ def test_very_long_chains_are_a_circle_and_no_crash(make_templar: Callable[..., 
     templar = make_templar(
         "x: \"{{ lookup('vars', 'y', z=1) }}\"\ny: \"{{ lookup('template', 'no') if false else lookup('vars', 'x') }}\"\n"
     )
-    with pytest.raises(TemplateError, match="in a circle"):
+    with pytest.raises(TemplateError, match="recursive variable definition"):
         templar.resolve(Trusted("{{ x }}"))
 
 

@@ -91,7 +91,7 @@ def test_a_directory_that_cannot_be_written_to_is_named(tmp_path: Path) -> None:
     for host in ("h1", "h2"):
         cache.save(host, {})
     (warning,) = warnings
-    assert warning.message.startswith(f"facts are not kept in {tmp_path}/file any more: ")
+    assert warning.message.startswith(f"facts are no longer cached in {tmp_path}/file: ")
 
 
 def test_a_relative_directory_counts_from_the_file_that_names_it(tmp_path: Path) -> None:

@@ -86,7 +86,7 @@ def test_an_undefined_variable_of_another_host_is_named(world: Any) -> None:
 def test_hosts_that_need_each_other_are_told_as_a_circle(world: Any) -> None:
     world.inventory.hosts["h1"].own_vars()["v"] = Trusted(f"{{{{ {H2}.v }}}}")
     world.inventory.hosts["h2.example.com"].own_vars()["v"] = Trusted("{{ hostvars.h1.v }}")
-    with pytest.raises(TemplateError, match="in a circle"):
+    with pytest.raises(TemplateError, match="recursive variable definition"):
         world.render("{{ v }}")
 
 

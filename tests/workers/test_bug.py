@@ -35,6 +35,6 @@ def test_a_bug_is_reported(tmp_path: Path, more: list[str], traceback: Any) -> N
     )
     (report,) = tmp_path.glob("pyplay-bug-*")
     assert done.returncode == 2
-    assert f"please report it with the file {report}" in done.stdout
+    assert f"please report this bug and attach {report}" in done.stdout
     assert "ZeroDivisionError: a bug" in report.read_text()
     assert ("Traceback" in done.stderr) is traceback

@@ -24,7 +24,7 @@ OPTIONS = {
         "src": {
             "type": "path",
             "blank_unset": True,
-            "doc": "The file or directory to copy, on the controller, or on the host with `remote_src`.",
+            "doc": "The file or directory to copy. It is on the controller, or on the host with `remote_src`.",
         },
     },
     "required_one_of": [["src", "content"]],
@@ -208,8 +208,8 @@ class _Tree:
         if f"{real}/".startswith(f"{above[0]}/"):
             return False  # it points to an ancestor within the tree
         raise ActionFailed(
-            f"the link {link} leads to {real}, which holds the tree that is copied: it cannot be followed. "
-            "local_follow: false copies links as links"
+            f"cannot follow the link {link}: it points to {real}, which contains the tree being copied. Set "
+            "local_follow: false to copy links as links"
         )
 
     def _below(self, entry: _LocalPath) -> str:

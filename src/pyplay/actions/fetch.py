@@ -94,7 +94,7 @@ def _below(path: str) -> list[str]:
     """Return the parts of a path, or of a host's name, which may hold slashes. Raises ActionFailed for `..`."""
     parts = [part for part in path.split("/") if part not in ("", ".")]
     if ".." in parts:
-        raise ActionFailed(f"fetch: {path} leads out of its directory with '..'")
+        raise ActionFailed(f"fetch: {path} escapes its directory with '..'")
     return parts
 
 

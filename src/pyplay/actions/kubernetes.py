@@ -52,10 +52,10 @@ async def _text(call: ActionCall, entry: Any) -> str:
     options: dict[str, Any] = cast("dict[str, Any]", entry) if isinstance(entry, dict) else {"path": entry}
     path = options.get("path")
     if not isinstance(path, str):
-        raise ActionFailed("template takes the path of a file, a mapping with 'path', or a list of these")
+        raise ActionFailed("template takes a file path, a mapping with 'path', or a list of these")
     unknown = sorted(set(options) - _RENDERING)
     if unknown:
-        raise ActionFailed(f"template knows no {', '.join(unknown)}; it takes {', '.join(sorted(_RENDERING))}")
+        raise ActionFailed(f"template has no option {', '.join(unknown)}; it takes {', '.join(sorted(_RENDERING))}")
     file = search(call, "templates", path)
     jinja_options = {key: value for key, value in options.items() if key != "path"}
     content: bytes = await call.render(rendered, replace(call, args={**jinja_options, "src": path, "dest": ""}), file)

@@ -137,7 +137,7 @@ def integer(args: Mapping[str, Any], option: str, default: int = 0) -> int:
     try:
         return int(value)
     except (TypeError, ValueError):
-        raise ActionRefused(f"argument '{option}' is not a whole number: {value!r}") from None
+        raise ActionRefused(f"argument '{option}' is not an integer: {value!r}") from None
 
 
 def strings(args: Mapping[str, Any], option: str) -> list[str]:

@@ -52,13 +52,11 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if manager == "auto":
         manager = await _managed_by(call)
     if manager in ("auto", "unknown"):
-        raise ActionFailed(
-            "Could not detect which package manager to use. Gather facts, or name one with the option 'use'."
-        )
+        raise ActionFailed("Could not detect which package manager to use. Gather facts, or set the 'use' option.")
     if manager == "atomic_container":
         raise ActionFailed(
-            "The host was booted from an image, which no package manager changes in place. "
-            "Use community.general.rpm_ostree_pkg, or name a module with the option 'use'."
+            "The host was booted from an image, which a package manager cannot change in place. Use "
+            "community.general.rpm_ostree_pkg, or name a module in the 'use' option."
         )
     name = _RENAMED.get(manager, manager)
     args = {option: value for option, value in call.args.items() if option != "use"}
@@ -70,7 +68,6 @@ async def _managed_by(call: ActionCall) -> str:
     manager = await host_fact(call, "pkg_mgr") or "unknown"
     if not isinstance(manager, Trusted) and manager not in MANAGERS:
         raise ActionFailed(
-            f"The host says that its package manager is {manager!r}, which is none that is known here. "
-            "Name a module with the option 'use'."
+            f"The host reports an unknown package manager, {manager!r}. Name a module in the 'use' option."
         )
     return manager

@@ -12,14 +12,14 @@ if TYPE_CHECKING:
 
 OPTIONS = {
     "options": {
-        "_raw_params": {"type": "str", "doc": "The line, handed to the shell as it is."},
+        "_raw_params": {"type": "str", "doc": "The command line, passed to the shell unchanged."},
         "executable": {"type": "str", "doc": "The shell; defaults to the connection's."},
     },
     "others": "ignored",  # as in Ansible
     "check_mode": "none",
     "diff": False,
     "platforms": "all",
-    "returns": {"rc": "Its exit status.", "stdout": "Its output.", "stderr": "Its errors."},
+    "returns": {"rc": "Its exit status.", "stdout": "Its output.", "stderr": "Its standard error."},
 }
 _OPTIONS = Options("raw", OPTIONS)
 

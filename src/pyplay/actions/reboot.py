@@ -41,12 +41,12 @@ OPTIONS = {
             "aliases": ["pre_reboot_delay_sec"],
             "doc": "Seconds to wait before shutdown, rounded down to minutes.",
         },
-        "reboot_command": {"type": "str", "doc": "Command that reboots, in place of shutdown."},
+        "reboot_command": {"type": "str", "doc": "Command to run instead of shutdown."},
         "reboot_timeout": {
             "type": "float",
             "default": 600,
             "aliases": ["reboot_timeout_sec"],
-            "doc": "Seconds after which to give up.",
+            "doc": "Seconds to wait before giving up.",
         },
         "search_paths": {
             "type": "list",
@@ -125,7 +125,7 @@ async def _shut_down(call: ActionCall, args: dict[str, Any]) -> None:
 
 def _shutdown(paths: list[str], minutes: int, message: str) -> str:
     """Return the line that runs shutdown from `paths`. It keeps the host's PATH, since shutdown may be a script."""
-    complaint = shlex.quote(f"there is no shutdown in {', '.join(paths)}")
+    complaint = shlex.quote(f"shutdown not found in {', '.join(paths)}")
     program = f"$(PATH={shlex.quote(':'.join(paths))}; command -v shutdown)"
     return f"s={program} || {{ echo {complaint} >&2; exit 127; }}; $s -r +{minutes} {shlex.quote(message)}"
 
@@ -138,7 +138,7 @@ async def _wait(call: ActionCall, args: dict[str, Any], before: str) -> None:
         await call.remote.reset(connecting)
         answer = await call.remote.raw(boot_id)
         if answer["rc"] or str(answer["stdout"]).strip() in ("", before):
-            raise StillAwayError("the host has not been restarted yet")
+            raise StillAwayError("the host has not rebooted yet")
         answer = await call.remote.raw(test)
         if answer["rc"]:
             raise StillAwayError(f"{test} fails: {answer['stderr'] or answer['stdout']}".strip())

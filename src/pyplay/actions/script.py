@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 OPTIONS = {
     "options": {
-        "_raw_params": {"type": "str", "doc": "The local script and its arguments as free text."},
+        "_raw_params": {"type": "str", "doc": "The local script and its arguments, in free form."},
         "cmd": {"type": "str", "doc": "The script and its arguments, as a named option."},
         "chdir": {"type": "str", "doc": "The working directory on the host."},
         "creates": {"type": "str", "doc": "Do nothing if this path exists on the host."},
@@ -30,7 +30,7 @@ OPTIONS = {
     "check_mode": "partial",
     "diff": False,
     "platforms": "posix",
-    "returns": {"rc": "Its exit status.", "stdout": "Its output.", "stderr": "Its errors."},
+    "returns": {"rc": "Its exit status.", "stdout": "Its output.", "stderr": "Its standard error."},
 }
 _OPTIONS = Options("script", OPTIONS)
 
@@ -51,7 +51,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
         raise ActionFailed("one of the following is required: _raw_params, cmd")
     chdir = text(args, "chdir")
     if chdir and not chdir.startswith(("/", "~")):
-        raise ActionFailed(f"option 'chdir' must be an absolute path of the host, not {chdir}")
+        raise ActionFailed(f"option 'chdir' must be an absolute path on the host, not {chdir}")
     reason = await _unneeded(call)
     if reason:
         return {"skipped": True, "msg": reason}
@@ -80,7 +80,7 @@ def _split(call: ActionCall, line: str) -> tuple[str, str]:
     try:
         first = shlex.split(line)[0]
     except (ValueError, IndexError) as error:
-        raise ActionFailed(f"the script line cannot be read: {error}") from error
+        raise ActionFailed(f"cannot parse the script's command line: {error}") from error
     path = search(call, "files", first)
     if not outside.is_file(path):
         raise ActionFailed(f"the script {path} is not a file")

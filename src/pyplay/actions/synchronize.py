@@ -113,8 +113,8 @@ def _check_expansion(call: ActionCall) -> None:
         written: list[str] = _VARIABLE.findall(raw) if isinstance(raw, Trusted) else []
         if names and not set(names) <= set(written) and resolve_tracking_data(raw, call.templar)[1]:
             raise ActionFailed(
-                f"{option} names an environment variable and was made of a result or a fact: {path}. "
-                "If the variable is meant, write lookup('env', 'NAME') instead"
+                f"{option} contains an environment variable but comes from a result or a fact: {path}. If you meant "
+                "the variable, write lookup('env', 'NAME') instead"
             )
 
 
@@ -155,7 +155,9 @@ def _through(args: dict[str, Any], there: Mapping[str, Any], become: BecomeOptio
     """Return the arguments with the path of the host `there` made remote, and rsync started as the user to become."""
     if become is not None and text(args, "rsync_path") is None:
         if become.method not in _BECOME:
-            raise ActionFailed(f"synchronize cannot become {become.user} by {become.method}: rsync_path must say how")
+            raise ActionFailed(
+                f"synchronize cannot become {become.user} with {become.method}: put the become command in rsync_path"
+            )
         args["rsync_path"] = f"{become.method} -n -u {shlex.quote(become.user)} rsync"
     return _towards(args, there)
 

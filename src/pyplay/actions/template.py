@@ -25,9 +25,9 @@ OPTIONS = {
         "dest": {
             "type": "path",
             "required": True,
-            "doc": "The destination; in a directory, the file is named after `src`.",
+            "doc": "The destination; if it is a directory, the file is named after `src`.",
         },
-        "backup": {"type": "bool", "default": False, "doc": "Keep a copy of a file that is replaced."},
+        "backup": {"type": "bool", "default": False, "doc": "Keep a backup of the file before replacing it."},
         "force": {
             "type": "bool",
             "default": True,
@@ -58,7 +58,11 @@ OPTIONS = {
     "resource": {"kind": "path", "identity": ["dest"]},
     "undo": {"remove": True, "restore": True},
     "platforms": "posix",
-    "returns": {"dest": "The file that was written.", "checksum": "SHA-1 of the text.", "src": "The template."},
+    "returns": {
+        "dest": "The file that was written.",
+        "checksum": "SHA-1 of the rendered text.",
+        "src": "The template.",
+    },
 }
 _OPTIONS = Options("template", OPTIONS)
 
@@ -109,7 +113,7 @@ def rendered(call: ActionCall, path: str) -> bytes:
     try:
         return output.encode(encoding, "surrogateescape")  # undecodable bytes pass through unchanged
     except (LookupError, UnicodeEncodeError) as error:
-        raise ActionRefused(f"the template {path} cannot be written as {encoding}: {error}") from error
+        raise ActionRefused(f"the template {path} cannot be encoded as {encoding}: {error}") from error
 
 
 def _newline(args: dict[str, Any]) -> str:

@@ -15,10 +15,10 @@ if TYPE_CHECKING:
 
 OPTIONS = {
     "options": {
-        "connect_timeout": {"type": "float", "default": 5, "doc": "Seconds that one attempt may take to connect."},
+        "connect_timeout": {"type": "float", "default": 5, "doc": "Connection timeout for each attempt, in seconds."},
         "delay": {"type": "float", "default": 0, "doc": "Seconds to wait before the first attempt."},
         "sleep": {"type": "float", "default": 1, "doc": "Seconds between attempts."},
-        "timeout": {"type": "float", "default": 600, "doc": "Seconds after which to give up."},
+        "timeout": {"type": "float", "default": 600, "doc": "Seconds to wait before giving up."},
     },
     "check_mode": "none",
     "diff": False,

@@ -36,7 +36,7 @@ def _long(word: str, options: dict[str, click.Option]) -> str:
         return word
     matches = sorted(option for option in options if option.startswith(name))
     if len({id(options[match]) for match in matches}) > 1:
-        raise click.UsageError(f"{name} could be any of {', '.join(matches)}")
+        raise click.UsageError(f"{name} is ambiguous: it matches {', '.join(matches)}")
     return f"{matches[0]}{equals}{value}" if matches else word
 
 

@@ -57,7 +57,7 @@ def _check_command(word: str) -> None:
 
     match = nearest(word, COMMANDS)
     if match is not None:
-        raise click.UsageError(f"there is neither a command nor a playbook '{word}'; did you mean 'pyplay {match}'?")
+        raise click.UsageError(f"'{word}' is not a command or a playbook; did you mean 'pyplay {match}'?")
 
 
 def guarded(run: Callable[[], int], program: Program | None = None) -> int:
@@ -106,7 +106,7 @@ def _misused(error: click.ClickException, program: Program | None) -> None:
     _say(error_line("", "usage", error.format_message().rstrip(".")))
     context = getattr(error, "ctx", None)
     called = context.command_path if context is not None else "pyplay"
-    _say(f"  = help: {called} --help tells how it is used")
+    _say(f"  = help: run `{called} --help` for usage")
 
 
 def _code_of(error: PyplayError) -> str:
@@ -165,8 +165,8 @@ def _has_directory(name: str) -> bool:
     try:
         os.getcwd()  # noqa: PTH109  # called only to see if it raises
     except OSError as error:
-        _say(error_line(name, "no-directory", f"the current directory is gone: {error.strerror}"))
-        _say("  = help: change to one that is there: paths and pyplay's settings are looked for from it")
+        _say(error_line(name, "no-directory", f"the current directory no longer exists: {error.strerror}"))
+        _say("  = help: change to an existing directory; relative paths and settings are resolved from it")
         return False
     return True
 

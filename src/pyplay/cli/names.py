@@ -52,8 +52,8 @@ COMMANDS = {name: f"pyplay.cli.commands.{name}" for name, _, _ in _TABLE}
 
 _TOGETHER = {
     "Run": ("playbook", "adhoc"),
-    "See, then change": ("plan", "show", "apply", "graph"),
-    "What was applied": ("drift", "ledger", "undo", "destroy"),
+    "Plan and apply": ("plan", "show", "apply", "graph"),
+    "Applied state": ("drift", "ledger", "undo", "destroy"),
     "Roll out": ("playset", "rollout"),
     "Roles and collections": ("install", "galaxy", "mirror"),
     "Look things up": ("inventory", "config", "doc", "help"),
@@ -130,4 +130,4 @@ def refusal(started_as: str) -> str | None:
     """Return the error for an unsupported Ansible program name, or None for any other name."""
     name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
     mend = REFUSED_NAMES.get(name)
-    return f"[ERROR]: pyplay is no {name}: {mend}" if mend else None
+    return f"[ERROR]: pyplay does not provide {name}: {mend}" if mend else None

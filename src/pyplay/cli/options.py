@@ -44,7 +44,7 @@ class Whole(click.IntRange):
         try:
             return super().convert(value, param, ctx)
         except click.BadParameter:
-            self.fail(f"it takes a whole number from 1 on, not '{value}'", param, ctx)
+            self.fail(f"expected a positive integer, not '{value}'", param, ctx)
 
 
 class Seconds(click.ParamType[float]):
@@ -57,7 +57,7 @@ class Seconds(click.ParamType[float]):
         try:
             return float(value)
         except ValueError:
-            self.fail(f"it takes a number of seconds, not '{value}'", param, ctx)
+            self.fail(f"expected a number of seconds, not '{value}'", param, ctx)
 
 
 def option(*names: str, **attributes: Any) -> Callable[[Any], Any]:
@@ -97,7 +97,7 @@ class Command(click.Command):
         for pair in EXCLUSIVE:
             if all(ctx.params.get(name) for name in pair):
                 shown = {each.name: each.opts[0] for each in parameters}
-                raise click.UsageError(" and ".join(shown[name] for name in pair) + " exclude each other", ctx)
+                raise click.UsageError(" and ".join(shown[name] for name in pair) + " are mutually exclusive", ctx)
         return rest
 
 
@@ -136,10 +136,10 @@ INVENTORY = (
         "inventory",
         multiple=True,
         metavar="SOURCE",
-        help="Inventory file, directory, script, or comma-separated host list. May be given several times.",
+        help="Inventory file, directory, script, or comma-separated host list. Can be repeated.",
     ),
     option("-l", "--limit", metavar="PATTERN", help="Limit the run to these hosts; @FILE reads a list from a file."),
-    option("--flush-cache", is_flag=True, help="Forget the cached facts of every host in the inventory."),
+    option("--flush-cache", is_flag=True, help="Clear the cached facts of every host in the inventory."),
 )
 CONNECTION = (
     option("-k", "--ask-pass", is_flag=True, help="Ask for the connection password."),
@@ -190,7 +190,7 @@ PROJECT = (
         metavar="VARS",
         help="Variables: key=value pairs, JSON or YAML, or @FILE. They override all others.",
     ),
-    option("-M", "--module-path", multiple=True, metavar="PATH", help="More directories to find modules in."),
+    option("-M", "--module-path", multiple=True, metavar="PATH", help="Additional directories to search for modules."),
 )
 RUN = (
     option("-C", "--check", is_flag=True, help="Change nothing; predict what would change."),

@@ -38,7 +38,7 @@ def _password_from(name: str) -> str:
             raise AuthorError.of("password-file", message, help=_mend(path)) from error
     if not password:
         message = f"the password from {'standard input' if name == '-' else name} is empty"
-        raise AuthorError.of("password-file", message, help="give a file with the password on its first line")
+        raise AuthorError.of("password-file", message, help="put the password on the first line")
     return password
 
 
@@ -53,11 +53,11 @@ def _printed(path: str) -> str:
 
     done = subprocess.run([os.path.abspath(path)], stdout=subprocess.PIPE, text=True, check=False)  # noqa: PTH100  # links stay
     if done.returncode:
-        raise AuthorError.of("password-file", f"the password script {path} ended with {done.returncode}")
+        raise AuthorError.of("password-file", f"the password script {path} exited with status {done.returncode}")
     return done.stdout.strip("\r\n")
 
 
 def _mend(path: str) -> str:
     if os.access(path, os.X_OK) and is_file(path):
-        return "a file that is no program must not be executable: chmod -x"
-    return "give a file with the password on its first line"
+        return "if the file is not a program, remove its execute permission: chmod -x"
+    return "put the password on the first line"

@@ -167,9 +167,9 @@ class BecomeOptions:
 
 def missing_password(method: str) -> str:
     """Return the message that `method` needs a password and none was given."""
-    return f"Missing {method} password: give it with -K or ansible_become_password"
+    return f"Missing {method} password: provide it with -K or ansible_become_password"
 
 
 def wrong_password(method: str) -> str:
     """Return the message that `method` rejected the password."""
-    return f"Incorrect {method} password: -K or ansible_become_password gave it"
+    return f"Incorrect {method} password: check -K or ansible_become_password"

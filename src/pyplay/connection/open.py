@@ -153,7 +153,9 @@ def _through_engine(options: ConnectionOptions) -> Connection:
 
     if options.kind not in ENGINES:
         known = ", ".join(sorted((*set(KINDS.values()), *(engine.name for engine in ALL))))
-        raise HostUnreachable(options.host, options.address, f"unknown connection `{options.kind}`; known are {known}")
+        raise HostUnreachable(
+            options.host, options.address, f"unknown connection `{options.kind}`; choose from {known}"
+        )
     return EngineConnection(options)
 
 
@@ -162,7 +164,7 @@ def _needs_program(options: ConnectionOptions) -> str | None:
     if options.ssh_executable not in PLAIN_PROGRAMS:
         return f"ssh_executable is {options.ssh_executable}"
     if options.pkcs11_provider:
-        return "a PKCS#11 provider is named, which asyncssh does not use here"
+        return "the built-in client does not support PKCS#11 providers"
     return None
 
 

@@ -49,8 +49,8 @@ class CollectionFetcher:
         archive = work.stored(Kind.COLLECTION, name, version) or work.fetch(server, release, target, position)
         ready = self._unpacked(archive, server.url)
         if (ready.locked.name, ready.locked.version) != (name, version):
-            message = f"{target.name} holds {ready.locked.name} {ready.locked.version}"
-            raise ContentError.of("wrong-content", message, help="tell who keeps the server")
+            message = f"{target.name} contains {ready.locked.name} {ready.locked.version}"
+            raise ContentError.of("wrong-content", message, help="report this to the server's maintainer")
         check_announced(ready, release)
         check(name, ready.directory, signatures, release.signatures, keys=work.options.keys, web=work.web)
         return replace(ready, signatures=release.signatures)
@@ -83,7 +83,7 @@ class CollectionFetcher:
                 return []
             collections.append(self._unpacked(archive, entry.source))
             if collections[-1].locked.content_hash != entry.content_hash:
-                message = f"the mirror's copy of the {entry} is not what was locked"
+                message = f"the mirror's copy of the {entry} does not match the lock"
                 raise ContentError.of("wrong-hash", message, help="run `pyplay mirror verify` on the mirror")
         return collections
 
@@ -101,14 +101,14 @@ class CollectionFetcher:
             source += COMMIT + self._work.clone(wanted, commit, clone)
             root = clone / wanted.subdirectory
             if not root.resolve().is_relative_to(clone.resolve()):
-                raise ContentError.of("bad-url", f"{wanted.subdirectory} leads out of {wanted.place}", wanted.origin)
+                raise ContentError.of("bad-url", f"{wanted.subdirectory} is outside {wanted.place}", wanted.origin)
         for depth in ("", "*/", "*/*/"):
             roots = sorted({path.parent for name in (GALAXY, MANIFEST) for path in root.glob(depth + name)})
             if roots:
                 return [self._unpacked(pack_collection(each, self._new_path("built")), source) for each in roots]
         raise ContentError.of(
-            "no-collection", f"{wanted.place} holds no collection: there is no {GALAXY}", wanted.origin,
-            help="name the directory that has it; in a repository, add #/DIRECTORY to the URL",
+            "no-collection", f"{wanted.place} contains no collection: {GALAXY} is missing", wanted.origin,
+            help="specify the directory that contains it; for a repository, add #/DIRECTORY to the URL",
         )  # fmt: skip
 
     def _unpacked(self, archive: Path, source: str) -> Ready:
@@ -120,7 +120,7 @@ class CollectionFetcher:
         remove_unlisted(directory)
         if faults := check_files(directory):
             message = f"{archive.name} does not match its own checksums: {'; '.join(faults[:5])}"
-            raise ContentError.of("wrong-hash", message, help="download it again, or build it again")
+            raise ContentError.of("wrong-hash", message, help="download or build it again")
         info, hashes = read_collection(directory), (tree_hash(directory), f"zh:{sha256_of(archive)}")
         return Ready(
             Locked(Kind.COLLECTION, info.name, info.version, source, hashes), directory, archive, info.dependencies
@@ -133,12 +133,12 @@ class CollectionFetcher:
 def check_requirement(wanted: Wanted, entry: Locked) -> None:
     """Raise ContentError if the collection at the place of `wanted` has another name or version than it requires."""
     if wanted.name and wanted.name != entry.name:
-        message = f"{wanted.place} holds {entry.name}, not {wanted.name}"
-        raise ContentError.of("wrong-content", message, wanted.origin, help="correct the name or the place")
+        message = f"{wanted.place} contains {entry.name}, not {wanted.name}"
+        raise ContentError.of("wrong-content", message, wanted.origin, help="correct the name or the source")
     try:
         fits = wanted.type is Origins.GIT or entry.version in Range(wanted.version)
     except ValueError as error:
         raise ContentError.of("requirements", f"{wanted.place}: {error}", wanted.origin) from error
     if not fits:
-        message = f"{wanted.place} holds version {entry.version}, not {wanted.version}"
-        raise ContentError.of("wrong-content", message, wanted.origin, help="correct the version or the place")
+        message = f"{wanted.place} contains version {entry.version}, not {wanted.version}"
+        raise ContentError.of("wrong-content", message, wanted.origin, help="correct the version or the source")

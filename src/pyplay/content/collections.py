@@ -81,7 +81,7 @@ class Collections:
         ]
         kept = [each.locked for each in chosen if each.archive is None]
         for entry in kept:
-            self._work.say(f"{entry.name} {entry.version} is there already")
+            self._work.say(f"{entry.name} {entry.version} is already installed")
         return [each for each in chosen if each.archive is not None], kept
 
     def _placed(self, wanted: Sequence[Wanted]) -> dict[str, Ready]:
@@ -158,4 +158,4 @@ def _check_locked(needs: Sequence[Need], locked: Mapping[str, str]) -> None:
         version = locked.get(need.name)
         if version is None or version not in Range(need.range):
             has = f"has {version}" if version else "does not have it"
-            raise not_locked(f"{need.by} wants {need.name} {need.range}, the lock {has}")
+            raise not_locked(f"{need.by} requires {need.name} {need.range}, but the lock {has}")

@@ -47,14 +47,14 @@ class GalaxyServer:
             known = _table(answer).get("available_versions")
             if is_map(known):
                 return {str(key): resolved(where, str(way)) for key, way in known.items()}
-        message = f"{self.url} announces no interface of Galaxy"
-        raise ContentError.of("bad-answer", message, help="name the address that ends in /api/")
+        message = f"{self.url} does not offer a Galaxy API"
+        raise ContentError.of("bad-answer", message, help="use the URL that ends in /api/")
 
     def versions(self, address: Address) -> list[str]:
         """Return the versions of a collection. Raises NotThereError if the server does not have it."""
         base = self._interfaces.get("v3")
         if base is None:
-            raise NotThereError.of("not-found", f"{self.url} has no collections (no v3)")
+            raise NotThereError.of("not-found", f"{self.url} does not serve collections (no v3 API)")
         url = urljoin(base, f"collections/{address.namespace}/{address.name}/versions/?limit=100")
         return [str(each.get("version")) for each in self._pages(url)]
 
@@ -77,8 +77,8 @@ class GalaxyServer:
         """Return the headers for a URL that the server named. Raises ContentError if it leads from https to http."""
         own, other = origin_of_url(self.url), origin_of_url(url)
         if own[0] == "https" and other[0] != "https":
-            message = f"{shown(self.url)} leads from https to {shown(url)}"
-            raise ContentError.of("insecure-redirect", message, help="tell who keeps the server")
+            message = f"{shown(self.url)} points from https to {shown(url)}"
+            raise ContentError.of("insecure-redirect", message, help="report this to the server's maintainer")
         return self._headers if own == other else {}
 
     def release(self, address: Address, version: str) -> Release:
@@ -88,8 +88,8 @@ class GalaxyServer:
         table = _table(answer)
         sha256, link = _table(table.get("artifact")).get("sha256"), table.get("download_url")
         if not link or not sha256:
-            message = f"{url} names no download_url or no sha256"
-            raise ContentError.of("bad-answer", message, help="tell who keeps the server")
+            message = f"{url} is missing download_url or sha256"
+            raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
         needs = _table(_table(table.get("metadata")).get("dependencies"))
         signatures = tuple(str(each.get("signature")) for each in _maps(table.get("signatures")))
         return Release(
@@ -105,13 +105,13 @@ class GalaxyServer:
         """Return a role in `version`, "" for its newest. Raises NotThereError if it is missing."""
         base = self._interfaces.get("v1")
         if base is None:
-            raise NotThereError.of("not-found", f"{self.url} has no roles (no v1)")
+            raise NotThereError.of("not-found", f"{self.url} does not serve roles (no v1 API)")
         url = urljoin(base, "roles/?" + urlencode({"owner__username": address.namespace, "name": address.name}))
         answer, _ = self._json(url)
         for role in _maps(_table(answer).get("results")):
             if str(role.get("name")) == address.name:
                 return self._role_release(str(address), role, version)
-        raise NotThereError.of("not-found", f"{self.url} has no role {address}", help="see whether the name is right")
+        raise NotThereError.of("not-found", f"{self.url} has no role {address}", help="check the name")
 
     def _role_release(self, name: str, role: dict[Any, Any], version: str) -> Release:
         known = {str(each.get("name")): each for each in _maps(_table(role.get("summary_fields")).get("versions"))}
@@ -123,7 +123,7 @@ class GalaxyServer:
         chosen = version or newest_role(known) or branch
         if known and chosen not in {*known, branch}:
             message = f"the role {name} has no version {version}"
-            raise ContentError.of("no-version", message, help=f"there are {', '.join(sorted(known))}")
+            raise ContentError.of("no-version", message, help=f"available versions: {', '.join(sorted(known))}")
         link = known.get(chosen, {}).get("download_url")
         user, repository = role.get("github_user"), role.get("github_repo")
         url = str(link) if link else f"https://github.com/{user}/{repository}/archive/{chosen}.tar.gz"
@@ -134,8 +134,13 @@ class GalaxyServer:
         sha256 = self._web.download(release.url, target, headers=self._headers_for(release.url), progress=progress)
         if release.hashes and f"zh:{sha256}" not in release.hashes:
             target.unlink(missing_ok=True)
-            message = f"{release.name} {release.version} from {shown(release.url)} is not what {self.url} announces"
-            raise ContentError.of("wrong-hash", message, help="tell who keeps the server; nothing was installed")
+            message = (
+                f"{release.name} {release.version} from {shown(release.url)} does not match the checksum that "
+                f"{self.url} lists"
+            )
+            raise ContentError.of(
+                "wrong-hash", message, help="report this to the server's maintainer; nothing was installed"
+            )
 
 
 def _table(value: Any) -> dict[Any, Any]:

@@ -64,7 +64,7 @@ class Installer:
             return self._roots[entry.kind].joinpath(installed.HOME, *entry.name.split("."))
         target = self._roots[entry.kind] / entry.name
         if target.exists() and not (target / installed.INFO).exists() and not self._work.options.force:
-            message = f"{target} is there, and was not installed"
-            raise ContentError.of("not-ours", message, help="--force replaces it, -p installs elsewhere")
+            message = f"{target} already exists and was not installed by pyplay"
+            raise ContentError.of("not-ours", message, help="use --force to replace it, or -p to install elsewhere")
         write_info(ready.directory, entry.version)
         return target

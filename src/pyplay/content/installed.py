@@ -91,7 +91,7 @@ def differences(each: Installed, other: Path) -> list[str]:
     pairs = (
         (name, sha256_of(each.path / name), sha256_of(other / name)) for name in names if "__pycache__" not in name
     )
-    return [f"{name} differs from what its server has" for name, own, served in pairs if own != served]
+    return [f"{name} differs from the server's copy" for name, own, served in pairs if own != served]
 
 
 def verify(each: Installed) -> list[str]:

@@ -126,7 +126,7 @@ def write_lock(path: Path, entries: Iterable[Locked | LockedProvider]) -> bool:
         if fresh.exists():
             fresh.unlink()
         message = f"cannot write {path}: {error.strerror}"
-        raise ContentError.of("unwritable", message, help="--no-lock installs without one") from error
+        raise ContentError.of("unwritable", message, help="use --no-lock to install without one") from error
     return True
 
 
@@ -138,7 +138,7 @@ def read_lock(path: Path, *, required: bool = False) -> Lock:
         if not required:
             return Lock({})
         help_ = "create it with `pyplay install -r` or `pyplay mirror lock`"
-        raise ContentError.of("no-lock", f"there is no {path}", help=help_) from error
+        raise ContentError.of("no-lock", f"{path} not found", help=help_) from error
     except (OSError, UnicodeError) as error:
         raise ContentError.of("bad-lock", f"{path} cannot be read: {error}") from error
     entries: dict[str, Locked | LockedProvider] = {}
@@ -177,7 +177,7 @@ def _entry(line: str) -> Locked | LockedProvider | None:
 
 def _bad_line(line: str, origin: Origin) -> Diagnostic:
     if line.startswith(_CONFLICT):
-        help_ = "keep the lines that you want and remove the markers"
+        help_ = "keep the lines that you want, and remove the conflict markers"
         return Diagnostic("bad-lock", "the lock has a merge conflict", origin, help=help_)
-    message = "a line of the lock must be `KIND NAME VERSION [PLATFORM] SOURCE HASH…`"
+    message = "each line of the lock must have the form `KIND NAME VERSION [PLATFORM] SOURCE HASH…`"
     return Diagnostic("bad-lock", message, origin, help="remove the line and run `pyplay install -r` again")

@@ -37,11 +37,11 @@ def _updated(new: Locked, old: Locked | None, *, strict: bool, upgrade: bool) ->
     if old is None or old.version != new.version:
         if strict:
             has = f"has {old.version}" if old else "does not have it"
-            raise not_locked(f"the {new} would be {new.version}, the lock {has}")
+            raise not_locked(f"the {new} would be {new.version}, but the lock {has}")
         return new
     if old.source != new.source and not (old.by_name and new.by_name):
         if strict:
-            raise not_locked(f"the {new} would come from {new.source}, the lock has {old.source}")
+            raise not_locked(f"the {new} would come from {new.source}, but the lock has {old.source}")
         return new
     if new.content_hash in old.hashes:
         # The old source stays: colleagues who use different mirrors would otherwise rewrite each other's lock.
@@ -50,6 +50,6 @@ def _updated(new: Locked, old: Locked | None, *, strict: bool, upgrade: bool) ->
     if not strict and (new.is_local or (upgrade and not is_release)):
         return new
     raise ContentError.of(
-        "wrong-hash", f"the {new} {new.version} from {new.source} is not what was locked",
+        "wrong-hash", f"the {new} {new.version} from {new.source} does not match the lock",
         help="find out why its files changed; to accept them, remove its line from the lock",
     )  # fmt: skip

@@ -42,8 +42,8 @@ def read_collection(directory: Path) -> CollectionInfo:
         info = load_file(directory / GALAXY)
     else:
         raise ContentError.of(
-            "no-collection", f"{directory} is no collection: it has neither {MANIFEST} nor {GALAXY}",
-            help="name the directory that holds one of them",
+            "no-collection", f"{directory} is not a collection: it has neither {MANIFEST} nor {GALAXY}",
+            help="specify the directory that contains one of them",
         )  # fmt: skip
     return _info(info, directory)
 
@@ -54,13 +54,13 @@ def _info(info: Any, directory: Path) -> CollectionInfo:
     version = str(table.get("version") or "")
     dependencies: Any = table.get("dependencies") or {}
     if not is_collection_name(name):
-        raise ContentError.of("bad-collection", f"{directory}: '{name}' is no name of a collection")
+        raise ContentError.of("bad-collection", f"{directory}: '{name}' is not a valid collection name")
     try:
         Version(version)
     except ValueError as error:
         raise ContentError.of("bad-collection", f"{name} in {directory}: {error}") from error
     if not is_map(dependencies):
-        raise ContentError.of("bad-collection", f"{name} in {directory}: its dependencies are no mapping")
+        raise ContentError.of("bad-collection", f"{name} in {directory}: its dependencies are not a mapping")
     return CollectionInfo(name, version, {str(key): str(value) for key, value in dependencies.items()})
 
 
@@ -82,7 +82,7 @@ def check_files(directory: Path) -> list[str]:
     manifest = _json(directory / MANIFEST)
     listed: Any = manifest.get("file_manifest_file")
     if not is_map(listed) or sha256_of(directory / FILES) != listed.get("chksum_sha256"):
-        return [f"{FILES} differs from what {MANIFEST} says"]
+        return [f"{FILES} does not match its checksum in {MANIFEST}"]
     faults: list[str] = []
     known = {MANIFEST, FILES}
     for entry in _listed(directory):
@@ -90,7 +90,7 @@ def check_files(directory: Path) -> list[str]:
         path = directory / name
         known.add(name)
         if name.startswith("/") or ".." in name.split("/"):
-            faults.append(f"{name} is listed, but lies outside")
+            faults.append(f"{name} is listed, but is outside the collection")
         elif entry.get("ftype") != "file":
             continue
         elif not path.is_file():
@@ -159,7 +159,9 @@ def role_root(directory: Path) -> Path:
             if matches:
                 return matches[0].parent.parent
     raise ContentError.of(
-        "no-role", f"{directory.name} holds no role: neither meta/main.yml nor tasks/main.yml", help="name another src"
+        "no-role",
+        f"{directory.name} is not a role: it has neither meta/main.yml nor tasks/main.yml",
+        help="use another src",
     )
 
 
@@ -200,5 +202,5 @@ def _json(path: Path) -> dict[str, Any]:
     except (OSError, ValueError, RecursionError) as error:
         raise ContentError.of("bad-collection", f"{path} cannot be read: {error}", help="install it again") from error
     if not is_map(data):
-        raise ContentError.of("bad-collection", f"{path} is no JSON object", help="install it again")
+        raise ContentError.of("bad-collection", f"{path} is not a JSON object", help="install it again")
     return data

@@ -33,7 +33,7 @@ def pack_collection(directory: Path, output: Path, *, force: bool = False) -> Pa
     info = read_collection(directory)
     target = output / f"{info.name.replace('.', '-')}-{info.version}.tar.gz"
     if target.exists() and not force:
-        raise ContentError.of("file-exists", f"{target} is there already", help="--force replaces it")
+        raise ContentError.of("file-exists", f"{target} already exists", help="use --force to replace it")
     files = _entries(directory, _ignored(directory, info))
     listing = _dumped({"files": [{"name": ".", **_DIRECTORY}, *files], "format": 1})
     manifest = _dumped(_manifest(directory, info, listing))
@@ -136,7 +136,7 @@ def _entries(directory: Path, ignored: list[str]) -> list[dict[str, Any]]:
 
 def _check_inside(path: Path, directory: Path) -> None:
     if path.is_symlink() and not (path.exists() and path.resolve().is_relative_to(directory.resolve())):
-        message = f"{path.relative_to(directory)} is a link to nothing inside the collection"
+        message = f"{path.relative_to(directory)} is a link whose target is missing or outside the collection"
         raise ContentError.of("bad-collection", message, help="replace it with a copy, or add it to build_ignore")
 
 

@@ -32,8 +32,8 @@ def stage(root: Path) -> Generator[Path]:
         root.mkdir(parents=True, exist_ok=True)
         descriptor = os.open(root / _LOCK, os.O_RDWR | os.O_CREAT | os.O_CLOEXEC, 0o600)
     except OSError as error:
-        message = f"cannot install below {root}: {error.strerror}"
-        raise ContentError.of("unwritable", message, help="name a directory that you may write to with -p") from error
+        message = f"cannot install into {root}: {error.strerror}"
+        raise ContentError.of("unwritable", message, help="choose a writable directory with -p") from error
     try:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
         for old in root.glob(_STAGE + "*/"):
@@ -43,8 +43,10 @@ def stage(root: Path) -> Generator[Path]:
             directory.mkdir(mode=0o700)
             yield directory
         except OSError as error:
-            message = f"cannot install below {root}: {error.strerror or error}"
-            raise ContentError.of("unwritable", message, help="make room, or name another directory with -p") from error
+            message = f"cannot install into {root}: {error.strerror or error}"
+            raise ContentError.of(
+                "unwritable", message, help="free some space, or choose another directory with -p"
+            ) from error
         finally:
             shutil.rmtree(directory, ignore_errors=True)
     finally:

@@ -52,6 +52,6 @@ def _run(words: list[str], url: str) -> str:
         raise ContentError.of(f"no-{program}", message, help=f"install {program}") from error
     if done.returncode:
         reason = done.stderr.decode(errors="replace").strip().partition("\n\n")[0].replace("\n", "; ")
-        message = f"{shown(url)}: {reason or f'{program} exited with {done.returncode}'}"
+        message = f"{shown(url)}: {reason or f'{program} exited with status {done.returncode}'}"
         raise ContentError.of(program, message, help=f"check the URL and the version with `{program} clone`")
     return done.stdout.decode().strip()

@@ -131,15 +131,15 @@ class _Reader:
         data = load_file(path)
         origin = origin_of(data) or Origin(str(path))
         if depth > _MAX_INCLUDES:
-            self.fault("the files of requirements include each other", origin, "take one `include` out")
+            self.fault("the requirements files include each other", origin, "remove one `include`")
         elif is_list(data):
             yield from self.entries(data, path, depth, self.role)
         elif is_map(data):
             yield from self.table(data, path, depth)
         else:
             self.fault(
-                "a file of requirements is a mapping with `collections` and `roles`, or a list of roles",
-                origin, "write `collections:` and below it a list of names",
+                "a requirements file must be a mapping with `collections` and `roles`, or a list of roles",
+                origin, "write `collections:` followed by a list of names",
             )  # fmt: skip
 
     def table(self, data: dict[Any, Any], path: Path, depth: int) -> Iterable[Wanted]:
@@ -149,7 +149,7 @@ class _Reader:
             if entries is None:
                 continue
             if not is_list(entries):
-                self.fault(f"`{key}` is no list", _key_origin(data, key, path), "begin each entry with `- `")
+                self.fault(f"`{key}` is not a list", _key_origin(data, key, path), "start each entry with `- `")
                 continue
             yield from self.entries(entries, path, depth, read)
 
@@ -168,18 +168,18 @@ class _Reader:
             yield checked(collection_of_text(str(entry), base, origin))
             return
         if not is_map(entry):
-            self.fault("a collection is a name or a mapping", origin, "write `- name: NAMESPACE.NAME`")
+            self.fault("a collection must be a name or a mapping", origin, "write `- name: NAMESPACE.NAME`")
             return
         self.unknown(entry, COLLECTION_KEYS, path)
         name, source = _text(entry, "name"), _text(entry, "source")
         version, type_ = _text(entry, "version"), _text(entry, "type")
         if type_ and type_ not in list(Origins):
             help_ = did_you_mean(type_, list(Origins)) or f"one of {', '.join(Origins)}"
-            self.fault(f"there is no type '{type_}' of collections", _key_origin(entry, "type", path), help_)
+            self.fault(f"unknown collection type '{type_}'", _key_origin(entry, "type", path), help_)
             return
         place = name or source
         if not place:
-            self.fault("a collection without `name`", origin, "add `name: NAMESPACE.NAME`")
+            self.fault("a collection has no `name`", origin, "add `name: NAMESPACE.NAME`")
             return
         kind = Origins(type_) if type_ else None
         signatures = tuple(
@@ -201,7 +201,7 @@ class _Reader:
             yield checked(role_of_text(str(entry), base, origin))
             return
         if not is_map(entry):
-            self.fault("a role is a name or a mapping", origin, "write `- src: NAMESPACE.NAME`")
+            self.fault("a role must be a name or a mapping", origin, "write `- src: NAMESPACE.NAME`")
             return
         if "include" in entry:
             yield from self.file(base / _text(entry, "include"), depth + 1)
@@ -211,14 +211,14 @@ class _Reader:
         if scm not in {"", "git", "hg"}:
             self.fault(f"unknown scm '{scm}'", _key_origin(entry, "scm", path), "write git or hg")
         elif not src:
-            self.fault("a role without `src`", origin, "add `src: NAMESPACE.NAME`, or a URL")
+            self.fault("a role has no `src`", origin, "add `src: NAMESPACE.NAME`, or a URL")
         else:
             yield checked(_role(src, _text(entry, "version"), _text(entry, "name"), base, origin, scm=scm))
 
     def unknown(self, entry: dict[Any, Any], known: tuple[str, ...], path: Path) -> None:
         for key in entry:
             if key not in known:
-                help_ = did_you_mean(str(key), known) or f"known are {', '.join(known)}"
+                help_ = did_you_mean(str(key), known) or f"choose from {', '.join(known)}"
                 self.fault(f"unknown key '{key}'", _key_origin(entry, key, path), help_, length=len(str(key)))
 
     def fault(self, message: str, origin: Origin, help_: str, *, length: int = 0) -> None:
@@ -230,24 +230,27 @@ def checked(wanted: Wanted, version_origin: Origin | None = None) -> Wanted:
     if wanted.kind is Kind.COLLECTION and wanted.type is Origins.GALAXY:
         if not is_collection_name(wanted.name):
             raise ContentError.of(
-                "requirements", f"'{wanted.name}' is no name of a collection", wanted.origin,
-                help="NAMESPACE.NAME, of small letters, digits and underscores; a path begins with ./ or /",
+                "requirements", f"'{wanted.name}' is not a valid collection name", wanted.origin,
+                help="write NAMESPACE.NAME in lowercase letters, digits and underscores; start a path with ./ or /",
             )  # fmt: skip
         try:
             Range(wanted.version)
         except ValueError as error:
             raise ContentError.of(
                 "requirements", f"the version of {wanted.name}: {error}", version_origin or wanted.origin,
-                help="write a version, or conditions such as >=1.2.0,<2.0.0",
+                help="write a version, or constraints such as >=1.2.0,<2.0.0",
             ) from error  # fmt: skip
     if wanted.kind is Kind.ROLE and not is_role_name(wanted.name):
         raise ContentError.of(
-            "requirements", f"'{wanted.name}' is no name of a role", wanted.origin,
-            help="letters, digits, and _ . + - inside; give one with `name:`",
+            "requirements", f"'{wanted.name}' is not a valid role name", wanted.origin,
+            help="set `name:` to letters and digits, with _ . + - allowed inside",
         )  # fmt: skip
     if wanted.place.startswith("-") or wanted.version.startswith("-"):
         raise ContentError.of(
-            "requirements", f"'{wanted.shown}' begins its place or version with -", wanted.origin, help="write it out"
+            "requirements",
+            f"the source or version of '{wanted.shown}' starts with -",
+            wanted.origin,
+            help="write it in full",
         )
     return wanted
 

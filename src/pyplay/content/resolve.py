@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 
-_WITHOUT = "name what it needs in your requirements, and install with --no-deps"
+_WITHOUT = "list its dependencies in your requirements, and install with --no-deps"
 
 
 class ConflictError(ContentError):
@@ -72,16 +72,18 @@ def resolve(
         causes: Any = vars(error)["causes"]  # pyright knows no type of it
         raise _conflict([cause.requirement for cause in causes], index) from error
     except resolvelib.ResolutionTooDeep as error:
-        raise ConflictError.of("conflict", "no set of versions was found", help="name narrower ranges") from error
+        raise ConflictError.of(
+            "conflict", "no compatible set of versions was found", help="use narrower version ranges"
+        ) from error
     mapping: dict[str, Candidate] = result.mapping
     return {name: candidate.version for name, candidate in sorted(mapping.items())}
 
 
 def _conflict(needs: list[Need], index: Index) -> ConflictError:
-    lines = sorted({f"{need.by} wants {need.name} {need.range}" for need in needs})
+    lines = sorted({f"{need.by} requires {need.name} {need.range}" for need in needs})
     name = needs[0].name
     known = sorted((each for each in index.versions(name) if is_version(each)), key=lambda each: Version(each).key)
-    message = f"no version of {name} meets what is wanted: {'; '.join(lines)}"
+    message = f"no version of {name} satisfies the requirements: {'; '.join(lines)}"
     shown = ", ".join(known[-8:]) or "none"
     return ConflictError.of("conflict", message, help=f"change a range; the newest versions are {shown}")
 
@@ -140,5 +142,5 @@ def _need(name: str, text: str, candidate: Candidate) -> Need:
     except ValueError as error:
         raise ContentError.of("bad-collection", f"{by} depends on {name}: {error}", help=_WITHOUT) from error
     if not is_collection_name(name):
-        raise ContentError.of("bad-collection", f"{by} depends on '{name}', which is no name", help=_WITHOUT)
+        raise ContentError.of("bad-collection", f"{by} depends on '{name}', which is not a valid name", help=_WITHOUT)
     return Need(name, text, by)

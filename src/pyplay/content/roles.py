@@ -49,7 +49,7 @@ class Roles:
                 if isinstance(role, Ready):
                     fetched.append(replace(role, dependencies={need.name: need.version for need in needs}))
                 else:
-                    self._work.say(f"{each.name} is there already")
+                    self._work.say(f"{each.name} is already installed")
                     kept.append(role)
         return fetched, kept
 
@@ -65,8 +65,8 @@ class Roles:
             same = locked and (old.version or NO_VERSION) == locked.version and content_hash in locked.hashes
             return locked if locked and same and not locked.is_local else self._fetch(wanted, locked, position)
         if wanted.version not in {"", old.version}:
-            message = f"the role {wanted.name} is there in version {old.version or 'unknown'}"
-            raise ContentError.of("other-version", message, wanted.origin, help="--force replaces it")
+            message = f"the role {wanted.name} is already installed at version {old.version or 'unknown'}"
+            raise ContentError.of("other-version", message, wanted.origin, help="use --force to replace it")
         if self._work.project and not self._work.options.offline and (old.path / INFO).exists():
             with suppress(NotThereError):  # lock what the source has: the installed files may have been edited
                 same_version = replace(wanted, version=old.version) if wanted.type is Origins.GALAXY else wanted
@@ -84,7 +84,7 @@ class Roles:
                 return entry
         if self._work.options.frozen:
             has = f"has {entry.version} from {entry.place}" if entry else "does not have it"
-            raise not_locked(f"the role {wanted.name} is new or changed, the lock {has}", wanted.origin)
+            raise not_locked(f"the role {wanted.name} is new or changed, but the lock {has}", wanted.origin)
         return None
 
     def _fetch(self, wanted: Wanted, locked: Locked | None, position: tuple[int, int]) -> Ready:
@@ -131,7 +131,9 @@ def write_info(root: Path, version: str) -> None:
     now = dt.datetime.now(dt.UTC).strftime("%a %d %b %Y %H:%M:%S")
     path = root / INFO
     if path.is_symlink() or path.parent.is_symlink() or path.is_dir() or path.parent.is_file():
-        raise ContentError.of("hostile-archive", f"{INFO} is not a plain file in this role", help="tell its author")
+        raise ContentError.of(
+            "hostile-archive", f"{INFO} is not a regular file in this role", help="report this to its author"
+        )
     path.parent.mkdir(exist_ok=True)
     quoted = json.dumps("" if version == NO_VERSION else version)
     path.write_text(f"install_date: '{now}'\nversion: {quoted}\n", encoding="utf-8")

@@ -48,12 +48,14 @@ def check(name: str, directory: Path, named: Sequence[str], served: Sequence[str
     if keys.keyring is None:
         if named:
             message = f"the signatures of {name} cannot be checked without a keyring"
-            raise ContentError.of("no-keyring", message, help="name one with --keyring or [galaxy] gpg_keyring")
+            raise ContentError.of("no-keyring", message, help="specify one with --keyring or [galaxy] gpg_keyring")
         return
     count = keys.required.removeprefix("+")
     if count != "all" and not count.isdecimal():
-        message = f"'{keys.required}' is no number of signatures"
-        raise ContentError.of("signatures", message, help="a number or `all`, with + in front if there must be some")
+        message = f"'{keys.required}' is not a valid number of signatures"
+        raise ContentError.of(
+            "signatures", message, help="write a number or `all`; add a leading + to require at least one signature"
+        )
     scratch = directory.with_name(f"{directory.name}.signatures")
     scratch.mkdir()
     texts = [_fetched(each, scratch / str(number), web) for number, each in enumerate(named)]
@@ -65,8 +67,8 @@ def check(name: str, directory: Path, named: Sequence[str], served: Sequence[str
     wanted = max(len(texts), 1) if count == "all" else int(count)
     if good < wanted:
         why = "; ".join(sorted({fault for fault in faults if fault})) or "there are no more"
-        message = f"{name} has {good} good signatures of {wanted} that are required: {why}"
-        raise ContentError.of("signatures", message, help="see whether the keyring holds its author's key")
+        message = f"{name} has {good} valid signatures, but needs {wanted}: {why}"
+        raise ContentError.of("signatures", message, help="check that the keyring contains its author's key")
 
 
 def _fetched(place: str, target: Path, web: Web) -> Path:
@@ -92,10 +94,10 @@ def _faults(signature: Path, manifest: Path, keys: Keys) -> str:
     try:
         done = subprocess.run(words, capture_output=True, check=False, stdin=subprocess.DEVNULL)
     except FileNotFoundError as error:
-        message = "signatures need gpg, which is not here"
+        message = "checking signatures needs gpg, which is not installed"
         raise ContentError.of("no-gpg", message, help="install gnupg, or set disable_gpg_verify") from error
     statuses = {line.split(" ")[1] for line in done.stdout.decode(errors="replace").splitlines() if " " in line}
     bad = (statuses & _BAD) - keys.ignored
     if bad:
         return ", ".join(sorted(bad))
-    return "" if "GOODSIG" in statuses or statuses & keys.ignored else "gpg does not call it good"
+    return "" if "GOODSIG" in statuses or statuses & keys.ignored else "gpg rejected it"

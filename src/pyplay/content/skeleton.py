@@ -27,7 +27,7 @@ _ROLE: dict[str, str] = {
     "vars/main.yml": "---\n# variables of {name}\n",
 }
 _COLLECTION: dict[str, str] = {
-    "README.md": "# {name}\n\nWhat this collection holds.\n",
+    "README.md": "# {name}\n\nWhat this collection contains.\n",
     "docs/.keep": "",
     "galaxy.yml": (
         "---\nnamespace: {namespace}\nname: {short}\nversion: 1.0.0\nreadme: README.md\nauthors:\n"
@@ -43,15 +43,17 @@ _COLLECTION: dict[str, str] = {
 def new_role(name: str, below: Path, *, force: bool) -> Path:
     """Write the files of a new role into `below`/NAME; return that directory."""
     if not is_role_name(name):
-        raise ContentError.of("name", f"'{name}' is no name of a role", help="letters, digits, and _ . + - inside")
+        raise ContentError.of(
+            "name", f"'{name}' is not a valid role name", help="use letters and digits, with _ . + - allowed inside"
+        )
     return _write(below / name, _ROLE, {"name": name}, force=force)
 
 
 def new_collection(name: str, below: Path, *, force: bool) -> Path:
     """Write the files of a new collection into `below`/NAMESPACE/NAME; return that directory."""
     if not is_collection_name(name):
-        message = f"'{name}' is no name of a collection"
-        raise ContentError.of("name", message, help="NAMESPACE.NAME, of small letters, digits and underscores")
+        message = f"'{name}' is not a valid collection name"
+        raise ContentError.of("name", message, help="write NAMESPACE.NAME in lowercase letters, digits and underscores")
     namespace, short = name.split(".")
     words = {"name": name, "namespace": namespace, "short": short}
     return _write(below / namespace / short, _COLLECTION, words, force=force)
@@ -59,7 +61,7 @@ def new_collection(name: str, below: Path, *, force: bool) -> Path:
 
 def _write(directory: Path, files: Mapping[str, str], words: Mapping[str, str], *, force: bool) -> Path:
     if directory.exists() and not force:
-        raise ContentError.of("exists", f"{directory} is there already", help="--force writes missing files anew")
+        raise ContentError.of("exists", f"{directory} already exists", help="use --force to recreate missing files")
     try:
         for name, text in files.items():
             path = directory / name
@@ -67,5 +69,5 @@ def _write(directory: Path, files: Mapping[str, str], words: Mapping[str, str], 
             path.write_text(text.format_map(words), encoding="utf-8")
     except OSError as error:
         message = f"cannot write {error.filename}: {error.strerror}"
-        raise ContentError.of("unwritable", message, help="name another directory with --init-path") from error
+        raise ContentError.of("unwritable", message, help="choose another directory with --init-path") from error
     return directory

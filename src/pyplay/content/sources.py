@@ -121,10 +121,12 @@ class Sources:
         if answer := self._ask(sources, ask):
             return answer
         if self._offline:
-            message = f"the {kind} {name} is not installed, and --offline asks no server"
+            message = f"the {kind} {name} is not installed, and --offline prevents downloading it"
             raise NotThereError.of("offline", message, help="install it once without --offline")
-        asked = ", ".join(each.server.url for each in sources) or "any source: none is asked for it"
-        raise NotThereError.of("not-found", f"there is no {kind} {name} at {asked}", help="check its name and version")
+        asked = ", ".join(each.server.url for each in sources) or "any source, because no source is configured for it"
+        raise NotThereError.of(
+            "not-found", f"the {kind} {name} was not found at {asked}", help="check its name and version"
+        )
 
     def _ask(self, sources: Sequence[Source], ask: Callable[[Server], _T]) -> tuple[Server, _T] | None:
         for source in sources:
@@ -137,7 +139,7 @@ class Sources:
             except ContentError as error:
                 if not source.next_on_error:
                     raise
-                self._say(f"warning: {error}; the next source is asked")
+                self._say(f"warning: {error}; trying the next source")
         return None
 
     def _of(self, name: str) -> list[Source]:

@@ -55,13 +55,13 @@ def read_sources(path: Path) -> list[SourceEntry]:
     faults: list[Diagnostic] = []
     if not is_map(data):
         raise ContentError.of(
-            "sources", f"{path.name} is a mapping with the key `sources`", origin_of(data) or Origin(str(path)),
-            help="write `sources:` and below it a list",
+            "sources", f"{path.name} must be a mapping with the key `sources`", origin_of(data) or Origin(str(path)),
+            help="write `sources:` followed by a list",
         )  # fmt: skip
     _check_keys(data, _TOP, path, faults)
     entries: Any = data.get("sources") or []
     if not is_list(entries):
-        faults.append(_fault("`sources` is no list", _place(data, "sources", path), "begin each entry with `- `"))
+        faults.append(_fault("`sources` is not a list", _place(data, "sources", path), "start each entry with `- `"))
         entries = []
     read = [each for entry in entries for each in _entry(entry, path, faults)]
     if faults:
@@ -75,13 +75,15 @@ def _entry(entry: Any, path: Path, faults: list[Diagnostic]) -> Iterator[SourceE
         yield SourceEntry(Method.DIRECT, "", origin=origin)
         return
     if not is_map(entry):
-        faults.append(_fault("a source is `direct` or a mapping", origin, "write `- network_mirror: https://HOST/`"))
+        faults.append(
+            _fault("a source must be `direct` or a mapping", origin, "write `- network_mirror: https://HOST/`")
+        )
         return
     before = len(faults)
     _check_keys(entry, _KEYS, path, faults)
     methods = [each for each in Method if each in entry]
     if len(methods) != 1:
-        problem = "names no place" if not methods else f"names {' and '.join(methods)}"
+        problem = "has no location" if not methods else f"names {' and '.join(methods)}"
         faults.append(_fault(f"a source {problem}", origin, f"give it one of {', '.join(Method)}"))
         return
     method = methods[0]
@@ -89,14 +91,16 @@ def _entry(entry: Any, path: Path, faults: list[Diagnostic]) -> Iterator[SourceE
     place = "" if value is None or value is True else str(value)
     at = _place(entry, method, path)
     if not place and method is not Method.DIRECT:
-        faults.append(_fault(f"`{method}` names no place", at, "write a directory or a URL behind it"))
+        faults.append(_fault(f"`{method}` has no location", at, "add a directory or a URL after it"))
     if method is Method.NETWORK and not place.startswith("https://"):
-        faults.append(_fault(f"{place} does not begin with https://", at, "serve the mirror over TLS"))
+        faults.append(_fault(f"{place} does not start with https://", at, "serve the mirror over TLS"))
     next_on_error = _choice(entry, "on_error", ("fail", "next"), path, faults) == "next"
     unverified = entry.get("unverified") or False
     if not isinstance(unverified, bool) or (unverified and method is Method.DIRECT):
         at = _place(entry, "unverified", path)
-        faults.append(_fault("`unverified` is true or false, of a mirror", at, "remove it, or write true"))
+        faults.append(
+            _fault("`unverified` must be true or false, and applies only to mirrors", at, "remove it, or write true")
+        )
     if len(faults) == before:
         place = str(path.parent / Path(place).expanduser()) if method is Method.FILES else place
         include, exclude = (_patterns(entry.get(key)) for key in ("include", "exclude"))
@@ -120,7 +124,7 @@ def _patterns(value: Any) -> tuple[str, ...]:
 def _check_keys(entry: dict[Any, Any], known: tuple[str, ...], path: Path, faults: list[Diagnostic]) -> None:
     for key in entry:
         if key not in known:
-            help_ = did_you_mean(str(key), known) or f"known are {', '.join(known)}"
+            help_ = did_you_mean(str(key), known) or f"choose from {', '.join(known)}"
             faults.append(_fault(f"unknown key '{key}'", _place(entry, key, path), help_))
 
 

@@ -28,11 +28,11 @@ def unpack(archive: Path, directory: Path, *, max_bytes: int = MAX_BYTES, max_fi
             _Unpacking(archive.name, directory, max_bytes, max_files).all(tar)
     except (tarfile.TarError, EOFError, UnicodeError, ValueError) as error:
         raise ContentError.of(
-            "bad-archive", f"{archive.name} is no whole tar archive: {error}", help="download or build it again"
+            "bad-archive", f"{archive.name} is not a complete tar archive: {error}", help="download or build it again"
         ) from error
     except OSError as error:
         message = f"{archive.name} cannot be unpacked: {error.strerror or error}"
-        raise ContentError.of("bad-archive", message, help="download it again, or make room on the disk") from error
+        raise ContentError.of("bad-archive", message, help="download it again, or free some disk space") from error
 
 
 class _Unpacking:
@@ -75,19 +75,19 @@ class _Unpacking:
     def _safe_name(self, member: tarfile.TarInfo) -> str:
         name = member.name
         if not (member.isreg() or member.isdir() or member.issym()):
-            raise self._refused(name, "is no file, directory or symbolic link")
+            raise self._refused(name, "is not a file, directory or symbolic link")
         if name.startswith("/"):
-            raise self._refused(name, "has an absolute name")
+            raise self._refused(name, "has an absolute path")
         if any(ord(character) < 32 for character in name) or "\\" in name:
             raise self._refused(name, "has a control character or a backslash in its name")
         if ".." in name.split("/"):
-            raise self._refused(name, "would leave the directory")
+            raise self._refused(name, "would be unpacked outside the directory")
         return posixpath.normpath(name)
 
     def _safe_target(self, name: str, target: str) -> str:
         way = posixpath.normpath(posixpath.join(posixpath.dirname(name), target))
         if target.startswith("/") or way == ".." or way.startswith("../"):
-            raise self._refused(name, f"is a link that leads out, to {target!r}")
+            raise self._refused(name, f"is a link that points outside, to {target!r}")
         return target
 
     def _check_links(self) -> None:
@@ -96,15 +96,15 @@ class _Unpacking:
         for name, target in self._links:
             real = os.path.realpath(self._root / name)
             if real != root and not real.startswith(root + os.sep):
-                raise self._refused(name, f"is a link that leads out, to {target!r}")
+                raise self._refused(name, f"is a link that points outside, to {target!r}")
 
     def _count(self, member: tarfile.TarInfo) -> None:
         self._left -= member.size
         self._files_left -= 1
         if self._left < 0:
-            raise self._refused(member.name, "makes the archive too large unpacked")
+            raise self._refused(member.name, "makes the unpacked archive too large")
         if self._files_left < 0:
-            raise self._refused(member.name, "is one file too many")
+            raise self._refused(member.name, "exceeds the limit on the number of files")
 
     def _claim(self, name: str, member: tarfile.TarInfo) -> None:
         """Raise if `name`, or a directory on its way, is there already as something else, or in another case."""
@@ -114,14 +114,14 @@ class _Unpacking:
             is_directory = end < len(parts) or member.isdir()
             before, was_directory = self._seen.setdefault(way.casefold(), (way, is_directory))
             if before != way:
-                raise self._refused(name, f"differs from {before!r} in case alone")
+                raise self._refused(name, f"differs from {before!r} only in case")
             if was_directory != is_directory:
-                raise self._refused(name, f"needs {way!r} as a file and as a directory")
+                raise self._refused(name, f"needs {way!r} to be both a file and a directory")
         if not member.isdir():
             if name in self._files:
-                raise self._refused(name, "is there twice")
+                raise self._refused(name, "appears twice")
             self._files.add(name)
 
     def _refused(self, member: str, why: str) -> ContentError:
         message = f"{self._name} is refused: {member!r} {why}"
-        return ContentError.of("hostile-archive", message, help="do not use this archive; tell its author")
+        return ContentError.of("hostile-archive", message, help="do not use this archive; report this to its author")

@@ -39,7 +39,7 @@ class Version:
     def __init__(self, text: str) -> None:
         match = _SEMVER.fullmatch(text)
         if match is None or len(text) > _LONGEST:
-            raise ValueError(f"'{text[:_LONGEST]}' is no semantic version such as 1.2.3")
+            raise ValueError(f"'{text[:_LONGEST]}' is not a semantic version such as 1.2.3")
         self.text = text
         self._parts = match.groups()
 
@@ -91,7 +91,7 @@ class Range:
 def _clause(text: str) -> tuple[str, Version]:
     match = _CLAUSE.fullmatch(text)
     if match is None:
-        raise ValueError(f"'{text.strip()}' is no condition such as >=1.2.3")
+        raise ValueError(f"'{text.strip()}' is not a version constraint such as >=1.2.3")
     sign = match[1] or "=="
     bound = ".".join([*match[2].split("."), "0", "0"][:3]) if _SHORT.fullmatch(match[2]) else match[2]
     return "==" if sign == "=" else sign, Version(bound)

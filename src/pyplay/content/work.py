@@ -163,7 +163,7 @@ class Work:
     def _check_online(self, wanted: Wanted) -> None:
         """Raise ContentError if fetching `wanted` is impossible because the install is offline."""
         if self.options.offline:
-            message = f"{shown(wanted.place)} is remote, and --offline asks no server"
+            message = f"{shown(wanted.place)} is remote, and --offline prevents downloading it"
             raise ContentError.of("offline", message, wanted.origin, help="install it without --offline")
 
 
@@ -172,8 +172,10 @@ def check_announced(ready: Ready, release: Release) -> None:
     known = {each.partition(":")[0] for each in ready.locked.hashes}
     for each in release.hashes:
         if each.partition(":")[0] in known and each not in ready.locked.hashes:
-            message = f"{release.name} {release.version} from {shown(release.url)} is not what was announced"
-            raise ContentError.of("wrong-hash", message, help="tell who keeps the server; nothing was installed")
+            message = f"{release.name} {release.version} from {shown(release.url)} does not match its listed checksum"
+            raise ContentError.of(
+                "wrong-hash", message, help="report this to the server's maintainer; nothing was installed"
+            )
 
 
 def side_by_side(function: Callable[[_Item, tuple[int, int]], _Result], items: Sequence[_Item]) -> list[_Result]:

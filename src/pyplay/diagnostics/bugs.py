@@ -22,13 +22,13 @@ def last_words(error: BaseException, directory: str | None = None) -> tuple[str,
     The traceback of a bug goes to a new file in `directory`, by default the temporary directory.
     """
     if is_refusal(error):
-        return refused((isinstance(error, OSError) and error.strerror) or "no memory is left")
-    return f"pyplay has a bug: {type(error).__name__}: {error}", _report(error, directory)
+        return refused((isinstance(error, OSError) and error.strerror) or "out of memory")
+    return f"internal error in pyplay: {type(error).__name__}: {error}", _report(error, directory)
 
 
 def refused(what: str) -> tuple[str, str]:
     """Return the message and advice for a resource that the system refused with the error `what`."""
-    return f"the system refuses what pyplay needs: {what}", "see its limits (ulimit -a), or give it less to do at once"
+    return f"out of system resources: {what}", "raise the limits (see ulimit -a), or run on fewer hosts at once"
 
 
 def _report(error: BaseException, directory: str | None) -> str:
@@ -41,5 +41,5 @@ def _report(error: BaseException, directory: str | None) -> str:
         ) as report:
             traceback.print_exception(error, file=report)
     except Exception as fault:  # noqa: BLE001  # report the error without a file
-        return f"please report it; the file with all about it could not be written: {fault}"
-    return f"please report it with the file {report.name} (look through it for secrets first)"
+        return f"please report this bug; the report file could not be written: {fault}"
+    return f"please report this bug and attach {report.name} (check it for secrets first)"

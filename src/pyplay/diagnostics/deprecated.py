@@ -17,44 +17,47 @@ if TYPE_CHECKING:
 
 
 SPELLINGS: Mapping[str, tuple[str, str]] = {
-    "action-mapping": ("a mapping under '{key}' is deprecated", "write the module's name as the key of the task"),
+    "action-mapping": ("a mapping under '{key}' is deprecated", "use the module name as the task's key"),
     "play-hosts": ("the variable 'play_hosts' is deprecated", "write ansible_play_batch"),
     "vars-dictionary": (
         "the variable 'vars' is deprecated",
         "write lookup('vars', name), or lookup('varnames', pattern)",
     ),
     "injected-fact": (
-        "the fact '{name}' as a variable of its own is deprecated",
-        "write ansible_facts['{short}']; inject_facts_as_vars = true or false in ansible.cfg ends this warning",
+        "using the fact '{name}' as a top-level variable is deprecated",
+        "write ansible_facts['{short}']; to silence this warning, set inject_facts_as_vars in ansible.cfg",
     ),
     "delimited-condition": (
         "the condition '{text}' is written as a template, which is deprecated",
-        "conditions are expressions: leave out the {{{{ }}}}",
+        "conditions are expressions: remove the {{{{ }}}}",
     ),
     "yaml-tag": ("the YAML tag '{tag}' is deprecated", "write {instead}"),
     "variable-name": (
-        "the name '{name}' of a variable of the inventory is deprecated",
-        "names start with a letter or underscore and hold letters, digits and underscores",
+        "the inventory variable name '{name}' is deprecated",
+        "names start with a letter or underscore and contain only letters, digits and underscores",
     ),
-    "ignore-files-text": ("text as 'ignore_files' of include_vars is deprecated", "write a list"),
+    "ignore-files-text": ("passing a string as 'ignore_files' of include_vars is deprecated", "write a list"),
     "first-found-split": (
-        "dividing '{text}' into several {option} at separators is deprecated",
-        "give first_found a list",
+        "splitting '{text}' into several {option} is deprecated",
+        "pass a list to first_found",
     ),
     "template-lookup-option": (
-        "the option '{option}' of the lookup template is deprecated: it changes nothing",
-        "leave it out",
+        "the template lookup's option '{option}' is deprecated and has no effect",
+        "remove it",
     ),
-    "follow-redirects": ("'{value}' as follow_redirects is deprecated", "write {instead}"),
+    "follow-redirects": ("the follow_redirects value '{value}' is deprecated", "write {instead}"),
     "bool-coercion": (
-        "the filter bool reads {value}, which means neither yes nor no, as false: that is deprecated",
-        "compare instead: name == value, or name | length > 0",
+        "the bool filter treats the non-boolean value {value} as false, which is deprecated",
+        "use a comparison: name == value, or name | length > 0",
     ),
     "from-yaml-object": (
-        "the filter from_yaml passes on what is no text ({kind}): that is deprecated",
-        "leave the filter out",
+        "passing a non-string ({kind}) to the from_yaml filter is deprecated",
+        "remove the filter",
     ),
-    "callback": ("the callback '{name}' is deprecated", "use default, minimal, json, junit or another one"),
+    "callback": (
+        "the callback '{name}' is deprecated",
+        "use another callback, such as default, minimal, json or junit",
+    ),
     "command-option": ("the option '{option}' is deprecated", "write {instead}"),
     "module-alias": ("the name '{name}' for the module '_{name}' is deprecated", "write '_{name}', or rename its file"),
     "module": ("the module '{name}' is deprecated", "use {instead}"),
@@ -71,7 +74,7 @@ PER_PLACE = frozenset({"bool-coercion", "first-found-split", "from-yaml-object"}
 
 YAML_TAGS: Mapping[str, str] = {
     "!vault-encrypted": "!vault",
-    "!!omap": "a plain mapping: the order of keys is kept",
+    "!!omap": "a plain mapping, which keeps the order of its keys",
     "!!pairs": "a list of mappings",
 }
 """Deprecated tags, and what to write instead."""
@@ -106,7 +109,7 @@ class OldSetting:
 
     def __init__(
         self,
-        instead: str = "remove it: it changes nothing",
+        instead: str = "remove it: it has no effect",
         env: tuple[str, ...] = (),
         keys: tuple[str, ...] = (),
         section: str = "defaults",
@@ -123,7 +126,7 @@ SETTINGS: Mapping[str, OldSetting] = {
         "use filters, tests and lookups instead", ("ANSIBLE_JINJA2_EXTENSIONS",), ("jinja2_extensions",)
     ),
     "DEFAULT_JINJA2_NATIVE": OldSetting(
-        "remove it: templates always give native types", ("ANSIBLE_JINJA2_NATIVE",), ("jinja2_native",)
+        "remove it: templates always return native types", ("ANSIBLE_JINJA2_NATIVE",), ("jinja2_native",)
     ),
     "DEFAULT_LIBVIRT_LXC_NOSECLABEL": OldSetting(
         "set the variable ansible_libvirt_lxc_noseclabel",

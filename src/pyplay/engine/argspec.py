@@ -56,8 +56,8 @@ def _spec_name(play: Play, renderer: Renderer) -> str | None:
         raise _fault(play, f"'validate_argspec' takes true, false or a name, not {value!r}")
     name = renderer.keyword(play.name, "name")
     if name is None or name is OMIT or not str(name).strip():
-        mend = "name the play, or write the name of a specification in place of 'true'"
-        raise _fault(play, "A play name is required when validate_argspec is True: the specification goes by it", mend)
+        mend = "name the play, or replace 'true' with the name of a specification"
+        raise _fault(play, "A play name is required when validate_argspec is True: it selects the specification", mend)
     return str(name)
 
 
@@ -66,7 +66,7 @@ def _meta_file(play: Play) -> str:
     existing = next((path for path in candidates if outside.is_file(path)), None)
     if existing is None:
         listed = ", ".join(candidates)
-        raise _fault(play, f"the playbook has no meta file with the specifications: none of {listed} is there")
+        raise _fault(play, f"the playbook has no meta file with argument specifications; tried {listed}")
     return existing
 
 
@@ -78,7 +78,7 @@ def _options(play: Play, path: str, name: str, document: Any) -> Any:
     if is_map(options):
         return options
     known = [str(key) for key in specs if key != name] if is_map(specs) else []
-    mend = did_you_mean(name, known) or f"write 'argument_specs: {{{name}: {{options: …}}}}' in it"
+    mend = did_you_mean(name, known) or f"add 'argument_specs: {{{name}: {{options: …}}}}' to it"
     raise _fault(play, f"No argument spec named '{name}' in {path} that has 'options'", mend)
 
 

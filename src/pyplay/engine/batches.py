@@ -30,9 +30,7 @@ def ordered(hosts: Sequence[str], order: Any) -> list[str]:
         return sorted(hosts, reverse=order == "reverse_sorted")
     if order == "shuffle":
         return outside.chance("order", hosts).sample(hosts, len(hosts))
-    raise PlaybookError.of(
-        "bad-order", f"order is not known: {order}", origin_of(order), help="one of " + ", ".join(ORDERS)
-    )
+    raise PlaybookError.of("bad-order", f"unknown order: {order}", origin_of(order), help="one of " + ", ".join(ORDERS))
 
 
 def batches(hosts: Sequence[str], serial: Sequence[Any], origin: Origin | None = None) -> Iterator[list[str]]:

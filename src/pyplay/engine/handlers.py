@@ -121,16 +121,16 @@ class Handlers:
             help_ = "handlers here: " + ", ".join(known[:20])
         else:
             help_ = "the play has no handlers"
-        message = f"requested handler {notification!r} was not found: none has that name or listens to it"
+        message = f"requested handler {notification!r} was not found: no handler has that name or listens to it"
         return UnknownHandlerError([Diagnostic("unknown-handler", message, origin, help=help_)])
 
 
 def _unusable(raw: Any, error: AuthorError, origin: Origin | None) -> Diagnostic:
     return Diagnostic(
         "unusable-handler",
-        f"nothing can notify the handler '{raw}', whose name cannot be rendered: {error}",
+        f"the handler '{raw}' cannot be notified, because its name cannot be rendered: {error}",
         origin,
-        help="name it without variables of hosts, or let it 'listen' to a topic",
+        help="remove host variables from its name, or have it 'listen' to a topic",
         severity=Severity.WARNING,
     )
 

@@ -166,7 +166,7 @@ class Includes:
         group.path = loader.find_tasks(name, task, handler=handler) or ""
         if not group.path:
             searched = ", ".join(loader.searched_tasks(name, task, handler=handler))
-            message = f"there is no file of tasks '{name}' to include; searched: {searched}"
+            message = f"task file '{name}' not found; searched: {searched}"
             raise MissingIncludeError.of("missing-file", message, include_origin(task))
         try:
             return loader.load_tasks(name, task, handler=handler, params=params, apply=call.apply, key=group.key)

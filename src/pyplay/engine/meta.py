@@ -56,7 +56,7 @@ def _end_host(batch: Batch, _task: Task, hosts: Sequence[str]) -> None:
 
 def _end_role(batch: Batch, task: Task, hosts: Sequence[str]) -> None:
     if task.role is None:
-        raise PlaybookError.of("end-role-outside", "meta end_role stands in no role", task.origin)
+        raise PlaybookError.of("end-role-outside", "meta end_role is not inside a role", task.origin)
     batch.end_role(hosts, task.role)
 
 
@@ -113,12 +113,12 @@ def act(
         close = nearest(name, [*ONCE, *EACH])
         help_ = f"did you mean {close!r}?" if close else "one of " + ", ".join(sorted([*ONCE, *EACH]))
         raise PlaybookError.of(
-            "unknown-meta", f"meta action is not known: {name}", origin_of(raw) or task.origin, help=help_
+            "unknown-meta", f"unknown meta action: {name}", origin_of(raw) or task.origin, help=help_
         )
 
 
 def _without_condition(name: str, task: Task) -> Diagnostic:
-    message = f"meta {name} does not heed 'when': it happens in any case"
+    message = f"meta {name} ignores 'when' and always runs"
     return Diagnostic("meta-when", message, origin_of(task.when[0]) or task.origin, severity=Severity.WARNING)
 
 

@@ -100,10 +100,10 @@ class PlaybookRun:
 def _no_start(name: str, known: Sequence[str]) -> Diagnostic:
     """Return the warning that --start-at-task matched none of the `known` tasks, so nothing ran."""
     match = nearest(name, sorted(set(known)))
-    shown = "--list-tasks shows the names; what include_tasks and include_role bring is not known beforehand"
+    shown = "run --list-tasks to see the names; tasks from include_tasks and include_role are not known in advance"
     return Diagnostic(
         "no-start-task",
-        f"no task has the name '{name}' that --start-at-task gives, so none was run",
+        f"--start-at-task '{name}' matches no task, so nothing was run",
         severity=Severity.WARNING,
         help=f"did you mean '{match}'?" if match else shown,
     )

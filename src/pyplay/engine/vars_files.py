@@ -51,7 +51,7 @@ class VarsFiles:
                 names = (name for choices in self._entries for name in choices)
                 if not host or self._awaits_apply(error) or not self._renderer.reads_data(names, host):
                     raise
-                for fault in error.led(f"{host} fails, because its vars_files cannot be read:").diagnostics:
+                for fault in error.led(f"{host} fails because its vars_files cannot be read:").diagnostics:
                     self._context.reporter.warn(replace(fault, source=""))
                 self._context.stats.failed(host)
                 failed.append(host)
@@ -89,7 +89,7 @@ class VarsFiles:
             searched += dict.fromkeys(looked_at)
         if not undecided:
             origin = origin_of(choices[0]) or self._play.origin
-            message, help_ = f"vars file is not there: {choices[0]}", "looked at " + ", ".join(searched)
+            message, help_ = f"vars file not found: {choices[0]}", "searched " + ", ".join(searched)
             warning = Diagnostic("missing-file", message, origin, help=help_, severity=Severity.WARNING)
             self._context.reporter.warn(warning)
         return None
@@ -112,7 +112,9 @@ class VarsFiles:
         variables = SourceMap()
         for part in parts:  # a list of mappings is merged, later ones winning (observed with ansible-core 2.21)
             if part is not None and not is_map(part):
-                raise PlaybookError.of("not-a-mapping", "a vars file is a mapping of names to values", origin_of(part))
+                raise PlaybookError.of(
+                    "not-a-mapping", "a vars file must contain a mapping of names to values", origin_of(part)
+                )
             add_vars(variables, part or {}, merging=self._merging)
             variables.key_origins.update(getattr(part, "key_origins", {}))
         return variables

@@ -140,7 +140,8 @@ def _refuse(dependencies: Iterable[Dependency]) -> None:
     faults = [
         Diagnostic(
             "later-task", f"'{each.task.label}' waits for '{each.needs.label}', which cannot run first", each.origin,
-            help="move that task up; no task moves out of an include or a section of a block, or past a repeated role",
+            help="move that task up; tasks cannot be reordered out of an include or a block section, or past a "
+            "repeated role",
         )
         for each in dependencies
     ]  # fmt: skip

@@ -55,7 +55,7 @@ def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> R
     try:
         parts = list((parse_expression(jinja, text) if bare else jinja.parse(text)).find_all(nodes.Node))
     except (jinja2.TemplateSyntaxError, RecursionError):
-        return Reading(opaque="a template of it cannot be read")
+        return Reading(opaque="one of its templates cannot be parsed")
     names = [part.name for part in parts if isinstance(part, nodes.Name) and part.ctx == "load"]
     calls = {part.name.rpartition(".")[2] for part in parts if isinstance(part, nodes.Filter | nodes.Test)}
     calls.update(_constant(each).rpartition(".")[2] for part in parts for each in _named_call(part))
@@ -65,7 +65,7 @@ def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> R
     return Reading(
         names=tuple(dict.fromkeys(names)),
         files=tuple(name for part in parts if (name := _file(part))),
-        opaque="it looks at files of the controller" if calls & _FILE_CALLS else next(_opaque(parts), ""),
+        opaque="it reads files on the controller" if calls & _FILE_CALLS else next(_opaque(parts), ""),
         strict=not (by_name or calls & _GUARDS or any(isinstance(part, _BRANCHES) for part in parts)),
         any_name="vars" in names or any(_lookup(part) in ("vars", "varnames") for part in parts),
         random="now" in names or any("random" in call or call in ("shuffle", "strftime") for call in calls),
@@ -90,9 +90,9 @@ def _words(parts: list[nodes.Node]) -> Iterator[str]:
 def _opaque(parts: list[nodes.Node]) -> Iterator[str]:
     for part in parts:
         if isinstance(part, nodes.Name) and part.name == "vars":
-            yield "it computes names of variables"
+            yield "it computes variable names"
         elif isinstance(part, _IMPORTS) and not _file(part):
-            yield "it computes the name of a template"
+            yield "it computes a template name"
         elif "{{" in _constant(part):
             yield "it has a template within a template"
         elif (lookup := _lookup(part)) is not None and lookup not in PURE_LOOKUPS:

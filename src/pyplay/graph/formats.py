@@ -75,7 +75,7 @@ def audit_lines(document: Mapping[str, Any]) -> Iterator[str]:
             yield f"  These tasks share {finding['shared']}, and no edge orders them:"
             yield from (f"    {task['name']} ({task['place']})" for task in finding["tasks"])
     unopened = {f"{task['name']} ({task['place']})": None for graph in document["graphs"] for task in graph["unopened"]}
-    yield from (f"Not audited, because its tasks are known only in the run: {each}" for each in unopened)
+    yield from (f"Not audited, because its tasks are known only at run time: {each}" for each in unopened)
     yield "If the order of a pair matters, add depends_on to one of them." if graphs else "No hidden dependency found."
 
 

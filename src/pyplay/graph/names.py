@@ -66,7 +66,7 @@ class TaskNames:
         name = str(reference)
         if name not in self._tasks:
             raise PlaybookError.of(
-                "unknown-task", f"{keyword} names '{name}', which is not in this play",
+                "unknown-task", f"{keyword} refers to '{name}', which is not in this play",
                 origin_of(reference) or user.origin, length=len(name), help=did_you_mean(name, self._tasks) or _HELP,
             )  # fmt: skip
         tasks = [task for task in self._tasks[name] if task is not user] or list(self._tasks[name])

@@ -68,7 +68,7 @@ class Profiles(dict[Task, Profile]):
         reads, sets = self._reads(task), names_set_by(task)
         fence = fence_of(task) or next((f"it reads {name}" for name in _OF_THE_ENGINE if name in reads.names), "")
         if not fence and self.steers(task):
-            fence = "it sets a variable of the connection or of vars_files"
+            fence = "it sets a variable used by the connection or by vars_files"
         self.changing.update(sets)
         barrier = _barrier_of(task) or reads.opaque
         self[task] = Profile(reads.names, reads.required, sets, barrier, fence, reads.any_name)
@@ -121,7 +121,7 @@ class Profiles(dict[Task, Profile]):
                 continue
             seen.add(path)
             if path is None or (text := _template_text(path)) is None:
-                reads.give_up("its template cannot be read beforehand")
+                reads.give_up("its template cannot be read in advance")
             else:
                 templar = templar.searching_first(str(Path(path).parent))
                 self.variables.follow(Trusted(text, Origin(path)), task, reads)
@@ -156,7 +156,9 @@ def fence_of(task: Task) -> str:
     """Return why all hosts must synchronize at `task`, judging without variables; empty if they need not."""
     traits = traits_of(task.resolved_action)
     if task.kind is not TaskKind.TASK:
-        return {TaskKind.META: "it steers the play", TaskKind.HANDLER: "it is a handler"}.get(task.kind, "it includes")
+        return {TaskKind.META: "it controls the play's flow", TaskKind.HANDLER: "it is a handler"}.get(
+            task.kind, "it includes"
+        )
     if loads_variables(task):
         return "it may set any variable"
     if traits.name == "set_fact" and task.args.get("cacheable"):
@@ -164,7 +166,7 @@ def fence_of(task: Task) -> str:
     if traits.fence or has_template(task.action):
         return f"it runs {task.action}"
     if task.run_once or task.delegate_facts:
-        return "its result is for other hosts, too"
+        return "its result also applies to other hosts"
     if not task.depends_on and task.delegate_to:
         return "it is delegated"
     return "it writes on the controller" if traits.writes_here and not task.depends_on else ""
@@ -175,7 +177,7 @@ def _barrier_of(task: Task) -> str:
     if not footprint.independent:
         return f"it runs {task.action}"
     if RAW in task.args or VARIABLE in task.args or any(_may_default(each, task) for each in task.module_defaults):
-        return "its options are not known beforehand"
+        return "its options are not known in advance"
     if task.loop_with is not None and task.loop_with not in PURE_LOOKUPS:
         return f"it calls the lookup '{task.loop_with}'"
     if task.lifecycle and task.lifecycle.replace_triggered_by:

@@ -69,24 +69,24 @@ def triggering_tasks(reference: Reference, user: Task, names: TaskNames) -> list
     tasks = names.resolve(name, user) if names.called(name) else []
     managing = [task for task in tasks if traits_of(task.resolved_action).may_manage or is_include(task)]
     earlier = [task for task in managing if names.is_before(task, user) or user.kind is TaskKind.HANDLER]
-    bridge = f"name a task that manages a resource; {DATA} makes one of a value"
+    bridge = f"name a task that manages a resource; use {DATA} to turn a value into one"
     if not tasks:
-        problem, mend = "is no task of this play", did_you_mean(name, names) or bridge
+        problem, mend = "is not a task in this play", did_you_mean(name, names) or bridge
     elif not managing:
         problem, mend = "manages no resource", bridge
     elif not earlier:
         problem, mend = "does not come before it", "move that task up"
     elif not user.run_once and any(task.run_once for task in earlier):
-        problem, mend = "runs on one host only", f"give its result to a task of {DATA}, and name that"
+        problem, mend = "runs on one host only", f"pass its result to a {DATA} task, and name that task"
     elif reference.item is not None and all(task.loop is None for task in earlier):
-        problem, mend = "has no loop", "leave `item` out"
+        problem, mend = "has no loop", "remove `item`"
     elif reference.item is not None and all(task.no_log is True for task in earlier):
-        problem, mend = "hides its items with no_log", "leave `item` out"
+        problem, mend = "hides its items with no_log", "remove `item`"
     elif reference.item is not None and not any(_may_have_item(task, reference.item) for task in earlier):
-        problem, mend = "has no such item", "name an item by its text, or by its loop_control.label"
+        problem, mend = "has no such item", "identify an item by its value or by its loop_control.label"
     else:
         return earlier
-    raise PlaybookError.of("bad-lifecycle", f"{TRIGGERED_BY} names '{name}', which {problem}", origin, help=mend)
+    raise PlaybookError.of("bad-lifecycle", f"{TRIGGERED_BY} refers to '{name}', which {problem}", origin, help=mend)
 
 
 def _may_have_item(task: Task, item: Any) -> bool:

@@ -223,7 +223,7 @@ def _conflicts(uses: Iterable[tuple[Task, Use]], reason: Reason, detail: str) ->
             if other is task:
                 continue
             if only_parent:
-                yield Dependency(task, other, Reason.ORDER, use.origin, "it may make a directory above")
+                yield Dependency(task, other, Reason.ORDER, use.origin, "it may create a parent directory")
             else:
                 name = "(hidden by no_log)" if task.no_log or other.no_log else use.name
                 yield Dependency(task, other, reason, use.origin, detail.format(name))

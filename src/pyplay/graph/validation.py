@@ -41,9 +41,7 @@ def _fault(graph: Graph, path: Sequence[int]) -> Diagnostic:
         "cycle",
         f"Cycle: {arrows([graph.nodes[node].label for node in path])}",
         edges[0].origin,
-        help="move the task that is needed above the one that needs it"
-        if fixed
-        else "remove one of these dependencies",
+        help="move the dependency above the task that needs it" if fixed else "remove one of these dependencies",
         notes=tuple(_steps(graph, path)),
     )
 

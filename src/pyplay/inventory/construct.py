@@ -75,7 +75,7 @@ class Constructor:
         """Whether a condition holds. Raises AuthorError, also for a non-boolean value."""
         holds = self.evaluate(expression, variables)
         if not isinstance(holds, bool):
-            raise self.fault(f"a condition must give a boolean, '{expression}' does not", origin_of(expression))
+            raise self.fault(f"the condition '{expression}' does not return a boolean", origin_of(expression))
         return holds
 
     def keyed_group(self, host: str, entry: Mapping[str, Any], variables: Mapping[str, Any]) -> None:
@@ -107,7 +107,10 @@ class Constructor:
             return [str(default if item in ("", None) and default is not None else item) for item in items]
         if not isinstance(value, str):
             kind = type(value).__name__
-            message = f"the key of a keyed group is text, a list or a mapping; for host '{host}' it is of type {kind}"
+            message = (
+                f"the key of a keyed group must be a string, a list or a mapping, but for host '{host}' it is of "
+                f"type {kind}"
+            )
             raise self.fault(message, origin_of(entry["key"]))
         return [value]
 
@@ -132,18 +135,18 @@ class Constructor:
         written: object = self.config.get("keyed_groups") or SourceList()
         entries = as_list(written)
         if entries is None:
-            raise self.fault("'keyed_groups' is a list", origin_of(written))
+            raise self.fault("'keyed_groups' must be a list", origin_of(written))
         return [entry for each in entries if (entry := self.entry(each)) is not None]
 
     def entry(self, written: Any) -> Mapping[str, Any] | None:
         """Return one entry of `keyed_groups`, checked; None for one without a key, which only `strict` refuses."""
         entry = as_mapping(written)
         if entry is None or (self.strict and entry.get("key") is None):
-            raise self.fault("a keyed group is a mapping with 'key'", origin_of(written))
+            raise self.fault("a keyed group must be a mapping with 'key'", origin_of(written))
         if entry.get("key") is None:
             return None
         if entry.get("default_value") is not None and "trailing_separator" in entry:
-            raise self.fault("'default_value' and 'trailing_separator' exclude each other", origin_of(entry))
+            raise self.fault("'default_value' and 'trailing_separator' are mutually exclusive", origin_of(entry))
         return entry
 
     def mapping(self, option: str) -> Mapping[Any, Any]:
@@ -151,13 +154,13 @@ class Constructor:
         written = self.config.get(option) or SourceMap()
         value = as_mapping(written)
         if value is None:
-            raise self.fault(f"'{option}' is a mapping of names to expressions", origin_of(written))
+            raise self.fault(f"'{option}' must be a mapping of names to expressions", origin_of(written))
         return value
 
     def evaluate(self, expression: Any, variables: Mapping[str, Any], form: str = "{{{{ {0} }}}}") -> Any:
         """Return the value of a bare expression. Raises AuthorError, also for a non-string (a number in YAML)."""
         if not isinstance(expression, str):
-            raise self.fault(f"an expression is text, not {expression!r}: quote it", origin_of(expression))
+            raise self.fault(f"an expression must be a string, not {expression!r}: quote it", origin_of(expression))
         return self.render(Trusted(form.format(expression), origin_of(expression)), variables)
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
@@ -168,7 +171,7 @@ class Constructor:
         """Raise the error under `strict`; otherwise ignore it."""
         if self.strict:
             origin = error.diagnostics[0].origin or Origin(self.path)
-            raise self.fault(f"{what} cannot be made: {error}", origin) from error
+            raise self.fault(f"cannot construct {what}: {error}", origin) from error
 
     def fault(self, message: str, origin: Origin | None) -> InventoryError:
         """Return the error for one fault."""

@@ -61,7 +61,7 @@ def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str
 def need_render(context: ParseContext, path: str, config: SourceMap) -> Render:
     """Return the templating of this run. Raises InventoryError if there is none (a tool that only lists)."""
     if context.render is None:
-        message = "this inventory plugin needs templating, which is not at hand here"
+        message = "this inventory plugin needs templating, which is not available here"
         raise InventoryError([Diagnostic("inventory-source", message, key_origin(config, "plugin", path))])
     return context.render
 

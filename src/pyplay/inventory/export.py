@@ -160,14 +160,14 @@ class InventoryView:
         host = self.inventory.get_host(name)
         if host is None:
             hint = did_you_mean(name, self.inventory.hosts)
-            raise OptionsError([Diagnostic("unknown-host", f"there is no host '{name}' in the inventory", help=hint)])
+            raise OptionsError([Diagnostic("unknown-host", f"host '{name}' is not in the inventory", help=hint)])
         return self.host_vars(host)
 
     def graph_text(self, name: str = "all", *, show_vars: bool = False) -> str:
         """Return the text that `--graph` prints for the group `name`. Raises OptionsError if there is no such group."""
         if name not in self.inventory.groups:
             hint = did_you_mean(name, self.inventory.groups)
-            raise OptionsError([Diagnostic("unknown-group", f"there is no group '{name}' in the inventory", help=hint)])
+            raise OptionsError([Diagnostic("unknown-group", f"group '{name}' is not in the inventory", help=hint)])
         return "\n".join(self._graph(self.inventory.groups[name], 0, show_vars=show_vars))
 
     # -- internals

@@ -31,11 +31,11 @@ def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Frag
     check_options(config, _OPTIONS, path, context)
     hosts = as_mapping(config.get("hosts"))
     if hosts is None or not isinstance(hosts.get("name"), str):
-        raise _fault("'hosts' is a mapping with the template 'name'", key_origin(config, "hosts", path))
+        raise _fault("'hosts' must be a mapping with a 'name' template", key_origin(config, "hosts", path))
     layers = _layers(config, path)
     if prod(map(len, layers.values())) > MOST_NAMES:
         raise _fault(
-            f"the layers make {prod(map(len, layers.values())):,} hosts, and may make {MOST_NAMES:,}",
+            f"the layers produce {prod(map(len, layers.values())):,} hosts; the limit is {MOST_NAMES:,}",
             key_origin(config, "layers", path),
         )
     extra: Mapping[str, Any] = context.extra_vars if wants_extra_vars(config, context) else {}
@@ -49,10 +49,10 @@ def _layers(config: SourceMap, path: str) -> dict[str, list[Any]]:
     layers = as_mapping(config.get("layers"))
     origin = key_origin(config, "layers", path)
     if layers is None:
-        raise _fault("'layers' is a mapping of names to lists", origin)
+        raise _fault("'layers' must be a mapping of names to lists", origin)
     for name, values in layers.items():
         if as_list(values) is None:
-            raise _fault(f"layer '{name}' is no list", origin_of(values) or origin)
+            raise _fault(f"layer '{name}' is not a list", origin_of(values) or origin)
     return dict(layers)
 
 
@@ -75,7 +75,9 @@ class _Generator:
         """Add the group that a `parents` entry of `child` describes, with its own parents and variables."""
         entry = as_mapping(template)
         if entry is None or not entry.get("name"):
-            message = f"Element {child} has a parent with no name. An entry of 'parents' is a mapping with 'name'"
+            message = (
+                f"Element {child} has a parent with no name. Each entry of 'parents' must be a mapping with 'name'"
+            )
             raise _fault(message, origin_of(template) or Origin(self.path))
         name = str(self.render(entry["name"], variables))
         part = self.result.group(name, origin_of(entry["name"]))

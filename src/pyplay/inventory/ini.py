@@ -86,10 +86,10 @@ class _Reader:
             elif line[0] == "[" and line[-1] == "]":
                 raise self.fault(
                     "ini-section",
-                    f"{line} is no valid section",
+                    f"{line} is not a valid section",
                     self.place(number, raw, line),
                     length=len(line),
-                    help="a section is [group], [group:vars] or [group:children], without blanks",
+                    help="write [group], [group:vars] or [group:children], without spaces",
                 )
             elif kind == "hosts":
                 self.host_line(line, part, number, len(raw) - len(raw.lstrip()))
@@ -112,8 +112,8 @@ class _Reader:
         """Start the section for the group `name`; a `:vars` section may come before its group is defined."""
         if kind not in _KINDS:
             place = Origin(origin.path, origin.line, origin.column + section.start(2))
-            hint = did_you_mean(kind, _KINDS) or "sections are [group], [group:vars] and [group:children]"
-            raise self.fault("ini-section", f"'{kind}' is no kind of section", place, length=len(kind), help=hint)
+            hint = did_you_mean(kind, _KINDS) or "write [group], [group:vars] or [group:children]"
+            raise self.fault("ini-section", f"unknown section type '{kind}'", place, length=len(kind), help=hint)
         if kind == "vars" and name not in self.result.groups:
             self.pending.setdefault(name, ("vars", origin))
             return self.pending_vars.setdefault(name, GroupPart(origin=origin))
@@ -160,7 +160,7 @@ class _Reader:
                 f"host name '{text}' ends in ':'",
                 origin,
                 length=len(text),
-                help="the colon is for a port: host:22 (is this a YAML file without .yml?)",
+                help="a colon introduces a port, as in host:22 (is this a YAML file without .yml?)",
             )
         try:
             return expand_host(text)
@@ -177,10 +177,11 @@ class _Reader:
             if not equals:
                 raise self.fault(
                     "ini-host",
-                    f"'{text}' is no key=value",
+                    f"expected key=value, not '{text}'",
                     Origin(self.path, number, start),
                     length=len(text),
-                    help="write variables of a host as key=value, no blanks around '='; quote values with blanks",
+                    help="write host variables as key=value, without spaces around '='; quote values that contain "
+                    "spaces",
                 )
             origin = Origin(self.path, number, start + len(key) + 1)
             result = parse_value(value, origin)
@@ -196,10 +197,10 @@ class _Reader:
         if not equals:
             raise self.fault(
                 "ini-vars",
-                f"'{line}' is no key=value",
+                f"expected key=value, not '{line}'",
                 Origin(self.path, number, indent + 1),
                 length=len(line),
-                help="each line of a :vars section is key=value",
+                help="write each line of a :vars section as key=value",
             )
         text = value.strip()
         origin = Origin(self.path, number, indent + len(key) + 2 + (value.index(text) if text else 0))
@@ -210,7 +211,7 @@ class _Reader:
         """Read the name of a child group; it may be defined further down."""
         match = _GROUP_NAME.match(line)
         if not match:
-            raise self.fault("ini-children", f"'{line}' is no name of a group", origin, length=len(line))
+            raise self.fault("ini-children", f"'{line}' is not a valid group name", origin, length=len(line))
         child = match[1]
         if child in self.result.groups:
             part.children[child] = origin
@@ -226,7 +227,7 @@ class _Reader:
         for name, (what, origin) in self.pending.items():
             known = [group for group in self.result.groups if group not in ("all", "ungrouped")]
             hint = did_you_mean(name, known) or f"add a section [{name}]"
-            message = f"variables for a group '{name}' that this file does not define"
+            message = f"this file sets variables for the group '{name}' but does not define it"
             if what == "child":
                 message = f"the child group '{name}' is not defined in this file"
             faults.append(Diagnostic("undefined-group", message, origin, length=len(name), help=hint))

@@ -140,9 +140,7 @@ class _Loader:
         for name in self.context.settings.inventory_enabled:
             parser = find_parser(name, self.context)
             if parser is None:
-                reasons.append(
-                    (name, Diagnostic("inventory-source", "there is no such inventory plugin", Origin(source)))
-                )
+                reasons.append((name, Diagnostic("inventory-source", "unknown inventory plugin", Origin(source))))
                 continue
             if not parser.accepts(source, self.context):
                 continue
@@ -188,26 +186,26 @@ class _Loader:
         """Report the problems that concern the inventory as a whole."""
         settings, on_warning = self.context.settings, self.context.on_warning
         if not self.parsed:
-            message = "no inventory was parsed, there is only the implicit localhost"
-            fault = Diagnostic("no-inventory", message, severity=Severity.WARNING, help="name an inventory with -i")
+            message = "no inventory was parsed, so only the implicit localhost is available"
+            fault = Diagnostic("no-inventory", message, severity=Severity.WARNING, help="specify an inventory with -i")
             if settings.inventory_unparsed_is_failed:
                 raise InventoryError([replace(fault, severity=Severity.ERROR)])
             if settings.inventory_unparsed_warning:
                 on_warning(fault)
         local = [name for name in LOCALHOST_NAMES if name in self.inventory.hosts]
         if len(local) > 1:
-            message = f"several hosts are named for this machine: {', '.join(local)}"
+            message = f"several hosts refer to this machine: {', '.join(local)}"
             on_warning(Diagnostic("several-localhosts", message, severity=Severity.WARNING, help="keep one of them"))
         for name in self.inventory.groups:
             if name in self.inventory.hosts:
-                message = f"'{name}' is the name of a group and of a host"
+                message = f"'{name}' is the name of both a group and a host"
                 on_warning(Diagnostic("name-twice", message, severity=Severity.WARNING, help="rename one of them"))
         odd = [name for name in self.inventory.groups if not (name.isidentifier() and name.isascii())]
         invalid = [name for name in odd if INVALID_IN_GROUP_NAMES.search(name)]
         if invalid and settings.force_valid_group_names == "never":
             names = ", ".join(invalid[:5]) + (", …" if len(invalid) > 5 else "")
-            message = f"groups with names that are no variable names: {names}"
-            hint = "templates can reach them only as groups['name']"
+            message = f"some group names are not valid variable names: {names}"
+            hint = "templates can access them only as groups['name']"
             on_warning(Diagnostic("group-name", message, severity=Severity.WARNING, help=hint))
 
 

@@ -455,7 +455,7 @@ def cycle_fault(path: list[str], origins: list[Origin | None]) -> Diagnostic:
         else f"groups contain each other: {arrows(names)}"
     )
     notes = places(names, origins) if len(path) > 1 else ()
-    return Diagnostic("group-cycle", message, origins[0], help="take one of these children out", notes=notes)
+    return Diagnostic("group-cycle", message, origins[0], help="remove one of these children", notes=notes)
 
 
 def _walk_back(came_from: Mapping[str, str], goal: str) -> list[str]:
@@ -469,7 +469,7 @@ def _priority(value: object, group: str, origin: Origin | None) -> int:
     try:
         return int(str(value))
     except ValueError:
-        message = f"ansible_group_priority of group '{group}' is not a whole number: {value}"
+        message = f"ansible_group_priority of group '{group}' is not an integer: {value}"
         raise InventoryError(
             [Diagnostic("group-priority", message, getattr(value, "origin", None) or origin)]
         ) from None

@@ -131,7 +131,8 @@ def _parse_yaml(source: str, context: ParseContext) -> Fragment:
     data = document(source, context)
     if isinstance(data, SourceMap) and "plugin" in data:
         raise _fault(
-            "a file with 'plugin' configures a plugin and is no inventory", tree.key_origin(data, "plugin", source)
+            "a file with a 'plugin' key is a plugin configuration, not an inventory",
+            tree.key_origin(data, "plugin", source),
         )
     return tree.parse_tree(data, source, context.on_warning, merging=context.inventory.merging)
 
@@ -157,9 +158,9 @@ def _parse_toml(source: str, context: ParseContext) -> Fragment:
     try:
         data = tomllib.loads(text)
     except tomllib.TOMLDecodeError as error:
-        raise _fault(f"this is no TOML: {error}", Origin(source)) from error
+        raise _fault(f"invalid TOML: {error}", Origin(source)) from error
     if "plugin" in data:
-        raise _fault("a file with 'plugin' configures a plugin and is no inventory", Origin(source))
+        raise _fault("a file with a 'plugin' key is a plugin configuration, not an inventory", Origin(source))
     return tree.parse_tree(
         trust.trusted(data, Origin(source), context.vault),
         source,
@@ -182,9 +183,9 @@ def _parse_auto(source: str, context: ParseContext) -> Fragment:
     origin = tree.key_origin(data, "plugin", source)
     parser = find_parser(str(name), context)
     if parser is None:
-        raise _fault(f"there is no inventory plugin '{name}'", origin)
+        raise _fault(f"inventory plugin '{name}' not found", origin)
     if not parser.accepts(source, context):
-        raise _fault(f"the inventory plugin '{name}' does not take this file", origin)
+        raise _fault(f"the inventory plugin '{name}' does not accept this file", origin)
     return parser.parse(source, context)
 
 
@@ -192,10 +193,10 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
     """Return the configuration for the plugin `name` in the file at `source`."""
     data = document(source, context)
     if not isinstance(data, SourceMap):
-        raise _fault("the configuration of a plugin is a mapping", Origin(source))
+        raise _fault("a plugin configuration must be a mapping", Origin(source))
     plugin = str(data.get("plugin", ""))
     if plugin.removeprefix(BUILTIN_PREFIX) != name:
-        raise _fault(f"the file is no configuration for '{name}'", tree.key_origin(data, "plugin", source))
+        raise _fault(f"the file is not a configuration for '{name}'", tree.key_origin(data, "plugin", source))
     return data
 
 

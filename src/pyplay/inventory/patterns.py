@@ -90,7 +90,7 @@ def limit_names(
         text = limit if isinstance(limit, str) else ",".join(limit)
         hint = did_you_mean(text, [*inventory.groups, *inventory.hosts])
         raise InventoryError(
-            [Diagnostic("empty-limit", f"the limit '{text}' leaves no hosts", origin_of(limit), help=hint)]
+            [Diagnostic("empty-limit", f"the limit '{text}' matches no hosts", origin_of(limit), help=hint)]
         )
     return names
 
@@ -197,7 +197,7 @@ class _Matcher:
         if match[2] is not None:
             return match[1], int(match[2]), None
         if match[4] == "-":
-            raise self.fault(f"'{part}': a range of hosts is written [{match[3]}:{match[5]}]")
+            raise self.fault(f"'{part}': write a host range as [{match[3]}:{match[5]}]")
         return match[1], int(match[3]), int(match[5]) if match[5] else -1
 
     def expression(self, text: str) -> list[str]:
@@ -243,7 +243,7 @@ class _Matcher:
         try:
             return re.compile(source).match
         except re.error as error:
-            raise self.fault(f"the host pattern '{text}' is no regular expression: {error}") from error
+            raise self.fault(f"the host pattern '{text}' is not a valid regular expression: {error}") from error
 
     def warn_unmatched(self, text: str) -> None:
         """Report a part that names nothing."""

@@ -77,8 +77,8 @@ def expand_range(text: str) -> list[str]:
         steps = _steps(match[1])
         if len(names) * len(steps) > MOST_NAMES:
             raise RangeFault(
-                f"a host range makes {len(names) * len(steps):,} names or more, and may make {MOST_NAMES:,}; "
-                "correct its end, or write several ranges",
+                f"a host range expands to at least {len(names) * len(steps):,} names, but the limit is "
+                f"{MOST_NAMES:,}; correct its end, or split it into several ranges",
                 text,
             )
         endings = [before + step for step in steps]
@@ -86,7 +86,7 @@ def expand_range(text: str) -> list[str]:
         position = match.end()
     rest = text[position:]
     if "[" in rest:
-        raise RangeFault("a bracket in a host range is not closed", text)
+        raise RangeFault("unclosed bracket in a host range", text)
     return [name + rest for name in names]
 
 
@@ -94,7 +94,7 @@ def _steps(inner: str) -> Sequence[str]:
     """Return the values of the range `begin:end` or `begin:end:step`."""
     bounds = inner.split(":")
     if len(bounds) not in (2, 3):
-        raise RangeFault("a host range is written [begin:end] or [begin:end:step]", f"[{inner}]")
+        raise RangeFault("a host range must have the form [begin:end] or [begin:end:step]", f"[{inner}]")
     begin, end = bounds[0] or "0", bounds[1]
     if not end:
         raise RangeFault("a host range needs an end", f"[{inner}]")
@@ -106,13 +106,13 @@ def _steps(inner: str) -> Sequence[str]:
         if first > last:
             raise RangeFault("a host range must begin before it ends", f"[{inner}]")
         return list(_LETTERS[first : last + 1 : step])
-    raise RangeFault("a host range counts from number to number or from letter to letter", f"[{inner}]")
+    raise RangeFault("both ends of a host range must be numbers, or both letters", f"[{inner}]")
 
 
 def _step(text: str, inner: str) -> int:
     """Return the step of a range, 1 or more."""
     if not text.isdecimal() or int(text) == 0:
-        raise RangeFault("the step of a host range is a whole number from 1 on", f"[{inner}]")
+        raise RangeFault("the step of a host range must be a positive integer", f"[{inner}]")
     return int(text)
 
 
@@ -124,7 +124,7 @@ def _numbers(begin: str, end: str, step: int, inner: str) -> Sequence[str]:
         if len(end) != width:
             raise RangeFault("with leading zeros, both ends of a host range need the same width", f"[{inner}]")
     if len(begin) > _DIGITS or len(end) > _DIGITS:
-        raise RangeFault(f"the numbers of a host range have {_DIGITS} digits at most", f"[{inner}]")
+        raise RangeFault(f"the numbers in a host range can have at most {_DIGITS} digits", f"[{inner}]")
     return _Numbers(range(int(begin), int(end) + 1, step), width)
 
 

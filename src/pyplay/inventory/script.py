@@ -102,14 +102,15 @@ class _Script:
         try:
             data = json.loads(done.stdout)
         except UnicodeDecodeError as error:
-            raise self.fault(f"what the script printed cannot be interpreted as UTF-8: {error}", notes=notes) from error
+            raise self.fault(f"the script's output cannot be interpreted as UTF-8: {error}", notes=notes) from error
         except ValueError as error:
-            message = f"what the script printed for {' '.join(arguments)} could not be parsed as JSON: {error}"
+            message = f"the script's output for {' '.join(arguments)} could not be parsed as JSON: {error}"
             raise self.fault(message, notes=notes) from error
         mapping = as_mapping(data)
         if mapping is None:
             raise self.fault(
-                f"the script printed no object for {' '.join(arguments)}: '{type(data).__name__}' instead of 'dict'",
+                f"the script's output for {' '.join(arguments)} is not an object: '{type(data).__name__}' instead "
+                "of 'dict'",
                 notes=notes,
             )
         return dict(mapping)
@@ -129,14 +130,14 @@ class _Script:
         variables = parts.get("vars")
         if variables is not None:
             if not isinstance(variables, Mapping):
-                raise self.fault(f"'vars' of group '{name}' is no mapping")
+                raise self.fault(f"'vars' of group '{name}' is not a mapping")
             part.vars.update(trusted(variables, self.origin, self.vault))
 
     def members(self, name: str, part: GroupPart, parts: Mapping[str, Any]) -> None:
         """Add hosts and children."""
         for key in ("hosts", "children"):
             if not isinstance(parts.get(key) or [], list):
-                raise self.fault(f"'{key}' of group '{name}' is no list")
+                raise self.fault(f"'{key}' of group '{name}' is not a list")
         for host in parts.get("hosts") or ():
             self.result.add_host(str(host), part)
         for child in parts.get("children") or ():
@@ -147,7 +148,7 @@ class _Script:
         """Take the variables of `_meta`; hosts in no group count only where a group names them."""
         values = as_mapping(hostvars)
         if values is None:
-            raise self.fault("'hostvars' of '_meta' is no mapping")
+            raise self.fault("'hostvars' of '_meta' is not a mapping")
         for host in self.result.hosts:
             self.set_host_vars(host, values.get(host))
 
@@ -156,7 +157,7 @@ class _Script:
         if values is None:
             return
         if not isinstance(values, Mapping):
-            raise self.fault(f"the variables of host '{host}' are no mapping")
+            raise self.fault(f"the variables of host '{host}' are not a mapping")
         self.result.add_host(host, None, None, trusted(values, self.origin, self.vault))
 
     def fault(self, message: str, notes: tuple[str, ...] = ()) -> InventoryError:

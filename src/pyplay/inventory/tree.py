@@ -31,7 +31,7 @@ def parse_tree(
     """
     groups = as_mapping(data)
     if groups is None:
-        message = "the file is empty" if not data else "an inventory is a mapping of group names to groups"
+        message = "the file is empty" if not data else "an inventory must be a mapping of group names to groups"
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(data) or Origin(path))])
     reader = _Reader(path, on_warning, lists=lists, merging=merging)
     for name, body in groups.items():
@@ -51,7 +51,7 @@ class _Reader:
         origin = key_origin(holder, name, self.path)
         parts = SourceMap() if body is None else as_mapping(body)
         if parts is None:
-            message = f"'{name}' is no group: a group is a mapping with hosts, vars and children"
+            message = f"'{name}' is not a group: expected a mapping with hosts, vars or children"
             self.warn("inventory-tree", message, origin)
             return False
         part = self.result.group(name, origin)
@@ -63,7 +63,7 @@ class _Reader:
             elif key == "hosts":
                 self.hosts(self.section(parts, key, name), part)
             else:
-                message = f"'{key}' of group '{name}' is left out: a group has hosts, vars and children"
+                message = f"'{key}' in group '{name}' is ignored: a group can have only hosts, vars and children"
                 self.warn("inventory-tree", message, key_origin(parts, key, self.path), did_you_mean(str(key), _KEYS))
         return True
 
@@ -98,8 +98,8 @@ class _Reader:
         if self.lists and names is not None and key != "vars":
             return dict.fromkeys(map(str, names))
         where = origin_of(value) or key_origin(parts, key, self.path)
-        hint = f"write each name of '{key}' as a key: 'name:' without a dash" if key != "vars" else ""
-        message = f"'{key}' of group '{group}' is no mapping"
+        hint = f"write each name under '{key}' as a key: 'name:' without a dash" if key != "vars" else ""
+        message = f"'{key}' of group '{group}' is not a mapping"
         raise InventoryError([Diagnostic("inventory-tree", message, where, help=hint)])
 
     def names(self, text: str, origin: Origin) -> tuple[list[str], int | None]:
@@ -114,7 +114,7 @@ class _Reader:
         mapping = as_mapping(values)
         if values is None or mapping is not None:
             return mapping or {}
-        message = f"the variables of host '{host}' are no mapping"
+        message = f"the variables of host '{host}' are not a mapping"
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(values) or origin)])
 
     def warn(self, code: str, message: str, origin: Origin, help: str = "") -> None:  # noqa: A002  # the field's name

@@ -58,7 +58,7 @@ def split_words(line: str) -> list[tuple[str, int]]:
         if kind == 2:
             break
         if kind == 3:
-            message = "a backslash ends the line" if match[3] == "\\" else f"the quote {match[3]} is not closed"
+            message = "the line ends with a backslash" if match[3] == "\\" else f"the quote {match[3]} is not closed"
             raise WordFault(message, match.start(3) + 1)
         text = match[1]
         if _QUOTING.search(text):

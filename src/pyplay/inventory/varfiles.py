@@ -75,7 +75,7 @@ def load_vars_file(
     if not isinstance(data, SourceMap):
         raise PlaybookError.of(
             "vars-file",
-            "a file of variables holds a mapping",
+            "a variable file must contain a mapping",
             origin_of(data) or Origin(path),
             help="write name: value",
         )

@@ -68,25 +68,31 @@ def review(
     """Yield a warning for each unexpected machine in `met`, with the scopes that must therefore not be pruned."""
     replaced = [name for name in met if is_another(known.get(name), met[name])]
     if replaced:
-        message = f"{_listed(replaced)}: another machine has this name now; what the ledger holds for it is void"
-        yield replaced, _warning("machine-replaced", message, "for another set of machines, use another --workspace")
+        message = (
+            f"{_listed(replaced)}: this name now belongs to another machine, so its ledger entries no longer apply"
+        )
+        yield replaced, _warning("machine-replaced", message, "use a separate --workspace for each set of machines")
     rekeyed = [name for name in met.keys() - replaced if is_another({**known.get(name, {}), "id": ""}, met[name])]
     if rekeyed:
         message = (
             f"{_listed(rekeyed)}: the machine id is the same, but the host key is new; nothing is pruned this time"
         )
-        yield rekeyed, _warning("machine-rekeyed", message, "if it was rebuilt: pyplay ledger forget 'HOST:*'")
+        yield rekeyed, _warning("machine-rekeyed", message, "if it was rebuilt, run: pyplay ledger forget 'HOST:*'")
     for names in _names_by_machine({**known, **met}):
         former = [name for name in names if name not in inventory and name not in met]
         current = [name for name in names if name in met]
         if former and current:
             mend = f"add `moved: [{{from: 'host:{former[0]}', to: 'host:{current[0]}'}}]` to a play"
-            mend += ", but only if you renamed it: a host can claim this, and would get the other's kept contents"
-            message = f"renamed? {current[0]} is the machine that the ledger knows as {_listed(former)}"
+            mend += ", but only if you renamed it: a host can fake this to obtain the other host's saved file contents"
+            message = (
+                f"{current[0]} appears to be the machine that the ledger knows as {_listed(former)}; was it renamed?"
+            )
             yield former, _warning("machine-renamed", message, mend)
         elif current:
-            message = f"{_listed(names)} are one machine; the ledger keeps their resources and locks apart"
-            yield (), _warning("machine-twice", message, "manage it under one name; give clones their own host keys")
+            message = (
+                f"{_listed(names)} are the same machine, but the ledger tracks their resources and locks separately"
+            )
+            yield (), _warning("machine-twice", message, "manage it under one name, or give clones their own host keys")
 
 
 def _names_by_machine(machines: Mapping[str, Machine]) -> Iterator[list[str]]:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
 
-_FORMS = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY, the same sort on both sides"
+_FORMS = "write host:NAME, stack:NAME, address:ADDRESS or key:KIND:IDENTITY, with the same prefix on both sides"
 
 
 class Move(NamedTuple):
@@ -34,7 +34,7 @@ def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
         raise PlaybookError.of("bad-move", f"cannot move '{old}' to '{new}'", origin, help=_FORMS)
     move = Move(sort, source, target)
     if source == target or renamed(target, sort, [move]) != target:
-        raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="name what is inside it")
+        raise PlaybookError.of("bad-move", f"cannot move '{old}' into itself", origin, help="move its contents instead")
     return move
 
 
@@ -51,7 +51,7 @@ def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
     for position, move in enumerate(moves):
         if renamed(move.new, move.sort, moves[:position]) != move.new:
             message = f"'{move.sort}:{move.new}' is moved away, and then '{move.old}' is moved to it"
-            mend = "list a chain of moves oldest first; swap two names with `pyplay ledger mv`"
+            mend = "list a chain of moves oldest first; to swap two names, use `pyplay ledger mv`"
             raise PlaybookError.of("bad-move", message, origin, help=mend)
 
 

@@ -47,18 +47,18 @@ def read_address(text: str) -> Address:
     """Parse an address of one, two or three parts. Raises ContentError if it is invalid."""
     parts = text.split("/")
     if len(parts) > 3 or not all(parts):
-        raise ContentError.of("mirror-address", f"'{text}' is no address of a provider", help=_HELP)
+        raise ContentError.of("mirror-address", f"'{text}' is not a valid provider address", help=_HELP)
     hostname, namespace, name = ([DEFAULT_HOST, DEFAULT_NAMESPACE][: 3 - len(parts)] + parts)[-3:]
     for part in (namespace, name):
         if not _PART.fullmatch(part.lower()):
-            raise ContentError.of("mirror-address", f"'{part}' in '{text}' is no name of a provider", help=_HELP)
+            raise ContentError.of("mirror-address", f"'{part}' in '{text}' is not a valid provider name", help=_HELP)
     return Address(_hostname(hostname, text), namespace.lower(), name.lower())
 
 
 def _hostname(hostname: str, text: str) -> str:
     if ":" in hostname:
         raise ContentError.of(
-            "mirror-address", f"'{text}' names a port", help="leave the port out: clients fail on such addresses"
+            "mirror-address", f"'{text}' includes a port", help="remove the port: clients fail on such addresses"
         )
     try:
         ascii_name = hostname.lower().encode("idna").decode().lower()
@@ -66,7 +66,7 @@ def _hostname(hostname: str, text: str) -> str:
         ascii_name = ""
     labels = ascii_name.split(".")
     if len(labels) < 2 or not all(map(_LABEL.fullmatch, labels)):
-        raise ContentError.of("mirror-address", f"'{hostname}' in '{text}' is no host name", help=_HELP)
+        raise ContentError.of("mirror-address", f"'{hostname}' in '{text}' is not a valid host name", help=_HELP)
     return ascii_name
 
 

@@ -44,7 +44,7 @@ def read_entries(path: Path, *, max_bytes: int = MAX_BYTES, max_files: int = MAX
             with zipfile.ZipFile(stream) as archive:
                 return _entries(archive, path, max_bytes, max_files)
         except _DAMAGED as error:
-            raise _unusable(path, str(error) or "it ends too early") from error
+            raise _unusable(path, str(error) or "it is truncated") from error
         except OSError as error:
             if error.filename is not None:
                 raise
@@ -57,17 +57,17 @@ def check_names(path: Path, entries: list[ArchiveEntry], type_: str) -> None:
     for entry in entries:
         name = entry.name
         if name.startswith(b"/") or b".." in name.split(b"/"):
-            raise _refused(path, name, "would leave the directory")
+            raise _refused(path, name, "would be unpacked outside the directory")
         if b"\\" in name or any(byte < 32 for byte in name):
             raise _refused(path, name, "has a control character or a backslash in its name")
         if name in seen:
-            raise _refused(path, name, "is there twice")
+            raise _refused(path, name, "appears twice")
         seen.add(name)
     program = f"terraform-provider-{type_}"
     if not any(_is_program(name, program.encode()) for name in seen):
         raise ContentError.of(
-            "bad-archive", f"{path} holds no program whose name begins with {program}",
-            help="clients look for it at the top of the archive: pack it there",
+            "bad-archive", f"{path} contains no program whose name starts with {program}",
+            help="put it at the top level of the archive, where clients look for it",
         )  # fmt: skip
 
 
@@ -79,9 +79,9 @@ def has_directories(entries: list[ArchiveEntry]) -> bool:
 def _entries(archive: zipfile.ZipFile, path: Path, max_bytes: int, max_files: int) -> list[ArchiveEntry]:
     infos = archive.infolist()
     if len(infos) > max_files:
-        raise _unusable(path, f"it holds more than {max_files} files")
+        raise _unusable(path, f"it contains more than {max_files} files")
     if sum(info.file_size for info in infos) > max_bytes:
-        raise _unusable(path, f"its files have more than {max_bytes >> 20} MB")
+        raise _unusable(path, f"its files total more than {max_bytes >> 20} MB")
     last = {_name(info): info for info in infos}
     contents = {name: _content(archive, info, path) for name, info in last.items()}
     return [ArchiveEntry(_name(info), contents[_name(info)]) for info in infos]
@@ -106,9 +106,9 @@ def _is_program(name: bytes, program: bytes) -> bool:
 
 
 def _unusable(path: Path, why: str) -> ContentError:
-    return ContentError.of("bad-archive", f"{path} is no usable zip: {why}", help="get it again, or pack it anew")
+    return ContentError.of("bad-archive", f"{path} is not a usable zip: {why}", help="download or pack it again")
 
 
 def _refused(path: Path, name: bytes, why: str) -> ContentError:
     message = f"{path} is refused: {name.decode(errors='replace')!r} {why}"
-    return ContentError.of("hostile-archive", message, help="do not publish this archive; tell its author")
+    return ContentError.of("hostile-archive", message, help="do not publish this archive; report this to its author")

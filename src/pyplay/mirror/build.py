@@ -124,7 +124,7 @@ class ProviderBuild:
 
         def progress(done: int, total: int | None) -> None:
             if self._stopped.is_set():
-                raise ContentError.of("stopped", f"the download of {label} was stopped, since another one failed")
+                raise ContentError.of("stopped", f"the download of {label} was stopped because another one failed")
             self._watcher.progress(label, done, total)
 
         self._watcher.begin(label, *position)

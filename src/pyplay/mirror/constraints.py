@@ -28,7 +28,7 @@ class Constraint:
         self.text = text.strip()
         parts = self.text.split(",") if self.text else []
         if len(self.text) > _LONGEST:
-            raise ValueError("a constraint on versions has no more than 200 characters")
+            raise ValueError("a version constraint can have at most 200 characters")
         self._named: set[str] = set()
         self._tests: list[Callable[[_Key], bool]] = [self._clause(part) for part in parts]
 
@@ -48,10 +48,10 @@ class Constraint:
     def _clause(self, text: str) -> Callable[[_Key], bool]:
         match = _CLAUSE.fullmatch(text)
         if match is None:
-            raise ValueError(f"'{text.strip()}' is no constraint such as >= 1.2.0 or ~> 1.2")
+            raise ValueError(f"'{text.strip()}' is not a version constraint such as >= 1.2.0 or ~> 1.2")
         sign, numbers, pre = match[1] or "=", [each for each in match.groups()[1:4] if each is not None], match[5] or ""
         if pre and len(numbers) < 3:
-            raise ValueError(f"'{text.strip()}' names a pre-release of no whole version")
+            raise ValueError(f"'{text.strip()}' has a pre-release suffix on an incomplete version")
         whole = ".".join([*numbers, "0", "0"][:3]) + pre
         bound = Version(whole)
         if sign == "=":

@@ -99,7 +99,7 @@ class ContentMirror:
         """Add the contents of another mirror. Raises ContentError if that mirror is damaged."""
         fault = next(other.faults(), None)
         if fault is not None:
-            raise ContentError.of("damaged", f"{other.root} is damaged: {fault}", help="build that mirror anew")
+            raise ContentError.of("damaged", f"{other.root} is damaged: {fault}", help="rebuild that mirror")
         with alone(self.root):
             for index in other.indexes():
                 self._merge(index, self.root / index.parent.relative_to(other.root), say)
@@ -115,8 +115,10 @@ class ContentMirror:
                 copy_file(source, target)
                 say(f"added {directory.relative_to(self.root / CONTENT)} {version}")
             elif sha256_of(source) != sha256_of(target):
-                message = f"{source} differs from {target}, which is published"
-                raise ContentError.of("changed-archive", message, help="locks hold the old hashes: keep one of them")
+                message = f"{source} differs from {target}, which is already published"
+                raise ContentError.of(
+                    "changed-archive", message, help="existing locks have the old hashes: keep only one of them"
+                )
             write_document(directory / f"{version}.json", document)
         _list_versions(directory / "index.json", versions)
 
@@ -184,7 +186,7 @@ class ContentMirror:
             if not archive.is_file():
                 yield f"{path} has no archive"
             elif f"zh:{sha256_of(archive)}" not in hashes:
-                yield f"{archive} is not what {path} lists"
+                yield f"{archive} does not match its entry in {path}"
 
     def _add(self, ready: Ready, work: Work, scratch: Path) -> str:
         """Publish a role or collection; return its kind, name and version, or "" if it was published already."""
@@ -219,8 +221,10 @@ class ContentMirror:
             path = self.root / directory_of(entry.kind, address) / f"{version}.json"
             if not path.is_file() or entry.content_hash in _package(path)[1]:
                 return version
-        message = f"the {entry} {entry.version} differs from what is published under that version"
-        raise ContentError.of("changed-archive", message, help="locks hold the old hashes: publish a new version")
+        message = f"the {entry} {entry.version} differs from the one already published under that version"
+        raise ContentError.of(
+            "changed-archive", message, help="existing locks have the old hashes: publish a new version"
+        )
 
     def _published(self) -> Iterator[_Published]:
         """Yield all versions, the default host's first, so that they win name conflicts."""

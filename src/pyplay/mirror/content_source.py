@@ -57,7 +57,7 @@ class MirrorServer:
         versions = self._versions(Kind.ROLE, address)
         if version and version not in versions:
             message = f"{self.url} has no version {version} of the role {address}"
-            raise NotThereError.of("not-found", message, help=f"there are {', '.join(versions) or 'none'}")
+            raise NotThereError.of("not-found", message, help=f"available versions: {', '.join(versions) or 'none'}")
         if not versions:
             raise NotThereError.of("not-found", f"{self.url} has no version of the role {address}")
         return self._release(Kind.ROLE, address, version or newest_role(versions))
@@ -68,8 +68,13 @@ class MirrorServer:
         announced = [each for each in release.hashes if each.startswith("zh:")]
         if any(each != f"zh:{sha256}" for each in announced):
             target.unlink(missing_ok=True)
-            message = f"{release.name} {release.version} from {shown(release.url)} is not what {self.url} announces"
-            raise ContentError.of("wrong-hash", message, help="tell who keeps the mirror; nothing was installed")
+            message = (
+                f"{release.name} {release.version} from {shown(release.url)} does not match the checksum that "
+                f"{self.url} lists"
+            )
+            raise ContentError.of(
+                "wrong-hash", message, help="report this to the mirror's maintainer; nothing was installed"
+            )
 
     def _versions(self, kind: Kind, address: Address) -> list[str]:
         url = urljoin(self.url, f"{directory_of(kind, address)}/index.json")
@@ -82,17 +87,17 @@ class MirrorServer:
             answer, where = self._web.json(url)
         except NotThereError as error:
             message = f"{self.url} lists {address} {version}, but does not have it"
-            raise ContentError.of("bad-mirror", message, help="tell who keeps the mirror") from error
+            raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
         package = read_packages(answer, where).get(PLATFORM)
         if package is None:
             message = f"{where} has no archive for the platform `{PLATFORM}`"
-            raise ContentError.of("bad-mirror", message, help="tell who keeps the mirror")
+            raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer")
         self._check_hashes(package.hashes, where)
         link = resolved(where, package.url)
         if urlsplit(link).scheme != urlsplit(self.url).scheme:
-            message = f"{where} leads to {shown(link)}"
+            message = f"{where} points to {shown(link)}"
             raise ContentError.of(
-                "insecure-archive", message, help="tell who keeps the mirror: https:// alone is taken"
+                "insecure-archive", message, help="report this to the mirror's maintainer: only https:// is accepted"
             )
         needs, signatures = answer.get("dependencies"), answer.get("signatures")
         return Release(
@@ -105,11 +110,13 @@ class MirrorServer:
         if any(each.startswith(_SCHEMES) for each in hashes):
             return
         if hashes:
-            message = f"{where} has only hashes of schemes that are unknown here: {', '.join(hashes)[:100]}"
-            raise ContentError.of("unknown-hash", message, help="tell who keeps the mirror: h1: and zh: are known")
+            message = f"{where} has only unsupported hash schemes: {', '.join(hashes)[:100]}"
+            raise ContentError.of(
+                "unknown-hash", message, help="report this to the mirror's maintainer: only h1: and zh: are supported"
+            )
         if not self._unverified:
             message = f"{where} has no hashes"
-            raise ContentError.of("no-hash", message, help="`unverified: true` at this source takes it nevertheless")
+            raise ContentError.of("no-hash", message, help="set `unverified: true` on this source to accept it anyway")
 
 
 def directory_of(kind: Kind, address: Address) -> str:
@@ -130,7 +137,7 @@ class DirectoryWeb:
         try:
             return json.loads(path.read_bytes()), url
         except (FileNotFoundError, NotADirectoryError) as error:
-            raise NotThereError.of("not-found", f"there is no {path}") from error
+            raise NotThereError.of("not-found", f"{path} not found") from error
         except (OSError, ValueError, RecursionError) as error:
             message = f"{path} cannot be read: {error}"
             raise ContentError.of("bad-mirror", message, help="see `pyplay mirror verify`") from error
@@ -158,5 +165,5 @@ class DirectoryWeb:
     def _path(self, url: str) -> Path:
         path = Path(unquote(urlsplit(url).path)).resolve()
         if not path.is_relative_to(self._root):
-            raise ContentError.of("bad-mirror", f"{url} is not below {self._root}", help="build that mirror anew")
+            raise ContentError.of("bad-mirror", f"{url} is not below {self._root}", help="rebuild that mirror")
         return path

@@ -39,10 +39,10 @@ def read_index(data: Any, place: str, *, any_version: bool = False) -> list[str]
     """
     versions: Any = data.get("versions") if is_map(data) else None
     if not is_map(versions):
-        raise _fault(place, "has no object `versions`")
+        raise _fault(place, "has no `versions` object")
     for key, value in versions.items():
         if not is_map(value):
-            raise _fault(place, f"gives the version {key!r} no object")
+            raise _fault(place, f"has no object for the version {key!r}")
     fits = is_tag if any_version else is_version
     return [str(key) for key in versions if fits(str(key))]
 
@@ -51,19 +51,19 @@ def read_packages(data: Any, place: str) -> dict[str, Package]:
     """Return the archives of a version by platform. Raises ContentError for another shape."""
     archives: Any = data.get("archives") if is_map(data) else None
     if not is_map(archives):
-        raise _fault(place, "has no object `archives`")
+        raise _fault(place, "has no `archives` object")
     return {str(key): _package(entry, str(key), place) for key, entry in archives.items() if is_platform(str(key))}
 
 
 def _package(entry: Any, platform: str, place: str) -> Package:
     url: Any = entry.get("url") if is_map(entry) else None
     if not isinstance(url, str) or not url:
-        raise _fault(place, f"gives no `url` for {platform}")
+        raise _fault(place, f"has no `url` for {platform}")
     hashes: Any = entry.get("hashes")
     if hashes is None:
         hashes = []
     if not is_list(hashes) or not all(isinstance(each, str) for each in hashes):
-        raise _fault(place, f"gives `hashes` of {platform} that are no list of strings")
+        raise _fault(place, f"has `hashes` for {platform} that are not a list of strings")
     return Package(url, tuple(hashes))
 
 
@@ -79,4 +79,4 @@ def packages_document(packages: Mapping[str, Package]) -> dict[str, Any]:
 
 
 def _fault(place: str, what: str) -> ContentError:
-    return ContentError.of("bad-mirror", f"{place} {what}", help="build the mirror anew, or ask who keeps it")
+    return ContentError.of("bad-mirror", f"{place} {what}", help="rebuild the mirror, or contact its maintainer")

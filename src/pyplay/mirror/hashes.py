@@ -40,14 +40,14 @@ def check_listed(listed: Iterable[str], name: str, *, unverified: bool = False) 
         if unverified:
             return ()
         raise ContentError.of(
-            "unverified", f"the mirror lists no hash of {name}",
-            help="have the mirror built with hashes, or say `unverified: true` of this source",
+            "unverified", f"the mirror lists no hash for {name}",
+            help="rebuild the mirror with hashes, or set `unverified: true` on this source",
         )  # fmt: skip
     known = tuple(each for each in listed if each.startswith(_KNOWN))
     if not known:
         schemes = escape(", ".join(sorted({each.partition(":")[0] for each in listed})))[:200]
         raise ContentError.of(
-            "unknown-hash", f"{name} has hashes of unknown schemes alone: {schemes}", help="list one with h1: or zh:"
+            "unknown-hash", f"{name} has only unsupported hash schemes: {schemes}", help="list one with h1: or zh:"
         )
     return known
 
@@ -63,7 +63,7 @@ def check_hashes(path: Path, listed: Iterable[str], name: str, *, unverified: bo
             have = next(own for own in actual if own[:3] == each[:3])
             raise ContentError.of(
                 "wrong-hash", f"{name} has {have}, but {escape(each)[:100]} is listed",
-                help="do not use this archive; get it again from where it was published",
+                help="do not use this archive; download it again from its publisher",
             )  # fmt: skip
 
 
@@ -76,7 +76,7 @@ def contradict(one: Iterable[str], other: Collection[str]) -> bool:
 def _h1(path: Path) -> str:
     entries = read_entries(path)
     if any(b"\n" in entry.name for entry in entries):
-        raise ContentError.of("bad-archive", f"{path} holds a file with a newline in its name", help="pack it anew")
+        raise ContentError.of("bad-archive", f"{path} contains a file with a newline in its name", help="pack it again")
     lines = (entry.sha256.encode() + b"  " + entry.name + b"\n" for entry in sorted(entries, key=_name))
     return "h1:" + b64encode(hashlib.sha256(b"".join(lines)).digest()).decode()
 

@@ -129,7 +129,7 @@ class Layout:
                     path = self.archive(address, package)
                     name = f"{address} {version} {platform}"
                     if path is None or not path.is_file():
-                        yield f"{name}: {package.url} is not there"
+                        yield f"{name}: {package.url} is missing"
                         continue
                     listed.add(path)
                     try:
@@ -140,7 +140,9 @@ class Layout:
             yield str(error)
             return
         directory = self._directory(address)
-        yield from (f"{path} is listed nowhere" for path in sorted(directory.glob("*.zip")) if path not in listed)
+        yield from (
+            f"{path} is not listed in any index" for path in sorted(directory.glob("*.zip")) if path not in listed
+        )
 
     def _publish(self, address: Address, group: list[Source], say: Callable[[str], None]) -> None:
         directory = self._directory(address)
@@ -192,8 +194,8 @@ def zips_of(directory: Path, place: str = "") -> list[Source]:
     sources = [_source(path, directory, place) for path in paths]
     if not sources:
         raise ContentError.of(
-            "no-archives", f"there is no zip below {directory}",
-            help="name a directory that holds terraform-provider-TYPE_VERSION_OS_ARCH.zip",
+            "no-archives", f"no zip files found under {directory}",
+            help="specify a directory that contains terraform-provider-TYPE_VERSION_OS_ARCH.zip",
         )  # fmt: skip
     return sources
 
@@ -201,7 +203,7 @@ def zips_of(directory: Path, place: str = "") -> list[Source]:
 def mirror_sources(other: Layout) -> list[Source]:
     """Return the archives of another mirror's directory, each checked. Raises ContentError for one that is damaged."""
     if faults := other.faults():
-        raise ContentError.of("damaged", f"{other.root} is damaged: {faults[0]}", help="build that mirror anew")
+        raise ContentError.of("damaged", f"{other.root} is damaged: {faults[0]}", help="rebuild that mirror")
     return zips_of(other.root) if other.addresses() else []
 
 
@@ -209,16 +211,16 @@ def _source(path: Path, directory: Path, place: str) -> Source:
     name = read_archive_name(path.name)
     if name is None:
         raise ContentError.of(
-            "archive-name", f"{path} is not named as an archive of a provider",
-            help="call it terraform-provider-TYPE_VERSION_OS_ARCH.zip",
+            "archive-name", f"{path} is not named like a provider archive",
+            help="rename it to terraform-provider-TYPE_VERSION_OS_ARCH.zip",
         )  # fmt: skip
     parents = path.relative_to(directory).parts[:-1]
     if len(parents) == 3:
         return Source(_same_type(read_address("/".join(parents)), name, path), name, path)
     if not place:
         raise ContentError.of(
-            "archive-place", f"nothing says which registry {path} belongs to",
-            help="put it into HOSTNAME/NAMESPACE/TYPE/, or say --as HOSTNAME/NAMESPACE",
+            "archive-place", f"cannot tell which registry {path} belongs to",
+            help="move it to HOSTNAME/NAMESPACE/TYPE/, or use --as HOSTNAME/NAMESPACE",
         )  # fmt: skip
     return Source(read_address(f"{place}/{name.type}"), name, path)
 
@@ -229,21 +231,23 @@ def check_archive(path: Path, type_: str, say: Callable[[str], None]) -> None:
     check_names(path, entries, type_)
     if has_directories(entries):
         say(
-            f"warning: {path} holds directories as entries of their own: "
-            "Terraform from 0.14 on refuses to install it again by its lock file; pack it without them (zip -D)"
+            f"warning: {path} contains directory entries, so Terraform 0.14 and later refuse to reinstall it from a "
+            "lock file; pack it without them (zip -D)"
         )
 
 
 def _changed(path: Path, target: Path) -> ContentError:
     return ContentError.of(
-        "changed-archive", f"{path} differs from {target}, which is published",
-        help="publish a changed provider as another version; clients' locks hold the old hashes",
+        "changed-archive", f"{path} differs from {target}, which is already published",
+        help="publish a changed provider as a new version; clients' locks have the old hashes",
     )  # fmt: skip
 
 
 def _same_type(address: Address, name: ArchiveName, path: Path) -> Address:
     if address.type != name.type:
-        raise ContentError.of("archive-place", f"{path} is of {name.type}, not of {address.type}", help="move it")
+        raise ContentError.of(
+            "archive-place", f"{path} is an archive of {name.type}, not of {address.type}", help="move it"
+        )
     return address
 
 

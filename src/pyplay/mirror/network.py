@@ -43,7 +43,7 @@ class NetworkMirror:
             answer, where = self._web.json(resolved(self.url, f"{address}/index.json"))
         except NotThereError as error:
             message = f"the mirror {self.shown} does not have {address}"
-            raise NotThereError.of("not-found", message, help="see whether address and mirror are right") from error
+            raise NotThereError.of("not-found", message, help="check the address and the mirror") from error
         return read_index(answer, shown(where))
 
     def packages(self, address: Address, version: str) -> dict[str, Package]:
@@ -74,7 +74,7 @@ class NetworkMirror:
             answer, where = self._web.json(resolved(self.url, f"{address}/{version}.json"))
         except NotThereError as error:
             message = f"the mirror {self.shown} lists {address} {version}, but does not have it"
-            raise ContentError.of("bad-mirror", message, help="tell who keeps the mirror") from error
+            raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
         packages = read_packages(answer, shown(where))
         return {key: Package(self._link(where, each.url), each.hashes) for key, each in packages.items()}
 
@@ -84,8 +84,8 @@ class NetworkMirror:
         if self.url.startswith("file:"):
             return link
         if urlsplit(link).scheme != "https":
-            message = f"{shown(where)} leads to {shown(link)}, which is not https"
-            raise ContentError.of("insecure-archive", message, help="tell who keeps the mirror")
+            message = f"{shown(where)} points to {shown(link)}, which is not https"
+            raise ContentError.of("insecure-archive", message, help="report this to the mirror's maintainer")
         return checked_url(link, https_only=True)
 
 
@@ -93,5 +93,5 @@ def base_url(url: str) -> str:
     """Return the URL that documents are relative to, with a slash at its end. Raises ContentError if invalid."""
     whole = checked_url(url, https_only=True)
     if "?" in url or "#" in url:
-        raise ContentError.of("bad-url", f"{shown(url)} is no base URL: it has a query or a fragment", help=_HELP)
+        raise ContentError.of("bad-url", f"{shown(url)} is not a base URL: it has a query or a fragment", help=_HELP)
     return whole if whole.endswith("/") else whole + "/"

@@ -42,12 +42,12 @@ class ProviderLock:
             versions = (constraint.among(locked) or constraint.among(available))[: wanted.newest]
             if not versions:
                 newest = ", ".join(sorted(available, key=order_of)[-5:]) or "none"
-                message = f"{source.shown} has no version of {wanted.address} that meets {constraint}"
+                message = f"{source.shown} has no version of {wanted.address} that satisfies {constraint}"
                 raise ContentError.of("no-version", message, wanted.origin, help=f"its newest versions are {newest}")
             chosen += versions
         if missing := [each for each in chosen if each not in available]:
             message = f"{source.shown} does not have {wanted.address} {missing[0]}, which is locked"
-            raise ContentError.of("no-version", message, wanted.origin, help="--upgrade chooses another version")
+            raise ContentError.of("no-version", message, wanted.origin, help="use --upgrade to choose another version")
         return list(dict.fromkeys(chosen))
 
     def check_hashes(self, address: Address, version: str, platform: str, hashes: Sequence[str]) -> None:
@@ -55,7 +55,7 @@ class ProviderLock:
         entry = self.archives(address, version).get(platform)
         if entry and (contradict(hashes, entry.hashes) or not set(hashes) & set(entry.hashes)):
             help_ = "find out why the archive changed; to accept it, remove its line from the lock"
-            raise ContentError.of("wrong-hash", f"the {entry} is not what was locked", help=help_)
+            raise ContentError.of("wrong-hash", f"the {entry} does not match the lock", help=help_)
 
     def check_requirements(self, wanted: Sequence[WantedProvider]) -> None:
         """Raise ContentError unless the lock meets every requirement and has no other versions."""
@@ -91,7 +91,7 @@ class ProviderLock:
             entries = dict(self.archives(address, version))
             for platform, package in mirror.packages(address, version).items():
                 if not package.hashes:
-                    message = f"{mirror.shown} lists no hash of {address} {version} {platform}, so it cannot be locked"
+                    message = f"{mirror.shown} lists no hash for {address} {version} {platform}, so it cannot be locked"
                     raise ContentError.of("unverified", message, help="copy it to a mirror with `pyplay mirror build`")
                 hashes = check_listed(package.hashes, f"{address} {version} {platform}")
                 self.check_hashes(address, version, platform, hashes)

@@ -43,5 +43,5 @@ def no_platform(address: Address, version: str, platform: str, known: Iterable[s
     """Return the fault that a version has no archive for a platform."""
     there = ", ".join(sorted(known)) or "none"
     return ContentError.of(
-        "no-platform", f"{place} has no archive of {address} {version} for {platform}", help=f"there is {there}"
+        "no-platform", f"{place} has no archive of {address} {version} for {platform}", help=f"available: {there}"
     )

@@ -32,7 +32,7 @@ _SUM = re.compile(r"([0-9a-fA-F]{64}) [ *](\S.*)", re.ASCII)
 _FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+~-]*", re.ASCII)
 _MAX_SUMS, _MAX_SIGNATURE = 4 << 20, 1 << 16
 _LINKS = ("shasums_url", "shasums_signature_url")
-_HELP = "tell who keeps the registry"
+_HELP = "report this to the registry's maintainer"
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,7 +58,7 @@ class Registry:
         self, web: HttpWeb, *, url: str = "", services: Mapping[str, str] | None = None, unverified: bool = False
     ) -> None:
         self._web, self._url, self._services, self._unverified = web, url, services or {}, unverified
-        self.shown = f"the registry {shown(url)}" if url else "the registry of its address"
+        self.shown = f"the registry {shown(url)}" if url else "the registry named in its address"
         self._base, self._known, self._sums = cache(self._discover), cache(self._ask), cache(self._checked_sums)
 
     def versions(self, address: Address) -> list[str]:
@@ -93,12 +93,12 @@ class Registry:
         try:
             answer, where = self._web.json(checked_url(where, https_only=True))
         except NotThereError as error:
-            message = f"{host} is no registry of providers: {error}"
-            raise NotThereError.of("no-registry", message, help="name another source for this provider") from error
+            message = f"{host} is not a provider registry: {error}"
+            raise NotThereError.of("no-registry", message, help="specify another source for this provider") from error
         link: Any = answer.get(_SERVICE) if is_map(answer) else None
         if not isinstance(link, str) or not link:
-            message = f"{host} is no registry of providers: {shown(where)} names no `{_SERVICE}`"
-            raise NotThereError.of("no-registry", message, help="name another source for this provider")
+            message = f"{host} is not a provider registry: {shown(where)} has no `{_SERVICE}`"
+            raise NotThereError.of("no-registry", message, help="specify another source for this provider")
         base = checked_url(resolved(where, link), https_only=True)
         return base if base.endswith("/") else base + "/"
 
@@ -109,10 +109,10 @@ class Registry:
             answer, where = self._web.json(url)
         except NotThereError as error:
             message = f"the registry {self._place(address)} does not have {address}"
-            raise NotThereError.of("not-found", message, help="see whether the address is right") from error
+            raise NotThereError.of("not-found", message, help="check the address") from error
         versions: Any = answer.get("versions") if is_map(answer) else None
         if not is_list(versions):
-            raise _fault(where, "has no list `versions`")
+            raise _fault(where, "has no `versions` list")
         known: dict[str, list[str]] = {}
         for each in versions:
             version = each.get("version") if is_map(each) else None
@@ -133,7 +133,7 @@ class Registry:
         table = answer if is_map(answer) else {}
         url, file, sha256 = (_text(table, key) for key in ("download_url", "filename", "shasum"))
         if not url or not _FILE.fullmatch(file):
-            raise _fault(where, "names no `download_url` or no plain `filename`")
+            raise _fault(where, "is missing `download_url` or a plain `filename`")
         keys: Any = table.get("signing_keys")
         listed: Any = keys.get("gpg_public_keys") if is_map(keys) else None
         armours = tuple(_text(each, "ascii_armor") for each in listed if is_map(each)) if is_list(listed) else ()
@@ -145,8 +145,8 @@ class Registry:
         if not offer.sums_url or not offer.signature_url or not offer.keys:
             if not self._unverified:
                 raise ContentError.of(
-                    "unverified", f"the registry gives no signed checksums of {name}",
-                    help="say `unverified: true` of this source to take its word",
+                    "unverified", f"the registry has no signed checksums for {name}",
+                    help="set `unverified: true` on this source to trust it anyway",
                 )  # fmt: skip
             return offer.sha256
         sums = self._sums(offer.sums_url, offer.signature_url, offer.keys)
@@ -156,7 +156,9 @@ class Registry:
                 "wrong-hash", f"the signed checksums of {name} do not list {offer.file}", help="do not use it; " + _HELP
             )
         if offer.sha256 and offer.sha256 != listed:
-            message = f"the registry says that {name} has the SHA-256 {offer.sha256[:64]}, the signed list {listed}"
+            message = (
+                f"the registry says that {name} has the SHA-256 {offer.sha256[:64]}, but the signed list says {listed}"
+            )
             raise ContentError.of("wrong-hash", message, help="do not use it; " + _HELP)
         return listed
 
@@ -171,7 +173,7 @@ def _platforms(value: Any, where: str) -> list[str]:
     if value is None:
         return []
     if not is_list(value):
-        raise _fault(where, "gives `platforms` that are no list")
+        raise _fault(where, "has `platforms` that are not a list")
     names = [f"{_text(each, 'os')}_{_text(each, 'arch')}" for each in value if is_map(each)]
     return [name for name in names if is_platform(name)]
 

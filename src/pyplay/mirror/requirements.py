@@ -60,7 +60,7 @@ def read_providers(path: Path) -> list[WantedProvider]:
         return []
     reader = _Reader(path)
     if not is_list(entries):
-        reader.fault(f"`{KEY}` is no list", reader.place(data, KEY), "begin each entry with `- `")
+        reader.fault(f"`{KEY}` is not a list", reader.place(data, KEY), "start each entry with `- `")
         entries = []
     at = reader.place(data, KEY) if is_map(data) else Origin(str(path))
     wanted = [each for entry in entries if (each := reader.entry(entry, at)) is not None]
@@ -101,12 +101,12 @@ class _Reader:
         origin = origin_of(entry) or at
         table: dict[Any, Any] = entry if is_map(entry) else {"address": entry}
         if not is_map(entry) and not isinstance(entry, str):
-            self.fault("a provider is an address or a mapping", origin, "write `- address: hashicorp/random`")
+            self.fault("a provider must be an address or a mapping", origin, "write `- address: hashicorp/random`")
             return None
         before = len(self.faults)
         for key in table:
             if key not in _KEYS:
-                help_ = did_you_mean(str(key), _KEYS) or f"known are {', '.join(_KEYS)}"
+                help_ = did_you_mean(str(key), _KEYS) or f"choose from {', '.join(_KEYS)}"
                 self.fault(f"unknown key '{key}'", self.place(table, key), help_)
         address = self._read(table, "address", lambda value: read_address(str(value or "")))
         versions = self._read(table, "versions", _constraints)
@@ -116,7 +116,11 @@ class _Reader:
         unverified: Any = table.get("unverified", False)
         if not isinstance(unverified, bool) or (unverified and place is not None and place.kind == "directory"):
             at = self.place(table, "unverified")
-            self.fault("`unverified` is true or false, of a registry or a mirror", at, "remove it, or write true")
+            self.fault(
+                "`unverified` must be true or false, and applies only to registries and mirrors",
+                at,
+                "remove it, or write true",
+            )
         if len(self.faults) > before or not address or versions is None or platforms is None or place is None:
             return None
         place = Place(place.kind, place.at, bool(unverified))
@@ -145,7 +149,7 @@ def _constraints(value: Any) -> tuple[Constraint, ...]:
         return (Constraint(""),)
     texts: list[Any] = value if is_list(value) else [value]
     if not texts:
-        raise ValueError("`versions` is empty: name one, or leave it out for the newest")
+        raise ValueError("`versions` is empty: add a version, or remove the key to get the newest")
     if any(isinstance(each, float) for each in texts):
         raise ValueError("YAML reads this version as a number: put it in quotes")
     return tuple(Constraint(str(each)) for each in texts)
@@ -160,8 +164,8 @@ def _platforms(value: Any) -> tuple[str, ...]:
     wrong = [name for name in names if not is_platform(name) or "_" not in name]
     if wrong or not names:
         raise ContentError.of(
-            "requirements", f"'{', '.join(wrong)}' is no platform" if wrong else "`platforms` names none",
-            help=f"OS_ARCH such as linux_amd64, or `{ALL}`",
+            "requirements", f"'{', '.join(wrong)}' is not a valid platform" if wrong else "`platforms` is empty",
+            help=f"write OS_ARCH, such as linux_amd64, or `{ALL}`",
         )  # fmt: skip
     return tuple(dict.fromkeys(names))
 
@@ -173,7 +177,9 @@ def _newest(value: Any) -> int:
     if value == ALL:
         return 0
     if isinstance(value, bool) or not isinstance(value, int) or value < 1:
-        raise ContentError.of("requirements", "`newest` is a number of versions", help=f"1 or more, or `{ALL}`")
+        raise ContentError.of(
+            "requirements", "`newest` must be a number of versions", help=f"write 1 or more, or `{ALL}`"
+        )
     return value
 
 
@@ -184,10 +190,10 @@ def _place(value: Any, base: Path) -> Place:
     if is_map(value):
         kind, at = next(iter(value.items()), ("", None))
     if (is_map(value) and (len(value) != 1 or kind not in _KINDS)) or not isinstance(at, str) or not at:
-        raise ContentError.of("requirements", "a source is one place", help=_SOURCE_HELP)
+        raise ContentError.of("requirements", "a source must be a single location", help=_SOURCE_HELP)
     if kind == "directory":
         path = base / Path(at).expanduser()
         if "://" in at or not path.is_dir():
-            raise ContentError.of("requirements", f"{at} is no directory", help=_SOURCE_HELP)
+            raise ContentError.of("requirements", f"{at} is not a directory", help=_SOURCE_HELP)
         return Place(kind, str(path))
     return Place(kind, base_url(at))

@@ -159,6 +159,6 @@ def tls(cert: Path, key: Path) -> ssl.SSLContext:
     try:
         context.load_cert_chain(cert, key)
     except (OSError, ssl.SSLError) as error:
-        message = f"{cert} and {key} are no certificate and its key: {error}"
-        raise ContentError.of("tls", message, help="name files in PEM form with --cert and --key") from error
+        message = f"{cert} and {key} are not a matching certificate and key: {error}"
+        raise ContentError.of("tls", message, help="pass PEM files to --cert and --key") from error
     return context

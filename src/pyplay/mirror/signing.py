@@ -23,7 +23,7 @@ _BAD = frozenset({"BADSIG", "REVKEYSIG", "EXPSIG", "ERRSIG"})
 def check_signature(content: bytes, signature: bytes, keys: Sequence[str], name: str) -> None:
     """Raise ContentError unless one of `keys` made the detached `signature` of `content`; `name` is for messages."""
     if len(keys) > _MAX_KEYS or any(len(key) > _MAX_KEY for key in keys):
-        raise ContentError.of("signature", f"there are too many keys, or too large ones, for {name}")
+        raise ContentError.of("signature", f"the keys for {name} are too many or too large")
     with tempfile.TemporaryDirectory(prefix="pyplay-gpg-") as directory:
         home = Path(directory)
         (home / "content").write_bytes(content)
@@ -39,8 +39,8 @@ def check_signature(content: bytes, signature: bytes, keys: Sequence[str], name:
     if words & _BAD or not words & _GOOD or "VALIDSIG" not in words:
         why = ", ".join(sorted(words & (_BAD | {"NO_PUBKEY", "NODATA"}))) or "there is none"
         raise ContentError.of(
-            "signature", f"the signature of {name} is not good: {why}",
-            help="do not use it; tell who keeps the registry",
+            "signature", f"the signature of {name} is not valid: {why}",
+            help="do not use it; report this to the registry's maintainer",
         )  # fmt: skip
 
 
@@ -50,6 +50,6 @@ def _gpg(home: Path, *words: str) -> str:
     try:
         done = subprocess.run(command, capture_output=True, check=False, stdin=subprocess.DEVNULL)
     except FileNotFoundError as error:
-        message = "signatures of registries need gpg, which is not here"
+        message = "checking a registry's signatures needs gpg, which is not installed"
         raise ContentError.of("no-gpg", message, help="install gnupg") from error
     return done.stdout.decode(errors="replace")

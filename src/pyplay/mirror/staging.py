@@ -56,7 +56,7 @@ def read_document(path: Path) -> Any:
     try:
         return json.loads(path.read_bytes())
     except (OSError, ValueError, RecursionError) as error:
-        raise ContentError.of("bad-mirror", f"{path} cannot be read: {error}", help="build the mirror anew") from error
+        raise ContentError.of("bad-mirror", f"{path} cannot be read: {error}", help="rebuild the mirror") from error
 
 
 def write_document(path: Path, document: Any) -> None:
@@ -106,4 +106,4 @@ def _staged(target: Path) -> Generator[Path]:
 
 def _unwritable(root: Path, error: OSError) -> ContentError:
     message = f"cannot write the mirror {root}: {error.strerror} ({error.filename2 or error.filename or 'file'})"
-    return ContentError.of("unwritable", message, help="make room, or name a directory that you may write to")
+    return ContentError.of("unwritable", message, help="free some space, or choose a writable directory")

@@ -28,8 +28,10 @@ class ZipDirectory:
         """Return the versions that there are archives of. Raises NotThereError if there is none."""
         versions = list(self._of(address))
         if not versions:
-            message = f"there is no zip of {address} in {self.root} nor in {self.root / str(address)}"
-            raise NotThereError.of("no-archives", message, help="they are terraform-provider-TYPE_VERSION_OS_ARCH.zip")
+            message = f"no zip of {address} was found in {self.root} or {self.root / str(address)}"
+            raise NotThereError.of(
+                "no-archives", message, help="name the files terraform-provider-TYPE_VERSION_OS_ARCH.zip"
+            )
         return versions
 
     def platforms(self, address: Address, version: str) -> list[str]:
@@ -46,7 +48,7 @@ class ZipDirectory:
             shutil.copyfile(path, target)
         except OSError as error:
             message = f"{path} cannot be copied to {target}: {error.strerror}"
-            raise ContentError.of("unreadable", message, help="see who may read it, and make room") from error
+            raise ContentError.of("unreadable", message, help="check its permissions and the free space") from error
         progress(size, size)
 
     def _scan(self, address: Address) -> dict[str, dict[str, Path]]:

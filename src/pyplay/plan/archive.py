@@ -58,7 +58,7 @@ def write_archive(path: str, key: Key, about: Mapping[str, str], entries: Mappin
     try:
         _write_zip(Path(path), {MANIFEST: manifest, SIGNATURE: own.digest(manifest).encode(), **sealed})
     except OSError as error:
-        raise refusal(path, f"cannot be written: {error.strerror}", "choose another place") from error
+        raise refusal(path, f"cannot be written: {error.strerror}", "choose another location") from error
 
 
 def _write_zip(target: Path, entries: Mapping[str, bytes]) -> None:
@@ -101,10 +101,10 @@ def _key_for(path: str, fields: Any, key: Key | None, version: str) -> Key:
         raise refusal(path, "is not a plan file")
     maker, layout = fields.get("pyplay_version"), fields.get("format_version")
     if (maker, layout) != (version, FORMAT_VERSION):
-        raise refusal(path, f"was made by pyplay {maker!a:.40} in format {layout!a:.10}, and this is pyplay {version}")
+        raise refusal(path, f"was made by pyplay {maker!a:.40} in format {layout!a:.10}, but this is pyplay {version}")
     if key is None or fields.get("key") != key.fingerprint:
-        problem = "needs a key, and there is none" if key is None else "was made with another key"
-        raise refusal(path, problem, f"give the key that made it in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")
+        problem = "needs a key, but none was found" if key is None else "was made with another key"
+        raise refusal(path, problem, f"provide that key in {KEY_VARIABLE} or {KEY_FILE_VARIABLE}")
     return key.derive(_PURPOSE)
 
 

@@ -104,13 +104,15 @@ def staleness(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator
         by_id = {key.id: entry for key, entry in entries.items()}
         for resource, version in versions.changing.items():
             if (entry := by_id.get(resource)) is not None and entry.version != version:
-                yield f"{entry.shown} was recorded anew" + (f" (last changed by run {entry.run})" if entry.run else "")
+                yield f"{entry.shown} has been recorded again" + (
+                    f" (last changed by run {entry.run})" if entry.run else ""
+                )
             elif entry is None and version:
-                yield f"a {resource.kind} on {scope} has left the ledger"
+                yield f"a {resource.kind} on {scope} is no longer in the ledger"
         if scope in hosts and versions.digest != _digest(
             entries, [key for key, *_ in _uses(plan, scope, hosts[scope])]
         ):
-            yield f"resources on {scope} were recorded anew, and --no-refresh would not look at them"
+            yield f"resources on {scope} have been recorded again, and --no-refresh would not check them"
 
 
 def _version(entries: Mapping[Key, Entry], key: Key) -> int:

@@ -86,4 +86,4 @@ class PlanBuilder:
 
 
 def _unsettled(step: Step) -> Step:
-    return replace(step, settled=False, reason="the order in which the hosts get there") if step.calls else step
+    return replace(step, settled=False, reason="the order in which the hosts reach this task") if step.calls else step

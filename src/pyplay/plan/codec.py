@@ -152,7 +152,7 @@ def _as_builtin(value: Any) -> Any:
     for base, convert in bases:
         if issubclass(kind, base):
             return convert(value)
-    raise TypeError(f"a plan cannot hold a {kind.__name__}")
+    raise TypeError(f"a plan cannot store a {kind.__name__}")
 
 
 @cache

@@ -22,12 +22,12 @@ def both_sides(approved: Call, observed: Sequence[Resource], *, settled: bool) -
     lines: list[str] = []
     for key in planned | actual:
         if key not in planned or key not in actual:
-            differences = ["not in the plan" if key in actual else "planned, but the task no longer leads to it"]
+            differences = ["not in the plan" if key in actual else "planned, but the task no longer produces it"]
         else:
             differences = _differences(planned[key], actual[key], settled=settled)
         lines += [f"{key.kind} {key.identity}: {difference}" for difference in differences]
     expected, now = ("a change", "none or another") if approved.changed else ("no change", "a change")
-    return lines or [f"{approved.module}: the plan has {expected}, the host needs {now}"]
+    return lines or [f"{approved.module}: the plan has {expected}, but the host needs {now}"]
 
 
 def edited_lines(planned: Sequence[Any], actual: Any, mask: Callable[[str], str]) -> list[str]:
@@ -51,17 +51,19 @@ def _texts(diffs: Sequence[Any], side: str) -> list[str]:
 def _differences(planned: Resource, actual: Resource, *, settled: bool) -> list[str]:
     lines: list[str] = []
     if settled and planned.change is not actual.change:
-        lines.append(f"the planned change is '{planned.change}', the host needs '{actual.change}'")
+        lines.append(f"the planned change is '{planned.change}', but the host needs '{actual.change}'")
     if settled and planned.before is not None and actual.before is not None:
         lines += [
-            f"{name} has changed since the plan" if name in DIGESTS else f"{name} was {old} in the plan, is {new} now"
+            f"{name} has changed since the plan"
+            if name in DIGESTS
+            else f"{name} was {old} in the plan, but is now {new}"
             for name, old, new in _pairs(planned.before, actual.before)
         ]
     if not lines and planned.after is not None and actual.after is not None:
         lines += [
-            f"{name} would not become what was planned"
+            f"{name} would not get the planned value"
             if name in DIGESTS
-            else f"{name} was to become {old}, would become {new}"
+            else f"{name} was planned to become {old}, but would become {new}"
             for name, old, new in _pairs(planned.after, actual.after)
         ]
     return lines

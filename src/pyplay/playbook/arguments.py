@@ -78,8 +78,8 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
             rest.update({k: v for k, v in parse_kv(Trusted(text, origin_of(module))).items() if k not in rest})
         return name, rest
     space.fault(
-        "bad-value", f"'{key}' takes the name of a module with its arguments, not {describe(value)}", origin,
-        mend="write the module's name as the key: 'module: {option: value}'",
+        "bad-value", f"'{key}' takes a module name and its arguments, not {describe(value)}", origin,
+        mend="use the module name as the key: 'module: {option: value}'",
     )  # fmt: skip
     return None
 
@@ -143,10 +143,10 @@ def _take_text(space: Workspace, use: ActionUse, text: str) -> bool:
         parsed = parse_kv(text, raw_options=options)
         if RAW in parsed and not free and builtin.is_builtin(use.name) and not is_template(parsed[RAW]):
             space.warn(
-                "free-form", f"module '{use.name}' takes no free text: the task will fail",
+                "free-form", f"module '{use.name}' takes no free-form arguments: the task will fail",
                 origin_of(text) or use.origin,
-                label=f"'{parsed[RAW]}' is no option", length=len(whole) if "\n" not in whole else 0,
-                mend="write options as 'option: value' or option=value, and quote values that hold blanks",
+                label=f"'{parsed[RAW]}' is not an option", length=len(whole) if "\n" not in whole else 0,
+                mend="write options as 'option: value' or option=value, and quote values that contain spaces",
             )  # fmt: skip
         _put(use, parsed, parsed.key_origins)
         return True
@@ -177,9 +177,9 @@ def _take_template(space: Workspace, use: ActionUse, template: str) -> None:
     if space.settings.inject_facts_as_vars:
         space.warn(
             "template-args",
-            "a template for all options of a task is unsafe: a host's fact may take its variable's place",
+            "using one template for all of a task's options is unsafe: a host's fact could override the variable",
             origin_of(template) or use.origin,
-            mend="write the options out, or set inject_facts_as_vars = false in ansible.cfg",
+            mend="list the options individually, or set inject_facts_as_vars = false in ansible.cfg",
         )  # fmt: skip
 
 
@@ -195,7 +195,7 @@ def check_names(space: Workspace, use: ActionUse, short: str) -> None:
     """Record an error for each reserved argument name, and warn about reserved fact names."""
     for name in use.args:
         if name.startswith("_ansible_"):
-            message = f"'{name}' cannot be given: names that begin with '_ansible_' are for ansible's own use"
+            message = f"'{name}' is not allowed: names that start with '_ansible_' are reserved"
             space.fault("reserved-name", message, use.origins.get(name) or use.origin, length=len(name))
     if short == "set_fact":
         for name in use.args:
@@ -222,7 +222,7 @@ def check_meta(space: Workspace, use: ActionUse) -> None:
     if action not in builtin.META_ACTIONS:
         known = builtin.META_ACTIONS
         space.fault(
-            "unknown-meta", f"there is no meta action '{action}'" if action else "'meta' names no action",
+            "unknown-meta", f"unknown meta action '{action}'" if action else "'meta' needs an action",
             origin_of(action) or use.origin, length=len(str(action or "")),
-            mend=did_you_mean(str(action), known) or f"there are {', '.join(known)}",
+            mend=did_you_mean(str(action), known) or f"choose from {', '.join(known)}",
         )  # fmt: skip

@@ -39,7 +39,7 @@ class MisplacedKeyError(BadValueError):
 
     def __init__(self, key: str, origin: Origin | None) -> None:
         self.key = key
-        super().__init__(f"has no option '{key}'", f"'{key}' is a keyword of the task", origin)
+        super().__init__(f"has no option '{key}'", f"'{key}' is a task keyword", origin)
 
 
 class BadNameError(BadValueError):
@@ -63,7 +63,7 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
         parsed = READERS[row.takes](value)
     except BadValueError as error:
         if row.bad_value == "dropped":
-            _warn(space, row.name, error, value, origin, then="it is passed over")
+            _warn(space, row.name, error, value, origin, then="it is ignored")
             return tuple(item for item in _list(value) if is_map(item) or is_template(item))
         if late and row.takes in READ_LATE and row.bad_value != "fatal":
             _warn(space, row.name, error, value, origin)
@@ -92,9 +92,9 @@ def _warn_of_names(space: Workspace, variables: Mapping[Any, Any]) -> None:
 def _warn_of_tags(space: Workspace, tags: tuple[Any, ...], value: Any, origin: Origin | None) -> None:
     for tag in tags:
         if tag in RESERVED_TAGS:
-            message = f"the tag '{tag}' means more than one tag where tags are chosen"
+            message = f"the tag '{tag}' has a special meaning when tags are selected"
             place = origin_of(tag) or origin_of(value) or origin
-            space.warn("reserved-name", message, place, mend="call it otherwise")
+            space.warn("reserved-name", message, place, mend="rename it")
 
 
 def _warn(
@@ -135,8 +135,8 @@ def key_mend(value: Any) -> str:
 
 
 NAMES = (
-    "names start with a letter or underscore and hold letters, digits and underscores of ASCII; "
-    "true, false, none and not are reserved"
+    "names start with a letter or underscore and contain only ASCII letters, digits and underscores; true, false, "
+    "none and not are reserved"
 )
 
 
@@ -188,7 +188,7 @@ def _int(value: Any) -> Any:
     number = _number(value)
     if isinstance(number, float):
         if not number.is_integer():
-            raise BadValueError(f"takes a whole number, not {describe(value)}")
+            raise BadValueError(f"takes an integer, not {describe(value)}")
         return int(number)
     return number
 
@@ -197,8 +197,8 @@ def _text(value: Any) -> Any:
     if isinstance(value, str):
         return value
     if is_map(value) or is_list(value):
-        mend = "quote text that holds ': ', or that starts with '{' or '['"
-        raise BadValueError(f"takes text, not {describe(value)}", mend)
+        mend = "quote strings that contain ': ' or start with '{' or '['"
+        raise BadValueError(f"takes a string, not {describe(value)}", mend)
     return Trusted(str(value))
 
 
@@ -208,7 +208,7 @@ def _name(value: Any) -> Any:
         if not is_variable_name(name):
             raise BadNameError(name)
         if name == "_task":
-            raise BadValueError("cannot name '_task', which is the task that runs", "call the variable otherwise")
+            raise BadValueError("cannot use '_task', which is reserved for the running task", "rename the variable")
     return value
 
 
@@ -224,13 +224,13 @@ def _plain_list(value: Any) -> tuple[Any, ...]:
 
 def _texts(value: Any) -> tuple[Any, ...]:
     if is_map(value):
-        raise BadValueError("takes text or a list of texts, not a mapping")
+        raise BadValueError("takes a string or a list of strings, not a mapping")
     return tuple(_text(item) for item in _list(value) if item is not None)
 
 
 def _task_names(value: Any) -> tuple[DependsOn]:
     if any(map(is_map, _list(value))):
-        raise BadValueError("takes names of tasks, not a mapping", "write role:NAME without a blank, or quote the name")
+        raise BadValueError("takes task names, not a mapping", "write role:NAME without a space, or quote the name")
     return (DependsOn(_texts(value)),)
 
 
@@ -239,7 +239,7 @@ def _tags(value: Any) -> tuple[Any, ...]:
     if isinstance(value, str) and not is_template(value):
         return tuple(dict.fromkeys(part for part in (word.strip() for word in value.split(",")) if part))
     if not (value is None or isinstance(value, str) or is_list(value) or is_map(value)):
-        raise BadValueError(f"takes text or a list of texts, not {describe(value)}", f"quote it: '{value}'")
+        raise BadValueError(f"takes a string or a list of strings, not {describe(value)}", f"quote it: '{value}'")
     return tuple(dict.fromkeys(_texts(value)))
 
 
@@ -259,7 +259,7 @@ def _conditions(value: Any) -> tuple[Any, ...]:
         if is_map(item) or is_list(item):
             raise BadValueError(
                 f"takes expressions, not {describe(item)}",
-                "quote an expression that holds ': ', '{' or '['",
+                "quote an expression that contains ': ', '{' or '['",
                 origin_of(item),
             )
     return conditions
@@ -290,7 +290,7 @@ def _loop_control(value: Any) -> Any:
                 raise MisplacedKeyError(str(name), origins.get(name))
             raise BadValueError(
                 f"has no option '{name}'",
-                did_you_mean(str(name), LOOP_CONTROL) or f"there are {', '.join(LOOP_CONTROL)}",
+                did_you_mean(str(name), LOOP_CONTROL) or f"choose from {', '.join(LOOP_CONTROL)}",
                 origins.get(name),
             )
         if item is not None:

@@ -27,9 +27,9 @@ class Takes(StrEnum):
     TEXT = "text"
     NAME = "variable name"
     LIST = "list"
-    TEXTS = "list of texts"
+    TEXTS = "list of strings"
     TAGS = "tags"
-    TASK_NAMES = "names of tasks"
+    TASK_NAMES = "task names"
     MAP = "mapping"
     MAPS = "mapping or list of mappings"
     CONDITIONS = "conditions"
@@ -160,9 +160,9 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_KEEPS_STEP,
             doc="When the debugger starts: always, never, on_failed, on_unreachable, on_skipped."),
     Keyword("delay", Takes.NUMBER, TASKS, When.ITEM, allows=_ALL,
-            doc="Seconds between two attempts of `until`."),
+            doc="Seconds between retries of `until`."),
     Keyword("delegate_facts", Takes.BOOL, BELOW_PLAY, When.ITEM, inherited=True, allows=_ALL,
-            doc="Facts belong to the host that the task is delegated to."),
+            doc="Assign facts to the host that the task is delegated to."),
     Keyword("delegate_to", Takes.TEXT, BELOW_PLAY, When.ITEM, inherited=True, allows=_WAITS,
             doc="The host that runs the task on behalf of the current host."),
     Keyword("depends_on", Takes.TASK_NAMES, BLOCKS | {TASK}, When.NEVER, inherited=True, adds=True, on_include=True,
@@ -171,7 +171,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("diff", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL,
             doc="Whether differences are shown, regardless of --diff."),
     Keyword("environment", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL, bad_value="dropped",
-            doc="Environment variables of the module."),
+            doc="Environment variables for the module."),
     Keyword("fact_path", Takes.TEXT, PLAYS, When.PLAY, doc="Directory of local facts on the hosts."),
     Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
             harmless=lambda conditions: all(condition is False for condition in conditions),
@@ -182,7 +182,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("gather_subset", Takes.LIST, PLAYS, When.PLAY, doc="Which facts are gathered."),
     Keyword("gather_timeout", Takes.INT, PLAYS, When.PLAY, doc="Seconds that one fact collector may take."),
     Keyword("handlers", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run when they are notified."),
-    Keyword("hosts", Takes.TEXTS, PLAYS, When.PLAY, doc="Patterns of the hosts that the play is for."),
+    Keyword("hosts", Takes.TEXTS, PLAYS, When.PLAY, doc="Patterns that select the play's hosts."),
     Keyword("id", Takes.TEXT, TASKS, When.NEVER, attribute="own_id", on_include=True, allows=_ALL, described=False,
             doc="A stable identifier that keeps the task's address when it is renamed. Not in Ansible."),
     Keyword("ignore_errors", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
@@ -218,14 +218,14 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("order", Takes.TEXT, PLAYS, When.PLAY,
             doc="Order of the hosts: inventory, sorted, reverse_sorted, reverse_inventory, shuffle."),
     Keyword("poll", Takes.INT, TASKS, When.ITEM, allows=_ALL,
-            doc="Seconds between checks of an async task; 0 does not wait for it."),
+            doc="Seconds between checks of an async task; 0 to continue without waiting."),
     Keyword("port", Takes.INT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The port to connect to."),
-    Keyword("post_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks after the handlers of `tasks`."),
-    Keyword("pre_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks before the roles."),
+    Keyword("post_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run after `tasks` and their handlers."),
+    Keyword("pre_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run before the roles."),
     Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_KEEPS_STEP,
             harmless=lambda name: not str(name).startswith("ansible_"), needs_playbook=True, reads_result=True,
-            doc="Variable that keeps the result, or a mapping of variables to expressions over `_task.result`."),
+            doc="Variable that stores the result, or a mapping of variables to expressions over `_task.result`."),
     Keyword("remote_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to log in as."),
     Keyword("rescue", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run if a task in the block fails."),
@@ -243,9 +243,9 @@ TABLE: tuple[Keyword, ...] = (
             doc="Labels for selecting tasks with --tags and --skip-tags."),
     Keyword("tasks", Takes.TASKS, PLAYS, When.NEVER, doc="The tasks of the play."),
     Keyword("throttle", Takes.INT, COMMON, When.TASK, inherited=True, allows=_KEEPS_STEP, bad_value="fatal",
-            doc="How many hosts run the task at the same time, at most."),
+            doc="Maximum number of hosts that run the task at the same time."),
     Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_WAITS,
-            doc="Seconds that the task may take."),
+            doc="Time limit for the task, in seconds."),
     Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_WAITS, needs_playbook=True, reads_result=True,
             doc="Retry the task until these conditions are true."),
     Keyword("validate_argspec", Takes.ANY, PLAYS, When.PLAY,
@@ -253,7 +253,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("vars", Takes.VARS, COMMON, When.ITEM, on_include=True, on_import=True, allows=_ALL,
             doc="Variables."),
     Keyword("vars_files", Takes.LIST, PLAYS, When.PLAY,
-            doc="Files of variables; from a nested list, the first existing file is used."),
+            doc="Variable files to load; from a nested list, the first existing file is used."),
     Keyword("vars_prompt", Takes.MAPS, PLAYS, When.PLAY, doc="Variables to prompt for."),
     Keyword("when", Takes.CONDITIONS, BELOW_PLAY, When.ITEM, inherited=True, adds=True, on_include=True, allows=_ALL,
             task_only=True,

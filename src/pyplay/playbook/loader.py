@@ -155,8 +155,8 @@ class PlaybookLoader:
         if around is None:
             return False
         self._space.fault(
-            "include-cycle", f"these files include each other without end: {arrows(around.names)}", parent.origin,
-            mend="give one of the includes a condition ('when') that ends it",
+            "include-cycle", f"these files include each other endlessly: {arrows(around.names)}", parent.origin,
+            mend="add a 'when' condition to one of the includes to stop the recursion",
             notes=places(around.names, around.origins),
         )  # fmt: skip
         return True

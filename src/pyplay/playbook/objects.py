@@ -103,14 +103,14 @@ def unknown_keyword(space: Workspace, raw: SourceMap, key: Any, kind: str, *, kn
     table: Collection[str] = known or keywords.keywords_of(kind)
     row = keywords.KEYWORDS.get(text)
     if not isinstance(key, str):
-        message, mend = f"{describe(key)} is no keyword", "a key must be text; quote it if it is meant so"
+        message, mend = f"{describe(key)} is not a keyword", "keys must be strings; quote this one if it is intended"
     elif row is not None and text not in table:
         places = " and ".join(f"{place}s" for place in KINDS if place in row.on)
-        message, mend = f"a {kind} does not take '{text}'", f"it may stand on {places}"
+        message, mend = f"a {kind} does not take '{text}'", f"it is allowed on {places}"
     else:
         message = f"unknown keyword '{text}' on a {kind}"
         match = nearest(text, _fitting(table, raw[key]))
-        mend = f"did you mean '{match}'?" if match else f"the keywords of a {kind} are listed by: pyplay doc -t keyword"
+        mend = f"did you mean '{match}'?" if match else f"run `pyplay doc -t keyword` to list the keywords of a {kind}"
     space.fault("unknown-keyword", message, origin, length=len(text), mend=mend)
 
 
@@ -138,7 +138,7 @@ def check_keys(space: Workspace, raw: SourceMap, kind: str) -> None:
 def _item_mend(item: Any) -> str:
     """Suggest a fix for a task that parsed as a string: add the colon after the module name."""
     match = re.fullmatch(r"([A-Za-z_][\w.]*)(?::(\S.*)| +(\S.*))", item) if isinstance(item, str) else None
-    return f"write: - {match[1]}: {match[2] or match[3]}" if match else "write the module's name and a colon"
+    return f"write: - {match[1]}: {match[2] or match[3]}" if match else "write the module name followed by a colon"
 
 
 def _list_mend(value: Any) -> str:

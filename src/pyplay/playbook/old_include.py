@@ -52,6 +52,6 @@ def rewritten(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | N
 
 def _warn(space: Workspace, use: ActionUse, name: str) -> None:
     space.warn(
-        "removed-include", f"'{use.name}' is no longer there; it is taken as '{name}' (compat = 2.18)", use.origin,
+        "removed-include", f"'{use.name}' has been removed; treating it as '{name}' (compat = 2.18)", use.origin,
         length=len(use.name), mend=f"write '{name}'",
     )  # fmt: skip

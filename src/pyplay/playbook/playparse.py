@@ -90,7 +90,7 @@ class PlayParser:
             )  # fmt: skip
             return []
         if not raw:
-            self.space.fault("not-a-playbook", "this playbook holds no play", start, mend="add '- hosts: …'")
+            self.space.fault("not-a-playbook", "this playbook contains no plays", start, mend="add '- hosts: …'")
         if basedir:  # text without a file: the caller has already decided whether adjacent plugins apply
             self.space.collections.add_beside(basedir)
         else:
@@ -112,10 +112,10 @@ class PlayParser:
         """Report the removed play-level `include`: an error, or a warning if legacy spellings are accepted."""
         origin, mend = raw.key_origins.get(key) or raw.origin, "write 'import_playbook'"
         if self.space.takes_old:
-            message = f"'{key}' is no longer there; it is taken as 'import_playbook' (compat = 2.18)"
+            message = f"'{key}' has been removed; treating it as 'import_playbook' (compat = 2.18)"
             self.space.warn("removed-include", message, origin, length=len(key), mend=mend)
         else:
-            self.space.fault("removed-include", f"'{key}' is no longer there", origin, length=len(key), mend=mend)
+            self.space.fault("removed-include", f"'{key}' has been removed", origin, length=len(key), mend=mend)
 
     def _import(  # noqa: PLR0917  # all of them are passed on
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
@@ -127,7 +127,7 @@ class PlayParser:
             if other in keywords.keywords_of(keywords.BLOCK):
                 self.space.warn(
                     "no-effect", f"'{other}' has no effect on '{key}'", raw.key_origins.get(other), length=len(other),
-                    mend="write it on the plays that are imported",
+                    mend="put it on the imported plays",
                 )  # fmt: skip
             else:
                 unknown_keyword(self.space, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
@@ -145,7 +145,7 @@ class PlayParser:
             target = find_playbook(self.space, name, os.path.dirname(path))  # noqa: PTH120
             if not self.space.existing(target):
                 self.space.fault(
-                    "missing-file", f"there is no playbook '{name}'", origin, length=len(written),
+                    "missing-file", f"playbook '{name}' not found", origin, length=len(written),
                     mend=similar_file(target), notes=[f"searched: {target}"],
                 )  # fmt: skip
                 return []
@@ -188,7 +188,7 @@ class PlayParser:
                 own[name] = added(values[name], own.get(name, ()))
         if "user" in raw and "remote_user" in raw:
             self.space.fault(
-                "two-users", "'user' is the old name of 'remote_user', and both are given", raw.key_origins.get("user"),
+                "two-users", "both 'remote_user' and its old name 'user' are set", raw.key_origins.get("user"),
                 length=4, mend="remove one of them",
             )  # fmt: skip
         if owner := owner_of(path):
@@ -244,7 +244,7 @@ class PlayParser:
                 if key in keywords.keywords_of(keywords.TASK) and key not in keywords.keywords_of(keywords.PLAY)
             ]
             mend = "this looks like a task: put it under 'tasks' of a play" if modules else "add 'hosts: …' to it"
-            self.space.fault("no-hosts", "this play does not say which hosts it is for", raw.origin, mend=mend)
+            self.space.fault("no-hosts", "this play has no 'hosts'", raw.origin, mend=mend)
             return ()
         if raw["hosts"] is not None and "hosts" not in own:
             return ()  # invalid; already reported
@@ -253,9 +253,9 @@ class PlayParser:
         for pattern in written:
             if not isinstance(pattern, str) and raw["hosts"] is not None:
                 self.space.fault(
-                    "bad-value", f"'hosts' takes patterns of hosts, not {describe(pattern)}",
+                    "bad-value", f"'hosts' takes host patterns, not {describe(pattern)}",
                     origin_of(pattern) or raw.key_origins.get("hosts"),
-                    mend="quote a name that YAML takes for a number or a truth value",
+                    mend="quote names that YAML would read as a number or a boolean",
                 )  # fmt: skip
                 return ()
         if not any(str(pattern).strip() for pattern in patterns):
@@ -280,7 +280,7 @@ class PlayParser:
         for prompt in prompts:
             if not is_map(prompt) or not is_variable_name(prompt.get("name")):
                 origin = origin_of(prompt) or raw.key_origins.get("vars_prompt")
-                self.space.fault("bad-value", "an item of 'vars_prompt' needs the 'name' of a variable", origin)
+                self.space.fault("bad-value", "each item of 'vars_prompt' needs a 'name'", origin)
                 continue
             options: dict[Any, Any] = prompt
             origins = prompt.key_origins if isinstance(prompt, SourceMap) else {}

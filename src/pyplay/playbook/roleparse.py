@@ -123,7 +123,7 @@ class RoleParser:
                 public=self._shared(default=True),
             )  # fmt: skip
         if not isinstance(item, SourceMap):
-            self.space.fault("not-a-role", f"an item of '{what}' names a role, it is not {describe(item)}", origin)
+            self.space.fault("not-a-role", f"an item of '{what}' must name a role, not {describe(item)}", origin)
             return None
         key = next((key for key in ("role", "name") if isinstance(item.get(key), str)), None)
         if key is None:
@@ -147,7 +147,7 @@ class RoleParser:
         for key in ("lifecycle", LIFECYCLE_VARIABLE):
             if isinstance(rules := entry.get(key), SourceMap) and any(name in rules for name in keywords.LIFECYCLE):
                 self.space.warn(
-                    "bad-lifecycle", f"'{key}' is only a parameter of the role here, and sets no rules",
+                    "bad-lifecycle", f"'{key}' is only a role parameter here, and sets no rules",
                     entry.key_origins.get(key), length=len(key), mend=f"write `vars: {{{LIFECYCLE_VARIABLE}: ...}}`",
                 )  # fmt: skip
 
@@ -204,7 +204,7 @@ class RoleParser:
         names = {name for place in places if outside.is_dir(place) for name in outside.listdir(place)}
         match = nearest(use.name, names)
         self.space.fault(
-            "missing-role", f"there is no role '{use.name}'", use.origin, length=len(use.name),
+            "missing-role", f"role '{use.name}' not found", use.origin, length=len(use.name),
             mend=f"did you mean '{match}'?" if match else _install_hint(use.name),
             notes=[f"searched: {', '.join(places)}"],
         )  # fmt: skip
@@ -217,8 +217,8 @@ class RoleParser:
         circle = chain[again::-1]
         names = [*(role.name for role in circle), use.name]
         self.space.fault(
-            "role-cycle", f"these roles use each other: {arrows(names)}", use.origin, length=len(use.name),
-            mend="take one of the dependencies out, or use 'include_role' with a condition",
+            "role-cycle", f"these roles depend on each other: {arrows(names)}", use.origin, length=len(use.name),
+            mend="remove one of the dependencies, or use 'include_role' with a condition",
             notes=places(names, [*(role.origin for role in circle[1:]), use.origin]),
         )  # fmt: skip
         return True
@@ -242,7 +242,9 @@ class RoleParser:
                 if is_map(raw):
                     meta.update(raw)
                 elif raw is not None:
-                    self.space.fault("bad-meta", f"a role's meta is a mapping, not {describe(raw)}", origin_of(raw))
+                    self.space.fault(
+                        "bad-meta", f"a role's meta must be a mapping, not {describe(raw)}", origin_of(raw)
+                    )
             if file := role_file(self.space, path, "meta", "argument_specs"):
                 raw = self.space.read(file)
                 if is_map(raw):
@@ -253,11 +255,11 @@ class RoleParser:
     def _check_specs(self, specs: Any) -> None:
         """Record an error unless `specs` maps entry points to specifications."""
         if specs is not None and not is_map(specs):
-            shown = f"'argument_specs' is a mapping of entry points, not {describe(specs)}"
+            shown = f"'argument_specs' must be a mapping of entry points, not {describe(specs)}"
             self.space.fault("bad-meta", shown, origin_of(specs), mend="write 'main: {options: …}' below it")
         for entry, spec in specs.items() if is_map(specs) else ():
             if spec is not None and not is_map(spec):
-                shown = f"the specification of '{entry}' is a mapping, not {describe(spec)}"
+                shown = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
                 self.space.fault("bad-meta", shown, origin_of(spec), mend="write 'options: …' below it")
 
     def _variables(self, role: _Home, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
@@ -283,7 +285,7 @@ class RoleParser:
                     merged.add_origins(raw)
                 elif raw is not None:
                     self.space.fault(
-                        "not-a-mapping", f"a file of variables is a mapping, not {describe(raw)}", origin_of(raw)
+                        "not-a-mapping", f"a variable file must contain a mapping, not {describe(raw)}", origin_of(raw)
                     )
         return merged
 
@@ -444,4 +446,4 @@ def _install_hint(name: str) -> str:
     if name.count(".") >= 2:
         return install_hint(name)
     command = f" (pyplay install --role {name})" if name.count(".") == 1 else ""
-    return f"install it{command}, or name its directory in roles_path"
+    return f"install it{command}, or add its directory to roles_path"

@@ -71,7 +71,7 @@ def missing_tasks_file(space: Workspace, name: str, context: Context, origin: Or
     searched = searched_for_tasks(space, name, context, static=True)
     mend = next((text for path in searched if (text := similar_file(path))), "")
     space.fault(
-        "missing-file", f"there is no file of tasks '{name}'", origin, length=len(name), mend=mend,
+        "missing-file", f"task file '{name}' not found", origin, length=len(name), mend=mend,
         notes=[f"searched: {', '.join(searched)}"],
     )  # fmt: skip
 

@@ -13,30 +13,32 @@ META_ACTIONS = (
 )  # fmt: skip
 
 _FILE = {
-    "_raw_params": {"type": "str", "doc": "The file of tasks, as free text."},
-    "file": {"type": "str", "doc": "The file of tasks."},
+    "_raw_params": {"type": "str", "doc": "The task file, in free form."},
+    "file": {"type": "str", "doc": "The task file."},
 }
 _APPLY = {"apply": {"type": "raw", "doc": "Keywords to apply to the included tasks."}}
 _RESCUABLE = {
     "rescuable": {
         "type": "bool",
         "default": True,
-        "doc": "A missing role or file is a failure that can be rescued; if false, it ends the run.",
+        "doc": "Whether a missing role or file can be rescued; if false, it ends the run.",
     }
 }
 _ROLE = {
     "name": {"type": "str", "required": True, "aliases": ["role"], "doc": "The role."},
-    "tasks_from": {"type": "str", "default": "main", "doc": "File of `tasks/` to run."},
-    "vars_from": {"type": "str", "default": "main", "doc": "File of `vars/` to read."},
-    "defaults_from": {"type": "str", "default": "main", "doc": "File of `defaults/` to read."},
-    "handlers_from": {"type": "str", "default": "main", "doc": "File of `handlers/` to read."},
+    "tasks_from": {"type": "str", "default": "main", "doc": "File in `tasks/` to run."},
+    "vars_from": {"type": "str", "default": "main", "doc": "File in `vars/` to load."},
+    "defaults_from": {"type": "str", "default": "main", "doc": "File in `defaults/` to load."},
+    "handlers_from": {"type": "str", "default": "main", "doc": "File in `handlers/` to load."},
     "allow_duplicates": {"type": "bool", "default": True, "doc": "Allow repeating the role with the same parameters."},
     "rolespec_validate": {"type": "bool", "default": True, "doc": "Check variables against the role's specification."},
 }  # fmt: skip
 
 
 def _public(*, default: bool) -> dict[str, Any]:
-    return {"public": {"type": "bool", "default": default, "doc": "Let the rest of the play see its variables."}}
+    return {
+        "public": {"type": "bool", "default": default, "doc": "Expose the role's variables to the rest of the play."}
+    }
 
 
 def _statement(doc: str, options: dict[str, Any]) -> dict[str, Any]:
@@ -46,7 +48,7 @@ def _statement(doc: str, options: dict[str, Any]) -> dict[str, Any]:
 STATEMENTS: dict[str, dict[str, Any]] = {
     "import_playbook": _statement(
         "Insert the plays of another playbook.",
-        {"_raw_params": {"type": "str", "doc": "The playbook, as free text."}},
+        {"_raw_params": {"type": "str", "doc": "The playbook, in free form."}},
     ),
     "import_role": _statement("Insert the tasks of a role when the playbook is read.", _ROLE | _public(default=True)),
     "import_tasks": _statement("Insert the tasks of a file when the playbook is read.", _FILE),
@@ -56,7 +58,7 @@ STATEMENTS: dict[str, dict[str, Any]] = {
     "include_tasks": _statement("Run the tasks of a file when the task is reached.", _FILE | _APPLY),
     "meta": _statement(
         f"Control the run itself: {', '.join(META_ACTIONS)}.",
-        {"_raw_params": {"type": "str", "choices": list(META_ACTIONS), "doc": "What to do, as free text."}},
+        {"_raw_params": {"type": "str", "choices": list(META_ACTIONS), "doc": "The action, in free form."}},
     ),
 }
 """Option tables by short name; `doc` describes the statement.

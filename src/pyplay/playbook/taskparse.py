@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
-OLD = "compat = 2.18 in the section [pyplay] of ansible.cfg takes it as it was meant"
+OLD = "to accept the old syntax, set compat = 2.18 under [pyplay] in ansible.cfg"
 _KINDS = {BUILTIN_PREFIX + kind: kind for kind in (TaskKind.META, TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)}
 
 
@@ -63,8 +63,8 @@ class TaskParser:
         if "block" not in raw:
             key = next(key for key in BLOCK_KEYS if key in raw)
             self.space.warn(
-                "no-block", f"'{key}' stands without a 'block'", raw.key_origins.get(key), length=len(key),
-                mend="put the tasks that it is for under 'block'",
+                "no-block", f"'{key}' needs a 'block'", raw.key_origins.get(key), length=len(key),
+                mend="put the tasks that it applies to under 'block'",
             )  # fmt: skip
         inner = context.inherit(values, values.get("vars"))
         lists = {key: self.parse_list(raw.get(key), inner, key, raw.key_origins.get(key)) for key in BLOCK_KEYS}
@@ -178,48 +178,48 @@ class TaskParser:
     def _two_actions(self, raw: SourceMap, names: list[str]) -> None:
         first, second = names[0], names[1]
         self.space.fault(
-            "two-actions", f"a task runs one module, this one names two: '{first}' and '{second}'",
+            "two-actions", f"a task can run only one module, but this one names '{first}' and '{second}'",
             raw.key_origins.get(second) or raw.origin, length=len(second), label="the second one",
-            mend="make two tasks of it: start the second with '- '",
-            notes=[f"the first one stands at {raw.key_origins[first]}"] if first in raw.key_origins else [],
+            mend="split it into two tasks: start the second with '- '",
+            notes=[f"the first one is at {raw.key_origins[first]}"] if first in raw.key_origins else [],
         )  # fmt: skip
 
     def _no_action(self, raw: SourceMap) -> None:
         self.space.fault(
             "no-action", "this task names no module", raw.origin,
-            mend="write the name of a module and its options, such as 'ansible.builtin.debug:'",
+            mend="add a module and its options, such as 'ansible.builtin.debug:'",
         )  # fmt: skip
 
     def _role_as_handler(self, use: ActionUse) -> None:
         self.space.fault(
-            "role-as-handler", f"'{use.name}' as a handler cannot be notified", use.origin, length=len(use.name),
-            mend="use 'include_tasks' with a file of tasks, or run the role from a task",
+            "role-as-handler", f"'{use.name}' cannot be used as a handler", use.origin, length=len(use.name),
+            mend="use 'include_tasks' with a task file, or run the role from a task",
         )  # fmt: skip
 
     def _block_as_handler(self, raw: SourceMap) -> None:
         """Record an error for a nested block among handlers, which nothing could notify. Core does the same."""
         self.space.fault(
-            "block-as-handler", "a block as a handler cannot be notified", raw.origin,
-            mend="write its tasks as handlers that listen to one name, or use 'include_tasks' with a file of tasks",
+            "block-as-handler", "a block cannot be notified as a handler", raw.origin,
+            mend="write its tasks as handlers that listen to one topic, or use 'include_tasks' with a task file",
         )  # fmt: skip
 
     def _flush_as_handler(self, use: ActionUse) -> None:
         self.space.fault(
-            "flush-as-handler", "'meta: flush_handlers' as a handler flushes nothing", use.origin, length=len(use.name),
-            mend="flush from a task: handlers that handlers notify run in the same flush",
+            "flush-as-handler", "'meta: flush_handlers' cannot be used as a handler", use.origin, length=len(use.name),
+            mend="flush from a task; handlers notified by other handlers run in the same flush",
         )  # fmt: skip
 
     def _misplaced(self, use: ActionUse, short: str) -> None:
         if short == "include":
             self.space.fault(
-                "removed-include", "'include' is no longer there", use.origin, length=len(use.name),
-                mend="write 'include_tasks' (when the task is reached) or 'import_tasks' (while parsing)",
+                "removed-include", "'include' has been removed", use.origin, length=len(use.name),
+                mend="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
                 notes=[OLD],
             )  # fmt: skip
             return
         self.space.fault(
             "misplaced-import", "a playbook cannot be imported by a task", use.origin, length=len(use.name),
-            mend="put 'import_playbook' beside the plays, or use 'import_tasks' for a list of tasks",
+            mend="put 'import_playbook' at the same level as the plays, or use 'import_tasks' for a list of tasks",
         )  # fmt: skip
 
     def _make(self, raw: SourceMap, use: ActionUse, resolved: str, values: dict[str, Any], context: Context) -> Task:
@@ -264,10 +264,12 @@ class TaskParser:
             return context.addresses.add(fields.get("name") or f"({short_name(action)})", *arguments)
         origin = origin_of(own_id) or origin
         if not isinstance(own_id, str | int) or is_template(own_id):
-            self.space.fault("bad-value", "an id is plain text", origin, mend="write a word, without a template")
+            self.space.fault(
+                "bad-value", "an id must be a plain string", origin, mend="use a fixed name, without a template"
+            )
         elif f"id:{own_id}" in context.addresses:
             self.space.fault(
-                "duplicate-id", f"an earlier task here has the id '{own_id}', too", origin,
+                "duplicate-id", f"an earlier task already has the id '{own_id}'", origin,
                 length=len(str(own_id)), mend="give each task of a play or file its own id",
             )  # fmt: skip
         return context.addresses.add(f"id:{own_id}")
@@ -276,14 +278,14 @@ class TaskParser:
         loops = [key for key in map(str, raw) if (key == "loop" or key.startswith(keywords.LOOP_PREFIX))]
         if len(loops) > 1:
             self.space.fault(
-                "two-loops", f"a task has one loop, this one has two: '{loops[0]}' and '{loops[1]}'",
+                "two-loops", f"a task can have only one loop, but this one has '{loops[0]}' and '{loops[1]}'",
                 raw.key_origins.get(loops[1]) or raw.origin, length=len(loops[1]),
-                mend="use one of them, or a loop over their product",
+                mend="keep one of them, or loop over their product",
             )  # fmt: skip
         elif loops and raw[loops[0]] is None:
             self.space.fault(
                 "empty-loop", f"'{loops[0]}' has no value", raw.key_origins.get(loops[0]), length=len(loops[0]),
-                mend="give it a list; an empty one is written []",
+                mend="provide a list; write [] for an empty one",
             )  # fmt: skip
         elif loops:
             fields["loop"] = raw[loops[0]]
@@ -295,7 +297,7 @@ class TaskParser:
             return
         known = self.space.services.known_lookups()
         self.space.fault(
-            "unknown-lookup", f"there is no lookup '{name}'", origin, length=len(name) + len(keywords.LOOP_PREFIX),
+            "unknown-lookup", f"unknown lookup '{name}'", origin, length=len(name) + len(keywords.LOOP_PREFIX),
             mend=did_you_mean(name, known),
         )  # fmt: skip
 
@@ -338,7 +340,7 @@ class TaskParser:
         answer = self.space.services.find_module(task.action, task)
         if answer is True:
             return
-        mend = answer or "install the collection that it is from, or put it into library/"
+        mend = answer or "install the collection that provides it, or put it in library/"
         if meant := builtin.nearest_full_name(task.action):
             mend = f"did you mean '{meant}'?"
         elif not answer or task.action.count(".") < 2:
@@ -357,10 +359,10 @@ class TaskParser:
             mend = f"did you mean '{match}'?" if match else mend
         if use.is_value:
             self.space.warn(
-                "unknown-module", f"there is no module '{task.action}': the task will fail", use.origin,
+                "unknown-module", f"module '{task.action}' not found: the task will fail", use.origin,
                 length=len(task.action), mend=mend,
             )  # fmt: skip
             return
         self.space.fault(
-            "unknown-module", f"there is no module '{task.action}'", use.origin, length=len(task.action), mend=mend
+            "unknown-module", f"module '{task.action}' not found", use.origin, length=len(task.action), mend=mend
         )

@@ -10,7 +10,7 @@ from pyplay.source import outside
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-_RENAME = "give the file another name, and use that name in the inventory or the play"
+_RENAME = "rename the file, and use the new name in the inventory or the play"
 _KINDS = {  # the ignored names (None: all), and the suggested fix
     "become": (("sudo", "su", "doas"), _RENAME),
     "connection": (

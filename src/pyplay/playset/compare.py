@@ -60,7 +60,7 @@ def compare(
         if name in owned:
             differences.append(_update(playset, name, owned[name], spec))
         elif name in foreign:
-            held = f"it belongs to {foreign[name]}; `pyplay playset adopt` takes it over"
+            held = f"it belongs to {foreign[name]}; use `pyplay playset adopt` to take it over"
             differences.append(Difference(name, Action.CONFLICT, held=held, alarming=True))
         else:
             differences.append(Difference(name, Action.CREATE, spec))
@@ -76,9 +76,9 @@ def _removal_guard(playset: Playset, gone: int, total: int, empty: Sequence[int]
     if not playset.prune:
         return "`prune` is false", False
     if empty and not playset.allow_empty:
-        return f"generator {empty[0]} gave nothing; set `allow_empty: true` if that is right", True
+        return f"generator {empty[0]} returned nothing; set `allow_empty: true` if that is intended", True
     if gone > (limit := playset.max_delete.of(total)):
-        return f"{gone} would be removed, and `max_delete` allows {limit}; use `pyplay playset delete --app`", True
+        return f"{gone} would be removed, but `max_delete` allows {limit}; use `pyplay playset delete --app`", True
     return "", False
 
 

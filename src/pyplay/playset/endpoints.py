@@ -54,7 +54,7 @@ class Endpoint:
         body = json.dumps(document).encode() + b"\n"
         answer = self._run(body) if "command" in self._options else self._post(body, route)
         if len(answer) > MAX_ANSWER:
-            raise self._error(f"the answer is larger than {MAX_ANSWER >> 20} MB", "make it return less")
+            raise self._error(f"the response is larger than {MAX_ANSWER >> 20} MB", "make it return less data")
         return answer
 
     def _token(self) -> str:
@@ -66,7 +66,7 @@ class Endpoint:
         else:
             return ""
         if not (token and token.isascii() and token.isprintable()):
-            raise self._error("the token is not one line of ASCII text", "store the token alone")
+            raise self._error("the token is not a single line of ASCII text", "store only the token")
         return token
 
     def _post(self, body: bytes, route: str) -> bytes:
@@ -83,7 +83,7 @@ class Endpoint:
         except urllib.error.HTTPError as error:
             error.close()
             mend = "check the token" if error.code in (401, 403) else "check `url` and the server's log"
-            raise self._error(f"{server} answered with status {error.code}", mend) from error
+            raise self._error(f"{server} returned status {error.code}", mend) from error
         except ContentError as error:
             fault = error.diagnostics[0]
             raise self._error(re.sub(r"https?://\S+", lambda _: server, fault.message), fault.help) from error
@@ -102,12 +102,12 @@ class Endpoint:
         except LimitError as error:
             raise self._error(f"{words[0]} {error}", "run it by hand; if it is only slow, raise `timeout`") from error
         except OSError as error:
-            mend = "name a program on the PATH, or write ./NAME for one beside the playset file"
+            mend = "use a program on the PATH, or ./NAME for one beside the playset file"
             raise self._error(f"cannot run {words[0]}: {error.strerror}", mend) from error
         if done.returncode:
             reason = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
             reason = reason.replace(token, MASK) if token else reason
-            raise self._error(f"{words[0]} exited with {done.returncode}: {reason[:300]}", "run it by hand")
+            raise self._error(f"{words[0]} exited with status {done.returncode}: {reason[:300]}", "run it by hand")
         return done.stdout
 
     def _error(self, message: str, mend: str) -> PlaysetError:

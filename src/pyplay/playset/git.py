@@ -57,7 +57,7 @@ class Repository:
                 message = f"{self.url} has no branch, tag or commit '{revision}'"
                 raise PlaysetError.of("playset-git", message, help="correct `revision`, or push it")
             if self._object(f"refs/heads/{name}", "commit") not in (None, commit):  # git would prefer the tag
-                message = f"in {self.url}, '{revision}' names both a branch and another commit"
+                message = f"in {self.url}, '{revision}' is ambiguous: it names both a branch and a different commit"
                 mend = f"write refs/heads/{revision} or refs/tags/{revision}"
                 raise PlaysetError.of("playset-git", message, help=mend)
             self._commits[revision] = commit
@@ -93,7 +93,7 @@ class Repository:
     def check_out(self, tree: str, target: Path) -> None:
         """Write the files of `tree` into the empty directory `target`."""
         if submodules := [entry.path for entry in self.entries(tree) if entry.mode == SUBMODULE]:
-            message = f"{self.url} has the submodule {submodules[0]}, and submodules are not supported"
+            message = f"{self.url} has the submodule {submodules[0]}, but submodules are not supported"
             raise PlaysetError.of("playset-git", message, help="install it with `requirements`")
         with tempfile.TemporaryDirectory() as scratch:
             self._git("read-tree", "--reset", "-u", tree, GIT_INDEX_FILE=f"{scratch}/index", GIT_WORK_TREE=str(target))

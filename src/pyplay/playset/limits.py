@@ -26,11 +26,11 @@ class Limits:
         """Count `value`. Raises PlaysetError that names `source`."""
         self._left -= _VALUE_SIZE + (len(value) if isinstance(value, str | bytes) else 0)
         if self._left < 0 or depth > _MAX_DEPTH or (isinstance(value, int) and value.bit_length() > _MAX_BITS):
-            raise PlaysetError.of("playset-value", f"{source} is too large or too deep", help="simplify it")
+            raise PlaysetError.of("playset-value", f"{source} is too large or too deeply nested", help="simplify it")
         if isinstance(value, VaultText) and not self._trusted:
             mend = "keep secrets in the playset's `vars`, the inventory or the playbook's own files"
-            raise PlaysetError.of("playset-secret", f"{source} holds a vault value", help=mend)
+            raise PlaysetError.of("playset-secret", f"{source} contains a vault value", help=mend)
         if isinstance(value, str) and _SURROGATE.search(value):
-            raise PlaysetError.of("playset-value", f"{source} holds text that is not Unicode", help="correct it")
+            raise PlaysetError.of("playset-value", f"{source} contains invalid Unicode", help="correct it")
         for member in (*value, *value.values()) if is_map(value) else value if is_list(value) else ():
             self.check(member, source, depth + 1)

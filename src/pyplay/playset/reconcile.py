@@ -115,11 +115,13 @@ def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
         if index in examples or step.allow_empty:
             continue
         if step.match.conditions and any(step.match.matches(spec["labels"]) for spec in specs.values()):
-            message = f"earlier steps take every application that step {index + 1} matches"
+            message = f"every application that step {index + 1} matches is already in an earlier step"
             raise PlaysetError.of("playset-strategy", message, step.origin, help="narrow their `match`")
         for other, name in examples.items():
             if other is None or (other > index and step.match.listed_keys - playset.steps[other].match.listed_keys):
                 fate = "matches no step" if other is None else f"falls through to step {other + 1}"
                 message = f"step {index + 1} matches no application, and {name} {fate}"
-                mend = f"correct `match`, or give the step `allow_empty: true`; the labels are {specs[name]['labels']}"
+                mend = (
+                    f"correct `match`, or set `allow_empty: true` on the step; the labels are {specs[name]['labels']}"
+                )
                 raise PlaysetError.of("playset-strategy", message, step.origin, help=mend)

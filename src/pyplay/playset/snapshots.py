@@ -85,7 +85,9 @@ class Snapshots:
                         (staging / file).parent.mkdir(parents=True, exist_ok=True)
                         shutil.copy(root / file, staging / file)
                     if _hash(staging, files) != snapshot:
-                        raise PlaysetError.of("playset-snapshot", f"{root} changed while it was read", help="try again")
+                        raise PlaysetError.of(
+                            "playset-snapshot", f"{root} changed while it was being read", help="try again"
+                        )
         except OSError as error:
             message = f"cannot take a snapshot of {error.filename or root}: {error.strerror}"
             raise PlaysetError.of("playset-snapshot", message, help="check `playbook` and the permissions") from error
@@ -106,8 +108,8 @@ class Snapshots:
 
 def _check_size(source: str, sizes: Collection[int]) -> None:
     if sum(sizes) > _MAX_BYTES or len(sizes) > _MAX_FILES:
-        message = f"{source} holds more than {_MAX_BYTES >> 20} MB or {_MAX_FILES} files"
-        mend = "keep the playbook and its files in a directory of their own, and name it in `playbook.root`"
+        message = f"{source} contains more than {_MAX_BYTES >> 20} MB or {_MAX_FILES} files"
+        mend = "move the playbook and its files to their own directory, and set `playbook.root` to it"
         raise PlaysetError.of("playset-snapshot", message, help=mend)
 
 
@@ -126,7 +128,7 @@ def file_in(snapshot: Path, spec: Spec, path: str) -> Path:
     file = snapshot / os.path.relpath(path, playbook["root"])
     if not (os.path.isfile(file) and file.resolve().is_relative_to(snapshot.resolve())):  # noqa: PTH113  # never raises
         where = f" of {playbook['repo']} at {playbook.get('revision')}" if "repo" in playbook else ""
-        message = f"there is no file {path} within the directory '{playbook['root']}'{where}"
+        message = f"file {path} not found in the directory '{playbook['root']}'{where}"
         raise PlaysetError.of("playset-path", message, help="correct the path, or `playbook.root`")
     return file
 

@@ -49,7 +49,7 @@ class Templates:
             value = self.render(written, parameters)
         if self.mask(str(value)) != str(value):
             mend = "use it in `vars`, which is rendered when the playbook runs"
-            raise PlaysetError.of("playset-secret", "a secret would be stored in clear", written.origin, help=mend)
+            raise PlaysetError.of("playset-secret", "a secret would be stored in plain text", written.origin, help=mend)
         return value
 
     def text(self, written: Any, parameters: Mapping[str, Any]) -> str:
@@ -58,7 +58,7 @@ class Templates:
         if type(value) is int:
             return str(value)
         if not isinstance(value, str) or not value.strip() or not value.isprintable():
-            message = f"this gives {value!r:.80}, but one line of text is needed"
+            message = f"this evaluates to {value!r:.80}, but a single line of text is needed"
             raise PlaysetError.of("playset-value", message, origin_of(written), help="quote or correct the parameter")
         return value
 
@@ -69,8 +69,8 @@ class Templates:
             fixed = written.partition("{")[0]
             rest = path[fixed.rfind("/") + 1 :]
             if rest.startswith("/") or {"..", ".pyplay"} & set(rest.split("/")) or (":" in rest and ":" not in written):
-                message = f"a parameter makes the path '{path}', which leaves its directory"
-                mend = "write the directory in the playset, and take only the rest from parameters"
+                message = f"a parameter produces the path '{path}', which escapes its directory"
+                mend = "put the directory in the playset, and take only the rest from parameters"
                 raise PlaysetError.of("playset-path", message, origin_of(written), help=mend)
         return str(path)
 
@@ -78,12 +78,12 @@ class Templates:
         """Return the URL of a git repository, or its absolute path."""
         url = self.text(written, parameters)
         if re.match(r"https?://[^/]*@", url):
-            message, mend = "the URL of a repository holds credentials", "use an SSH key or a git credential helper"
+            message, mend = "a repository URL contains credentials", "use an SSH key or a git credential helper"
             raise PlaysetError.of("playset-secret", message, help=mend)
         if REMOTE_REPOSITORY.fullmatch(url) and not url.startswith("file:"):
             if not may_be_evaluated(url) and not _stays_within(written, url):
-                message = f"a parameter makes the URL '{url}', which leaves its server or directory"
-                mend = "write server and directory in the playset, and take only the rest from parameters"
+                message = f"a parameter produces the URL '{url}', which escapes its server or directory"
+                mend = "put the server and directory in the playset, and take only the rest from parameters"
                 raise PlaysetError.of("playset-path", message, origin_of(written), help=mend)
             return str(url)
         return os.path.normpath(self.directory / self.path(written, parameters).removeprefix("file://"))
@@ -92,8 +92,8 @@ class Templates:
         """Return a host pattern. A parameter that is only a part of it cannot add or remove operators."""
         pattern = self.text(written, parameters)
         if _operators(written) not in (None, _NAME_IN_PATTERN.sub("x", pattern)):
-            message = f"a parameter is empty or holds operators, which makes the host pattern '{pattern}'"
-            mend = "give a parameter that is a whole pattern an item of its own: ['{{ pattern }}', '&prod']"
+            message = f"a parameter is empty or contains operators, and produces the host pattern '{pattern}'"
+            mend = "if a parameter is a whole pattern, make it a separate list item: ['{{ pattern }}', '&prod']"
             raise PlaysetError.of("playset-hosts", message, origin_of(written), help=mend)
         return str(pattern)
 

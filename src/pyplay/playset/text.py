@@ -55,7 +55,7 @@ def reconcile_lines(document: Document) -> Iterator[Line]:
     yield Line(f"  generate  {generated}")
     yield Line(f"  render    {counted(document['render']['applications'], 'application')}")
     if unmatched := document["render"]["in_no_step"]:
-        yield Line(f"    in no step, and so not synced: {', '.join(unmatched)}", "warn")
+        yield Line(f"    not in any step, so not synced: {', '.join(unmatched)}", "warn")
     counts = Counter(
         "held back" if each["held"] else "unchanged" if each["action"] is Action.NONE else f"to {each['action']}"
         for each in document["compare"]
@@ -82,7 +82,7 @@ def status_lines(document: Document, *, brief: bool = False) -> Iterator[Line]:
         phases = Counter(each["phase"] for each in step["applications"])
         counts = ", ".join(f"{count} {phase.lower()}" for phase, count in phases.items()) or "no applications"
         title = f"step {step['step']}" if step["step"] else "in no step"
-        yield Line(f"  {title}: {counts}" + f"; soaks until {step['soak_until']}" * bool(step["soak_until"]))
+        yield Line(f"  {title}: {counts}" + f"; soaking until {step['soak_until']}" * bool(step["soak_until"]))
         for application in step["applications"]:
             if not brief or application["phase"] == "Progressing":
                 yield from _application_lines(application, width)

@@ -29,7 +29,7 @@ def encode(value: Any) -> Any:
         return value
     if isinstance(value, _DECRYPTED):
         mend = "use it in `vars`, which is rendered when the playbook runs"
-        raise PlaysetError.of("playset-secret", "a secret would be stored in clear", origin_of(value), help=mend)
+        raise PlaysetError.of("playset-secret", "a secret would be stored in plain text", origin_of(value), help=mend)
     if isinstance(value, str):
         text = str.__str__(value)
         return text if may_be_evaluated(value) else {_VAULT if isinstance(value, VaultText) else _DATA: text}
@@ -44,7 +44,7 @@ def encode(value: Any) -> Any:
     if isinstance(value, int | float):
         return value.real  # a subclass becomes a plain number
     message = f"a value of type {type(value).__name__} cannot be part of an application"
-    raise PlaysetError.of("playset-value", message, help="use text, numbers, dates, lists and mappings")
+    raise PlaysetError.of("playset-value", message, help="use strings, numbers, dates, lists and mappings")
 
 
 def holds_decrypted(value: Any) -> bool:

@@ -125,7 +125,7 @@ def outcome(ended, out, err):
     if isinstance(result, dict):
         around = (out[:start] + out[end:]).strip()
         if around:
-            warning = "the module wrote more than its result: %s" % around[:200]
+            warning = "the module printed extra output around its result: %s" % around[:200]
             result["warnings"] = [*(result.get("warnings") or ()), warning]
         if err:
             result.setdefault("stderr", err)
@@ -136,7 +136,7 @@ def outcome(ended, out, err):
         kind, _, detail = err.strip().splitlines()[-1].partition(": ")
         summary = "%s (%s)" % (detail, kind) if detail else kind
         return dict(result, msg="Task failed: Module failed: %s" % summary, exception=err)
-    return dict(result, msg="the module ended with status %d and gave no result" % code)
+    return dict(result, msg="the module exited with status %d and returned no result" % code)
 
 
 def write(place, name, content):

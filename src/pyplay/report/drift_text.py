@@ -14,7 +14,11 @@ if TYPE_CHECKING:
 
     from pyplay.report.output import Output
 
-_SIGNS = {"changed": ("~", "changed", ""), "gone": ("-", "diff-", " is gone"), "appeared": ("+", "diff+", " is back")}
+_SIGNS = {
+    "changed": ("~", "changed", ""),
+    "gone": ("-", "diff-", " is gone"),
+    "appeared": ("+", "diff+", " has reappeared"),
+}
 _NAMED_HOSTS = 6
 
 
@@ -73,8 +77,12 @@ def _summary(document: Mapping[str, Any]) -> str:
     totals, parts = document["totals"], document["hosts"].values()
     statuses = Counter(part["status"] for part in parts)
     probed = counted(statuses.pop("probed", 0), "host")
-    counts = ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count) or "nothing seen"
+    counts = (
+        ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count) or "nothing found"
+    )
     others = ", ".join(f"{counted(count, 'host')} {status}" for status, count in statuses.items())
     start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else "No drift on"
-    accepted = " Accepted: the ledger now holds what was found." if totals["drifted"] and document["accepted"] else ""
+    accepted = (
+        " Accepted: the ledger now records the current state." if totals["drifted"] and document["accepted"] else ""
+    )
     return f"{start} {probed}: {counts}.{others and f' Not compared: {others}.'}{accepted}"

@@ -81,16 +81,16 @@ def is_ours(name: str) -> bool:
 
 def not_beside(name: str) -> Diagnostic:
     """Return the warning for a stdout callback in `callbacks_enabled`."""
-    text = f"the callback {name} shows a run alone, it does not go with another"
+    text = f"the callback {name} replaces the main output, so it cannot be enabled alongside another"
     return Diagnostic("callback", text, severity=Severity.WARNING, help=f"set stdout_callback = {name}")
 
 
 def missing(name: str, *, stdout: bool) -> Diagnostic:
     """Return the warning for a callback that is neither built in nor a plugin."""
-    then = "the run is shown as by `default`" if stdout else "the run goes on without it"
+    then = "the `default` output is used" if stdout else "the run continues without it"
     ours = ", ".join(sorted(SHOWING if stdout else BESIDE))
-    mend = home_hint("callback", name) or f"put it into callback_plugins/, or use one of {ours}"
-    return Diagnostic("callback", f"the callback {name} is not there: {then}", severity=Severity.WARNING, help=mend)
+    mend = home_hint("callback", name) or f"put it in callback_plugins/, or use one of {ours}"
+    return Diagnostic("callback", f"the callback {name} was not found: {then}", severity=Severity.WARNING, help=mend)
 
 
 def _ours(name: str, known: Collection[str]) -> str:

@@ -24,7 +24,7 @@ _SIGNS = {  # the sign, its colour, and what the legend calls it
     "create_then_remove": ("+/-", "diff-", "create, then remove"),
     "remove": ("-", "diff-", "remove"),
     "unsettled": ("+/~", "changed", "create or update"),
-    "none": ("=", "", "as wanted now"),
+    "none": ("=", "", "already as desired"),
     "read": ("<=", "skip", "read"),
     "undecided": ("?", "warn", "undecided"),
     "contingent": ("?", "warn", "undecided"),
@@ -35,7 +35,7 @@ _TOTALS = {
     "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
     "remove": "to remove", "may_change": "may change", "undecided": "undecided",
 }  # fmt: skip
-_CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
+_CAUSES = {"drift": " (reverts drift)", "wanted": " (wanted change)", "both": " (reverts drift and applies a change)"}
 _NAMED_HOSTS = 6
 _INDENT = " " * 8
 
@@ -59,7 +59,7 @@ class PlanText:
         for play in document["undecided_plays"]:
             self._output.line(self._line("undecided", f"play {play['address']}"))
             self._output.line(_detail(f"depends on {play['reason']}"))
-            self._output.line(_detail("what is not shown of it above runs as in a plain run") + "\n")
+            self._output.line(_detail("anything not shown above runs as in a plain run") + "\n")
         legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used}
         if legend:
             self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
@@ -77,13 +77,13 @@ class PlanText:
             failures = [step for step in steps if step["verdict"] == "failure"]
             for step in failures[-1:]:
                 yield from self._step(step, "")
-            yield f"      {group['status']}{'' if failures else ' because of another host'}: apply leaves it alone"
+            yield f"      {group['status']}{'' if failures else ' because of another host'}: apply skips it"
             return
         reason = ""
         for folded, run in groupby(filter(self._is_shown, steps), lambda step: step["verdict"] == "contingent"):
             if folded and not self._output.verbosity:
                 names = ", ".join(dict.fromkeys(step["task"] for step in run))
-                yield self._line("contingent", f"if something above fails: {names}")
+                yield self._line("contingent", f"if an earlier task fails: {names}")
                 continue
             for step in run:
                 yield from self._step(step, reason)
@@ -129,7 +129,7 @@ class PlanText:
         elif step["reason"] and (step["reason"] != last_reason or verdict == "undecided"):
             yield _detail(f"depends on {step['reason']}")
         if step["open_ended"]:
-            yield _detail("the tasks that it brings, and those that use its variables, are not held to the plan")
+            yield _detail("its tasks, and tasks that use its variables, are not checked against the plan")
 
     def _replacement(self, replacement: JsonObject) -> Iterator[str]:
         yield from map(_detail, replacement["notes"])
@@ -166,7 +166,7 @@ def summary(document: JsonObject) -> str:
     if orphans := totals_text(document["orphans"]):
         end += f" Orphans: {orphans}" + ("." if document["orphans"]["prunes"] else ", but only with --prune.")
     if left_out and all(group["status"] != "planned" for group in document["groups"]):
-        return f"There is no plan: {left_out}."
+        return f"No plan was made: {left_out}."
     if not document["has_work"]:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{end}"
     changes = ", ".join(f"{totals[name]} {words}" for name, words in _TOTALS.items() if totals[name]) or "no changes"
@@ -184,7 +184,7 @@ def _advice(document: JsonObject) -> Iterator[str]:
     names = dict.fromkeys(f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"])
     if names:
         tasks = _one_line(", ".join(names))
-        yield f"To decide more, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
+        yield f"For a more complete plan, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
 
 
 def _attribute(attribute: JsonObject) -> str:

@@ -15,9 +15,9 @@ if TYPE_CHECKING:
 
 _FATES = {  # the sign, its colour, what follows the name, and the words of the totals
     "remove": ("-", "diff-", "", "to remove"),
-    "restore": ("~", "changed", ", put back", "to put back"),
-    "forget": (".", "skip", ", left as it is and forgotten", "to forget"),
-    "keep": ("=", "", ", stays", "to stay"),
+    "restore": ("~", "changed", ", restored", "to restore"),
+    "forget": (".", "skip", ", left in place and forgotten", "to forget"),
+    "keep": ("=", "", ", kept", "to keep"),
     "fail": ("x", "error", ", fails", "failed"),
 }
 _NAMED_HOSTS = 6

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
-_HIDDEN = "warnings of this task are hidden by no_log"
+_HIDDEN = "this task's warnings are hidden by no_log"
 
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:

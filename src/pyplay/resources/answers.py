@@ -36,7 +36,7 @@ def check_declared(resources: Sequence[Resource], wish: Wish) -> None:
     """Raise BadEntryError unless the resources match what the declaration derives from the arguments."""
     check_kinds(resources, wish.kind)
     if wish.endpoint and not is_scope_name(wish.endpoint):
-        raise BadEntryError("their endpoint is no name")
+        raise BadEntryError("their endpoint is not a valid name")
     for each in resources:
         name = each.id.identity.partition("#")[2] if wish.file else each.id.identity
         # Other hosts act on what is recorded for an endpoint, so implied resources are not allowed there.
@@ -53,4 +53,4 @@ def check_unaltered(resources: Sequence[Resource], args: Mapping[str, Any]) -> N
             asked = args.get(name)
             comparable = type(asked) is type(value) or (isinstance(asked, str) and isinstance(value, str))
             if comparable and asked != value and name not in (*DIGESTS, *each.moving):
-                raise BadEntryError(f"the attribute '{name}' does not have the value of that option")
+                raise BadEntryError(f"the attribute '{name}' does not match the option's value")

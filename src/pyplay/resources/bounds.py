@@ -36,11 +36,12 @@ def excess(resources: Sequence[Resource]) -> str:
         return ""
     named = [len(each.id.identity) + _OVERHEAD for each in resources if not each.implied]
     exceeded = {
-        "too many come along with too many others": sum(named) * (len(resources) - len(named)) > _MOST_ALONG_BYTES,
+        "too many of them imply too many others": sum(named) * (len(resources) - len(named)) > _MOST_ALONG_BYTES,
         "one of them is repeated too often": max(Counter(each.id for each in resources).values()) > _MOST_REPEATS,
         "too many directories are removed": sum(map(_removes_tree, resources)) > _MOST_REMOVED_TREES,
-        "too many of their needs are missing": len({key for each in resources for key in each.missing}) > _MOST_MISSING,
-        "they have too many attributes and needs": sum(map(_members, resources)) > _MOST_MEMBERS,
+        "too many of their dependencies are missing": len({key for each in resources for key in each.missing})
+        > _MOST_MISSING,
+        "they have too many attributes and dependencies": sum(map(_members, resources)) > _MOST_MEMBERS,
     }
     return next((reason for reason, holds in exceeded.items() if holds), "")
 

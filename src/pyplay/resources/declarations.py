@@ -131,13 +131,13 @@ def declaration_of(module: str, table: Any, origin: Origin | None = None) -> Dec
         raise _fault(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")
     for key, value in table.items():
         if key not in _SHAPES:
-            mend = did_you_mean(str(key), _SHAPES) or f"the keys are {', '.join(_SHAPES)}"
+            mend = did_you_mean(str(key), _SHAPES) or f"the valid keys are {', '.join(_SHAPES)}"
             raise _fault(f"the resource of {module} has the unknown key '{key}'", _place(table, key), mend)
         fits, shape = _SHAPES[key]
         if not fits(value):
-            raise _fault(f"'{key}' of the resource of {module} is not valid", _place(table, key), f"write {shape}")
+            raise _fault(f"invalid '{key}' in the resource of {module}", _place(table, key), f"write {shape}")
     if table["kind"] == "path" and "file" not in table:
-        raise _fault(f"the path that {module} manages is not named", origin, "add 'file: OPTION'")
+        raise _fault(f"the path that {module} manages is not specified", origin, "add 'file: OPTION'")
     return Declaration(**table)
 
 
@@ -191,7 +191,7 @@ def _are_patterns(value: Any) -> bool:
 
 
 _SHAPES: dict[str, tuple[Callable[[Any], bool], str]] = {
-    "kind": (is_name, "a name of letters, digits and underscores"),
+    "kind": (is_name, "a name made of letters, digits and underscores"),
     **dict.fromkeys(("identity", "endpoint", "attributes"), (_are_options, "a list of options, such as [name]")),
     **dict.fromkeys(("each", "file"), (_is_option, "the name of one option")),
     **dict.fromkeys(("absent", "actions"), (_are_values, "options with lists of values, such as {state: [absent]}")),

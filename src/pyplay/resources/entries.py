@@ -67,7 +67,7 @@ def _resource(entry: Any) -> Resource:
     if not isinstance(change, str) or change not in _SIDES:
         raise BadEntryError(f"'change' must be one of {', '.join(_SIDES)}")
     if (before is not None, after is not None) not in _SIDES[change]:
-        raise BadEntryError(f"'before' and 'after' do not fit the change '{change}'")
+        raise BadEntryError(f"'before' and 'after' do not match the change '{change}'")
     lists: dict[str, Any] = {name: _list(entry[name], member) for name, member in _LISTS.items() if name in entry}
     return Resource(
         id=_id([entry.get("kind"), entry.get("id")]),
@@ -84,7 +84,7 @@ def _resource(entry: Any) -> Resource:
 
 def _list(value: Any, member: Callable[[Any], Any]) -> tuple[Any, ...]:
     if not is_list(value) or len(value) > MOST_MEMBERS:
-        raise BadEntryError(f"a list of at most {MOST_MEMBERS} members was expected")
+        raise BadEntryError(f"expected a list of at most {MOST_MEMBERS} items")
     return tuple(map(member, value))
 
 
@@ -106,20 +106,20 @@ def _scalar(value: Any) -> Any:
         fits = value is None or (isinstance(value, (int, float)) and abs(value) < 1 << 64)
     if not fits:
         raise BadEntryError(
-            f"an attribute must be a number, a text of up to {LONGEST_TEXT} characters, or a list of them"
+            f"an attribute must be a number, a string of up to {LONGEST_TEXT} characters, or a list of them"
         )
     return value
 
 
 def _name(value: Any) -> str:
     if not is_name(value):
-        raise BadEntryError("names of kinds and attributes consist of letters, digits and underscores")
+        raise BadEntryError("names of kinds and attributes may contain only letters, digits and underscores")
     return value
 
 
 def _text(value: Any) -> str:
     if not isinstance(value, str) or not 0 < len(value) <= LONGEST_TEXT or "\0" in value:
-        raise BadEntryError(f"an identity or a path must be a text of 1 to {LONGEST_TEXT} characters")
+        raise BadEntryError(f"an identity or a path must be a string of 1 to {LONGEST_TEXT} characters")
     return value
 
 
@@ -131,7 +131,7 @@ def _path(value: Any) -> str:
 
 def _id(pair: Any) -> ResourceId:
     if not is_list(pair) or len(pair) != 2:
-        raise BadEntryError("a resource is named by its kind and its identity")
+        raise BadEntryError("a reference to a resource needs its kind and its identity")
     return ResourceId(_name(pair[0]), _path(pair[1]) if pair[0] == "path" else _text(pair[1]))
 
 

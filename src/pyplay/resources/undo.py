@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 PARTS = frozenset({"authorized_key", "cron", "known_host", "mount", "part", "sysctl", "yum_repository"})
 """The kinds that live in the text of a file. Their identity begins with that file and `#`."""
 
-SHAPE = "{remove: {state: absent}}; further keys are restore, options and same (lists), roll_back, and data: true"
+SHAPE = "{remove: {state: absent}}; the other keys are restore, options and same (lists), roll_back, and data: true"
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

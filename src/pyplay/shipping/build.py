@@ -123,7 +123,7 @@ class ModuleBuilder:
     def build_file(self, path: Path) -> BuiltModule:
         """Return the module in the file at `path`, a path typed by the user. Raises PlaybookError, as `build`."""
         if not path.is_file():
-            raise PlaybookError.of("unknown-module", f"there is no module file {path}")
+            raise PlaybookError.of("unknown-module", f"module file {path} not found")
         utils = path.resolve().parent.parent / "module_utils"
         return self._build(
             ModuleFile(path.stem, str(path), builtin=False, utils=(str(utils),) if utils.is_dir() else ())
@@ -156,10 +156,10 @@ class ModuleBuilder:
 
     def _make(self, file: ModuleFile) -> BuiltModule:
         if file.action is not None and file.action.path == file.place:
-            raise PlaybookError.of("only-action", f"'{file.name}' is an action plugin; there is no module of that name")
+            raise PlaybookError.of("only-action", f"'{file.name}' is an action plugin, not a module")
         if file.path.suffix == ".ps1" or outside.is_file(file.path.with_suffix(".ps1")):
             raise PlaybookError.of(
-                "windows-module", f"'{file.name}' is a module for Windows, which pyplay does not manage"
+                "windows-module", f"'{file.name}' is a Windows module, and pyplay does not support Windows"
             )
         return replace(self._make_any(file), half=file.action.name if file.action else "")
 

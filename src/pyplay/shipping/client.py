@@ -212,7 +212,7 @@ class RunnerClient:
         Raises RunnerError if there are too many, and the errors of `start`.
         """
         if refusals >= RENEWALS:
-            raise RunnerError(f"the host started no call: {RENEWALS} Runners one after another wanted to be renewed")
+            raise RunnerError(f"the host did not start the call: {RENEWALS} Runners in a row asked to be restarted")
         await self._renew(session)
 
     def renew(self) -> None:

@@ -52,7 +52,7 @@ def encode_frame(kind: Kind, call: int, header: Mapping[str, Any] | None = None,
     """Return the bytes of a frame. Raises RunnerError if the other end would refuse its size."""
     head = b"" if header is None else json.dumps(header).encode()
     if len(head) > MAX_HEADER or len(body) > MAX_BODY:
-        raise RunnerError(f"arguments of {len(head) + len(body)} bytes are too large to be sent")
+        raise RunnerError(f"the arguments are too large to send ({len(head) + len(body)} bytes)")
     sizes = (call << 64 | len(head) << 32 | len(body)).to_bytes(12, "big")
     return b"".join((bytes((kind,)), sizes, head, body))
 
@@ -97,7 +97,7 @@ class FrameSplitter:
                 call, header_size, body_size = sizes >> 64, sizes >> 32 & 0xFFFFFFFF, sizes & 0xFFFFFFFF
                 shape = ANSWERS.get(buffer[at])
                 if shape is None or body_size > shape.body or header_size > (MAX_ANSWER if shape.headers else 0):
-                    raise RunnerError(f"the host sent something else than frames: {bytes(buffer[at : at + 200])!r}")
+                    raise RunnerError(f"the host sent invalid data instead of frames: {bytes(buffer[at : at + 200])!r}")
                 middle = at + HEAD + header_size
                 if len(buffer) < middle + body_size:
                     break
@@ -119,7 +119,7 @@ def _header(text: bytes, shape: Shape, body: int) -> dict[str, Any]:
         out: Any = header.get("out", 0)  # pyright: ignore[reportUnknownMemberType, reportUnknownVariableType]  # as above
         if 0 <= out <= body:
             return header  # pyright: ignore[reportUnknownVariableType]  # as above
-    raise RunnerError(f"the host sent an answer with a header that no Runner writes: {text[:200]!r}")
+    raise RunnerError(f"the host sent an answer with an invalid header: {text[:200]!r}")
 
 
 def _fits(header: Mapping[str, Any], keys: Mapping[str, type]) -> bool:

@@ -101,7 +101,7 @@ def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = 
         raise RunnerError(no_python(candidates))
     numbers = re.fullmatch(r"(\d{1,9})\.(\d{1,9})\.(\d{1,9})", version)
     if numbers is None:
-        raise RunnerError(f"{interpreter or 'Python'} on the host does not say which version it is: {line!r}")
+        raise RunnerError(f"{interpreter or 'Python'} on the host did not report its version: {line!r}")
     discovered = is_automatic(interpreter)
     # a bare name may have been found there
     unasked = path == LAST_RESORT not in candidates and all("/" in name for name in candidates)
@@ -117,9 +117,8 @@ def parse_hello(line: str, interpreter: str | None, candidates: Sequence[str] = 
 def no_python(candidates: Sequence[str] = CANDIDATES) -> str:
     """Return the message for when a host has no Python that we can use."""
     return (
-        "no usable Python on the host (3.6 or newer is needed; tried "
-        f"{', '.join(_with_resort(candidates))}). "
-        "Install one with the raw module, or name one with ansible_python_interpreter"
+        f"no usable Python on the host (3.6 or newer is needed; tried {', '.join(_with_resort(candidates))}). "
+        "Install one with the raw module, or set ansible_python_interpreter"
     )
 
 
@@ -141,15 +140,18 @@ def has_no_process(output: str) -> bool:
 
 def explain_no_process(output: str) -> str:
     """Return the message for when a host starts no further process."""
-    return f"the host starts no further process for this user; its limit (ulimit -u, nproc) may be reached: {output}"
+    return (
+        "the host cannot start another process for this user, who may have reached the limit (ulimit -u, nproc): "
+        f"{output}"
+    )
 
 
 def explain_refused(status: int, output: str) -> str:
     """Return the message for a login that runs something other than the requested command."""
     tail = f": {output}" if output else ""
     return (
-        "this login does not run what it is told: its shell (nologin?) or a forced command "
-        f"(ForceCommand in sshd_config, command= in authorized_keys) ended with status {status}{tail}"
+        "this login cannot run commands: its shell (nologin?) or a forced command (ForceCommand in sshd_config, "
+        f"command= in authorized_keys) exited with status {status}{tail}"
     )
 
 
@@ -157,9 +159,9 @@ def explain_end(interpreter: str | None, status: int | None, output: str) -> str
     """Return the message for when a Python ended before it became a Runner."""
     name = interpreter or "Python"
     if status == TOO_OLD or (status == 2 and "nknown option" in output):
-        return f"{name} is older than 3.6; name a newer one with ansible_python_interpreter"
+        return f"{name} is older than 3.6; set ansible_python_interpreter to a newer one"
     if status in (126, 127):
-        return f"there is no Python that runs at {name}; correct ansible_python_interpreter ({output})"
+        return f"there is no working Python at {name}; correct ansible_python_interpreter ({output})"
     if status is None:
-        return f"{name} on the host gave no answer: {output}"
-    return f"{name} on the host ended with status {status}: {output}"
+        return f"{name} on the host did not answer: {output}"
+    return f"{name} on the host exited with status {status}: {output}"

@@ -50,12 +50,13 @@ def parse_result(call: CallResult, limit: int = MEMBERS) -> dict[str, Any]:
         return _refused(call, f"has more than {limit} lines of output")
     checked(result)
     if around:
-        _warn(result, f"the module wrote more than its result: {_short(around)}")
+        _warn(result, f"the module printed extra output around its result: {_short(around)}")
     if call.rc and "failed" not in result and not result.get("rc"):
         stderr = _short(call.stderr.decode("utf-8", "replace").strip())
         _warn(
             result,
-            f"the module ended with status {call.rc}, its result does not say why" + (f": {stderr}" if stderr else ""),
+            f"the module exited with status {call.rc}, and its result does not say why"
+            + (f": {stderr}" if stderr else ""),
         )
     return result
 
@@ -165,9 +166,9 @@ def _reason(rc: int, error: str) -> str:
     if "Traceback (most recent call last)" in error and lines:
         return f"Task failed: Module failed: {_crash(lines[-1])}"
     if rc < 0:
-        return f"the module was ended by signal {-rc}"
+        return f"the module was killed by signal {-rc}"
     last = f": {_short(lines[-1])}" if lines else ""
-    return f"the module ended with status {rc} and gave no result{last}"
+    return f"the module exited with status {rc} and returned no result{last}"
 
 
 def _crash(line: str) -> str:

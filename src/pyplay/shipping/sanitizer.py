@@ -53,7 +53,7 @@ def checked(result: dict[str, Any]) -> dict[str, Any]:
             if shaped or (key == "diff" and shaped is not None):
                 result[key] = shaped
             elif value not in (None, []) and key != "diff":
-                lost.append(f"'{key}' of the module's result is left out: it is no list, but {type(value).__name__}")
+                lost.append(f"'{key}' in the module's result is ignored: expected a list, not {type(value).__name__}")
     if lost:
         result["warnings"] = [*result.get("warnings", ()), *lost]
     return result
@@ -67,7 +67,7 @@ def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:
         return
     result["ansible_facts"] = {name: value for name, value in facts.items() if name in allowed}
     shown = ", ".join(ascii(name[:50]) for name in others[:5]) + (" …" if len(others) > 5 else "")
-    warning = f"the host sent facts that this task cannot return; they are left out: {shown}"
+    warning = f"the host sent facts that this task cannot return; they are ignored: {shown}"
     result["warnings"] = [*result.get("warnings", ()), warning]
 
 
@@ -76,7 +76,7 @@ def _drop_paths(facts: dict[str, Any]) -> list[str]:
     names = sorted(name for name in facts.keys() & _NAME_FACTS if _is_path(name, facts[name]))
     for name in names:
         del facts[name]
-    return [f"the fact {name} is left out: it must be a name, and the host sent a path" for name in names]
+    return [f"the fact {name} is ignored: it must be a name, but the host sent a path" for name in names]
 
 
 def _is_path(name: str, value: Any) -> bool:

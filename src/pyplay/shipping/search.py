@@ -221,7 +221,7 @@ class ModuleSearch:
             if written is None:
                 known = self.collections.find(".".join(full.split(".")[:2]))
                 mend = "" if known or "." not in full else install_hint(full)
-                raise PlaybookError.of("unknown-group", f"there is no group of modules '{group}'", help=mend)
+                raise PlaybookError.of("unknown-group", f"unknown module group '{group}'", help=mend)
             members = self._members[group] = written | {self._target(each) for each in written}
         return name in members
 
@@ -298,7 +298,7 @@ class ModuleSearch:
             return ModuleFile(name, action.path, builtin=False, action=action) if action else None
         if not resolved.path:
             if not is_builtin(resolved.name):
-                message = f"'{name}' is now '{resolved.name}', which is not there"
+                message = f"'{name}' has moved to '{resolved.name}', which was not found"
                 raise PlaybookError.of("unknown-module", message, help=install_hint(resolved.name))
             short = short_name(resolved.name)  # some of ours are actions alone, without a file
             return replace(self._built_in(short) or ModuleFile(short, "", builtin=True), notices=resolved.notices)
@@ -319,7 +319,7 @@ class ModuleSearch:
         if len(holders) > 1:
             raise PlaybookError.of(
                 "ambiguous-module", f"several collections have a module '{bare}'",
-                help=f"write which one is meant: {', '.join(holders)}",
+                help=f"use its full name: {', '.join(holders)}",
             )  # fmt: skip
         return self._in_collection(holders[0]) if holders else None
 
@@ -331,16 +331,16 @@ class ModuleSearch:
     def _unknown(self, name: str, bare: str, roles: Sequence[str]) -> PlaybookError:
         known = full_name("modules", bare)
         close = None if known else nearest(bare, self.names(roles))
-        mend = f"did you mean `{close}`?" if close else "put it into a `library` directory beside the playbook or role"
+        mend = f"did you mean `{close}`?" if close else "put it in a `library` directory beside the playbook or role"
         mend = install_hint(known) if known else mend
-        return PlaybookError.of("unknown-module", f"there is no module `{name}`", help=mend)
+        return PlaybookError.of("unknown-module", f"module `{name}` not found", help=mend)
 
     def _not_in_collection(self, name: str) -> PlaybookError:
         """Return the error for a full name: its collection is not installed, or has no such module."""
         parts = split_name(name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts is None or collection is None:
-            return PlaybookError.of("unknown-module", f"there is no module `{name}`", help=install_hint(name))
+            return PlaybookError.of("unknown-module", f"module `{name}` not found", help=install_hint(name))
         close = nearest(parts[1], collection.plugins("modules"))
         mend = f"did you mean `{parts[0]}.{close}`?" if close else f"the collection is in {collection.path}"
         return PlaybookError.of("unknown-module", f"the collection {parts[0]} has no module `{parts[1]}`", help=mend)

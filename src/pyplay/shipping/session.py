@@ -283,7 +283,7 @@ class RunnerSession:
         late = now - planned > 2 * every  # this process was suspended, so input may still be unread
         if now - self._heard > self._limits.heartbeat and not late:
             self.silent = True
-            self._break(self._gone(f"nothing was heard of it for {now - self._heard:.0f} s"))
+            self._break(self._gone(f"the host has been silent for {now - self._heard:.0f} s"))
             return
         if now - self._wrote >= every * 0.9 or now - self._heard >= every * 0.9:
             self._pings += 1
@@ -307,7 +307,7 @@ class RunnerSession:
             await asyncio.wait_for(asyncio.shield(self._tasks[1]), 0.2)
         stderr = self._stderr_tail.decode("utf-8", "replace").strip()
         tail = f": {stderr}" if stderr else ""
-        self._fail(RunnerEnded(self._host, self._address, f"the Runner ended (status {status}){tail}"))
+        self._fail(RunnerEnded(self._host, self._address, f"the Runner exited (status {status}){tail}"))
 
     def _stopped(self, listening: asyncio.Task[None]) -> None:
         """Fail pending calls if a bug ended the listener, so that none waits forever."""
@@ -422,7 +422,7 @@ class RunnerSession:
 
 def _unasked(frame: Frame) -> RunnerError:
     """Return the error for an unsolicited frame."""
-    return RunnerError(f"the host sent a frame that nobody asked for: {Kind(frame.kind).name} of call {frame.call}")
+    return RunnerError(f"the host sent an unexpected frame: {Kind(frame.kind).name} of call {frame.call}")
 
 
 async def _pieces(blob: Blob) -> AsyncIterator[bytes]:

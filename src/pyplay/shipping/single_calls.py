@@ -62,7 +62,7 @@ class SingleCallClient(RunnerClient):
         except binascii.Error:
             answer = b""
         if not answer:
-            raise RunnerError(f"the host gave no answer (status {done.status}): {_last_words(done)}")
+            raise RunnerError(f"the host did not answer (status {done.status}): {_last_words(done)}")
         return answer
 
     async def _run(self, argv: list[str], stdin: bytes) -> Completed:

@@ -54,7 +54,7 @@ def network_hint(name: str) -> str:
     """Return the help text for the full name of a module for network devices, "" for others."""
     if ".".join(name.split(".")[:2]) not in _NETWORK:
         return ""
-    return "pyplay manages hosts that run Python, not network devices: run this play with ansible-core"
+    return "pyplay does not support network devices: run this play with ansible-core"
 
 
 def home_hint(kind: str, name: str) -> str:
@@ -63,4 +63,4 @@ def home_hint(kind: str, name: str) -> str:
     if not known or known.startswith(BUILTIN_PREFIX):
         return ""
     collection = ".".join(known.split(".")[:2])
-    return f"it is from the collection {collection} (pyplay install {collection})"
+    return f"it is part of the collection {collection} (pyplay install {collection})"

@@ -128,13 +128,13 @@ class Collection:
                 return None
             text = f"it requires ansible-core {wanted}"
         except ValueError as error:
-            text = f"its requires_ansible cannot be read, {error}"
+            text = f"its requires_ansible is invalid: {error}"
         return Diagnostic(
             "collection-version",
             f"Collection {self.name} does not support Ansible version {version}: {text}",
             Origin(path),
             severity=Severity.WARNING,
-            help="install a version that does, or set collections_on_ansible_version_mismatch to ignore",
+            help="install a compatible version, or set collections_on_ansible_version_mismatch to ignore",
         )
 
     def route(self, kind: str, name: str) -> Route:
@@ -299,7 +299,7 @@ class Collections:
                 path = collection.plugins(kind).get(parts[1], "")
                 return Found(name, path, tuple(notices)) if path or turn else None
             name = route.redirect
-        raise PlaybookError.of("plugin-circle", f"the collections' routes lead '{name}' in a circle")
+        raise PlaybookError.of("plugin-circle", f"redirect loop in the collections' routing for '{name}'")
 
     def group_members(self, group: str) -> frozenset[str] | None:
         """Return the full names of all modules in the action group `namespace.name.group`, or None if there is none."""

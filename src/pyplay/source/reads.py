@@ -44,44 +44,44 @@ class Read:
 
 
 READS = (
-    Read("ansible_connection", "workers.connection_options: the kind of connection", By.USERS),
+    Read("ansible_connection", "workers.connection_options: the connection type", By.USERS),
     Read("ansible_host ansible_ssh_host ansible_port ansible_ssh_port ansible_user ansible_ssh_user "
          "ansible_password ansible_ssh_pass ansible_ssh_password", "workers.connection_options: the login",
          By.PLAYBOOKS),
     Read("ansible_timeout ansible_connection_timeout ansible_ssh_timeout ansible_ssh_retries",
-         "workers.connection_options: how long is waited", By.PLAYBOOKS),
-    Read("ansible_host_key_checking ansible_ssh_host_key_checking", "workers.connection_options: whom is trusted",
+         "workers.connection_options: timeouts", By.PLAYBOOKS),
+    Read("ansible_host_key_checking ansible_ssh_host_key_checking", "workers.connection_options: host key checking",
          By.USERS),
     Read("ansible_private_key_file ansible_ssh_private_key_file ansible_ssh_pkcs11_provider",
-         "workers.connection_options: files here", By.USERS),
+         "workers.connection_options: files on the controller", By.USERS),
     Read("ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase "
-         "ansible_ssh_private_key_passphrase", "workers.connection_options: a key's text", By.PLAYBOOKS),
+         "ansible_ssh_private_key_passphrase", "workers.connection_options: the content of a key", By.PLAYBOOKS),
     Read("ansible_ssh_executable ansible_ssh_args ansible_ssh_common_args ansible_ssh_extra_args",
-         "workers.connection_options: ssh and its words", By.USERS),
+         "workers.connection_options: the ssh program and its arguments", By.USERS),
     Read("ansible_shell_executable ansible_executable", "workers.connection_options, workers.engine_options: the shell",
          By.USERS),
     Read("ansible_shell_type", "workers.connection_options: how the login shell quotes", By.USERS),
     Read("ansible_python_interpreter ansible_*_interpreter",
-         "workers.connection_options, workers.remote: what runs modules; data names a program alone, and none here",
+         "workers.connection_options, workers.remote: the interpreter; data may name only a program on the host",
          By.PLAYBOOKS),
     Read("ansible_interpreter_python_fallback", "workers.connection_options: where Python is searched", By.USERS),
     Read("ansible_become ansible_become_user ansible_become_pass ansible_become_password",
-         "workers.become_options: as whom", By.PLAYBOOKS),
-    Read("ansible_become_method ansible_become_exe ansible_become_flags", "workers.become_options: by which program",
+         "workers.become_options: the target user", By.PLAYBOOKS),
+    Read("ansible_become_method ansible_become_exe ansible_become_flags", "workers.become_options: the become program",
          By.USERS),
-    Read("lxd_become_method incus_become_method", "workers.engine_options: by which program", By.USERS),
-    Read("ansible_facts_modules", "actions.gather_facts: modules of ours and of users", By.USERS),
+    Read("lxd_become_method incus_become_method", "workers.engine_options: the engine's program", By.USERS),
+    Read("ansible_facts_modules", "actions.gather_facts: built-in and custom modules", By.USERS),
     Read("ansible_package_use", "actions.package: the module to run", By.USERS),
     Read("ansible_pkg_mgr ansible_service_mgr", "actions.detect: one of MANAGERS", By.HOSTS),
-    Read("ansible_facts", "actions.detect, workers.remote, workers.facts, workers.stretch: what a host says of itself",
+    Read("ansible_facts", "actions.detect, workers.remote, workers.facts, workers.stretch: the host's facts",
          By.HOSTS),
     Read("ansible_async_dir", "workers.background, actions.async_status: a directory on the host", By.PLAYBOOKS),
     Read("ansible_inject_invocation", "workers.item_run: whether arguments are kept in results", By.USERS),
-    Read("ansible_managed", "templating.file_variables: a text in files", By.PLAYBOOKS),
+    Read("ansible_managed", "templating.file_variables: the ansible_managed text", By.PLAYBOOKS),
     Read("ansible_loop_var ansible_index_var ansible_loop ansible_delegated_vars item",
-         "workers.loops, workers.item_run: what a loop says of itself", By.PLAYBOOKS),
-    Read("ansible_failed_task ansible_failed_result", "engine.results: what a rescue section is told", By.PLAYBOOKS),
-    Read("ansible_group_priority", "inventory.model: read from inventories alone", By.USERS),
+         "workers.loops, workers.item_run: loop metadata", By.PLAYBOOKS),
+    Read("ansible_failed_task ansible_failed_result", "engine.results: the failure, for a rescue", By.PLAYBOOKS),
+    Read("ansible_group_priority", "inventory.model: read only from inventories", By.USERS),
     Read("ansible_no_target_syslog ansible_target_log_info ansible_module_compression ansible_deprecation_warnings "
          "ansible_win_async_startup_timeout ansible_python_module_rlimit_nofile ansible_worker_session_isolation "
          "ansible_connection_path ansible_remote_tmp ansible_local_tmp ansible_pipelining "
@@ -89,7 +89,7 @@ READS = (
          "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "
          "ansible_sftp_batch_mode ansible_system_tmpdirs ansible_admin_users ansible_common_remote_group "
          "ansible_remote_addr ansible_remote_user ansible_shell_allow_world_readable_temp ansible_sshpass_prompt",
-         "lookup 'config', and options of plugins that we do without", By.USERS),
+         "lookup 'config', and plugin options that pyplay ignores", By.USERS),
 )  # fmt: skip
 
 FAMILIES = (
@@ -180,11 +180,11 @@ def data_as_option(name: str, origin: Origin | None) -> OptionsError:
     """Return the error for data in a variable that accepts only user-written values."""
     return OptionsError.of(
         "data-as-option",
-        f"{name} chooses a program, its arguments or a file of the controller, and its value is data: "
-        "of a result, or marked as unsafe",
+        f"{name} selects a program, its arguments or a file on the controller, but its value is untrusted: it comes "
+        "from a result or is marked unsafe",
         origin,
-        help=f"write {name} into the inventory or the 'vars' of a play, block or task; "
-        "a template there may name the result",
+        help=f"set {name} in the inventory or in the 'vars' of a play, block or task; a template there may refer to "
+        "the result",
     )
 
 

@@ -43,7 +43,7 @@ def fits(requirement: str, version: str = COMPATIBLE) -> bool:
 def _holds(clause: str, version: str) -> bool:
     parsed = _CLAUSE.fullmatch(clause)
     if parsed is None:
-        raise ValueError(f"'{clause}' is no comparison of versions")
+        raise ValueError(f"'{clause}' is not a version constraint")
     sign, written, star, stage = parsed.groups()
     wanted, have = _numbers(written), _numbers(version)
     if sign == "~=":

@@ -40,8 +40,8 @@ def reserved_variables(variables: Mapping[Any, Any]) -> Iterator[Diagnostic]:
 
 def reserved_variable(name: str, origin: Origin | None) -> Diagnostic:
     """Return the warning for a variable with the reserved `name`."""
-    message = f"the variable '{name}' has the name of a keyword or of a function of templates"
-    mend = "call it otherwise: who reads it cannot tell which is meant"
+    message = f"the variable '{name}' has the same name as a keyword or template function"
+    mend = "rename the variable"
     return Diagnostic(
         "reserved-name", message, origin, help=mend, severity=Severity.WARNING, length=len(name) if origin else 0
     )

@@ -50,8 +50,8 @@ class ScalarReader:
     def _construct(self, tag: str, text: str) -> Any:
         make = yaml.SafeLoader.yaml_constructors.get(tag)
         if make is None:
-            raise ValueError(f"{tag} is not a tag of scalars")
+            raise ValueError(f"{tag} is not a scalar tag")
         try:
             return make(self._constructor, yaml.ScalarNode(tag, text))
         except (KeyError, IndexError, AttributeError, yaml.YAMLError) as error:
-            raise ValueError(f"{text!r} is no {tag.removeprefix(_PREFIX)}") from error
+            raise ValueError(f"{text!r} is not a valid {tag.removeprefix(_PREFIX)}") from error

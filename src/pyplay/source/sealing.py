@@ -118,10 +118,10 @@ def _read(path: Path) -> Key:
 def _checked(text: bytes, place: str) -> Key:
     if len(text.strip()) < _SHORTEST:
         message = f"the key in {place} is shorter than {_SHORTEST} characters"
-        raise AuthorError.of("key", message, help="make one with `openssl rand -hex 32`")
+        raise AuthorError.of("key", message, help="generate one with `openssl rand -hex 32`")
     return Key(text.strip())
 
 
 def _unusable(path: Path, error: OSError) -> AuthorError:
-    mend = f"name another file in {KEY_FILE_VARIABLE}, or give the key in {KEY_VARIABLE}"
+    mend = f"name another file in {KEY_FILE_VARIABLE}, or put the key in {KEY_VARIABLE}"
     return AuthorError.of("key", f"cannot use the key file {path}: {error.strerror}", help=mend)

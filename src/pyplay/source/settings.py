@@ -27,8 +27,8 @@ def _plugins(kind: str) -> tuple[str, ...]:
 _REUSED = "one connection per host is kept open for the whole run anyway"
 _MEMORY = "modules run from memory, nothing is copied to the host"
 _STATIC = "pyplay has its own"
-_COLOURS = "pyplay prints no such text"
-_NO_COWS = "banners are drawn without cows"
+_COLOURS = "pyplay never prints this text"
+_NO_COWS = "pyplay does not use cowsay"
 _COWS = (
     *("bud-frogs", "bunny", "cheese", "daemon", "default", "dragon", "elephant-in-snake", "elephant", "eyes"),
     *("hellokitty", "kitty", "luke-koala", "meow", "milk", "moofasa", "moose", "ren", "sheep", "small", "stegosaurus"),
@@ -68,7 +68,7 @@ class Settings:
     )
     collections_path: tuple[str, ...] = setting(
         ("{{ANSIBLE_HOME}}/collections", f"{_SHARE}/collections"),
-        "Directories that hold ansible_collections.",
+        "Search path for collections.",
         env="ANSIBLE_COLLECTIONS_PATH",
         ini="defaults.collections_path",
         kind=Kind.PATHS,
@@ -229,7 +229,7 @@ class Settings:
     )
     ledger: str = setting(
         "apply",
-        "Which commands record in the ledger: apply, all runs of playbooks, or none.",
+        "Which commands write to the ledger: apply, all playbook runs, or none.",
         choices="always apply never",
     )
     ledger_url: str | None = setting(
@@ -238,7 +238,7 @@ class Settings:
     ledger_vault_id: str | None = setting(
         None, "The vault identity whose password encrypts the ledger's secrets; the user's key if not set."
     )
-    stack: str | None = setting(None, "The stack in the ledger; the path of the playbook if not set.")
+    stack: str | None = setting(None, "The stack name in the ledger; the playbook's path if not set.")
     max_prune: int = setting(20, "Maximum resources per host that --prune may remove or restore; 0 for no limit.")
     workspace: str = setting("default", "The workspace of the ledger.")
     # how a playbook runs
@@ -301,19 +301,19 @@ class Settings:
     )
     fact_caching_prefix: str = setting(
         "ansible_facts",
-        "Prefix of the names of cached facts.",
+        "Prefix for names in the fact cache.",
         env="ANSIBLE_CACHE_PLUGIN_PREFIX",
         ini="defaults.fact_caching_prefix",
     )
     fact_caching_timeout: int = setting(
         86400,
-        "Seconds after which cached facts are stale, 0 for never.",
+        "Seconds until cached facts expire, 0 for never.",
         env="ANSIBLE_CACHE_PLUGIN_TIMEOUT",
         ini="defaults.fact_caching_timeout",
     )
     hash_behaviour: str = setting(
         "replace",
-        "Whether mappings of two variable levels replace each other or are merged.",
+        "Whether mappings at different precedence levels replace each other or are merged.",
         env="ANSIBLE_HASH_BEHAVIOUR",
         ini="defaults.hash_behaviour",
         choices="replace merge",
@@ -338,7 +338,10 @@ class Settings:
         ini="defaults.private_role_vars",
     )
     any_errors_fatal: bool = setting(
-        False, "One failed host ends the play for all.", env="ANSIBLE_ANY_ERRORS_FATAL", ini="defaults.any_errors_fatal"
+        False,
+        "End the play on all hosts when one host fails.",
+        env="ANSIBLE_ANY_ERRORS_FATAL",
+        ini="defaults.any_errors_fatal",
     )
     force_handlers: bool = setting(
         False,
@@ -397,7 +400,7 @@ class Settings:
         idle="templates always return native types",
     )
     ansible_managed: str = setting(
-        "Ansible managed", "Text of the variable ansible_managed.", ini="defaults.ansible_managed"
+        "Ansible managed", "Value of the variable ansible_managed.", ini="defaults.ansible_managed"
     )
     duplicate_dict_key: str = setting(
         "warn",
@@ -458,7 +461,7 @@ class Settings:
     diff_always: bool = setting(False, "Show differences without --diff.", env="ANSIBLE_DIFF_ALWAYS", ini="diff.always")
     diff_context: int = setting(
         3,
-        "Lines shown around a difference.",
+        "Lines of context in diffs.",
         env="ANSIBLE_DIFF_CONTEXT",
         ini="diff.context",
     )
@@ -481,7 +484,7 @@ class Settings:
     )
     module_strict_utf8_response: bool = setting(
         True,
-        "A module's answer must be UTF-8.",
+        "Require module output to be UTF-8.",
         env="ANSIBLE_MODULE_STRICT_UTF8_RESPONSE",
         ini="defaults.module_strict_utf8_response",
         idle="bytes that are not UTF-8 are preserved",
@@ -514,7 +517,7 @@ class Settings:
     )
     host_key_checking: bool = setting(
         True,
-        "Refuse hosts whose key is not known.",
+        "Refuse hosts whose key is unknown.",
         env="ANSIBLE_HOST_KEY_CHECKING ANSIBLE_SSH_HOST_KEY_CHECKING",
         ini="defaults.host_key_checking ssh_connection.host_key_checking",
     )
@@ -587,14 +590,14 @@ class Settings:
     )
     ssh_control_path: str | None = setting(
         None,
-        "Socket of a shared connection.",
+        "Control socket of a shared SSH connection.",
         env="ANSIBLE_SSH_CONTROL_PATH",
         ini="ssh_connection.control_path",
         idle=_REUSED,
     )
     ssh_control_path_dir: str | None = setting(
         None,
-        "Directory of the sockets of shared connections.",
+        "Directory for SSH control sockets.",
         env="ANSIBLE_SSH_CONTROL_PATH_DIR",
         ini="ssh_connection.control_path_dir",
         idle=_REUSED,
@@ -615,7 +618,7 @@ class Settings:
     )
     ssh_use_tty: bool = setting(
         True,
-        "Ask for a terminal on the host.",
+        "Request a terminal on the host.",
         env="ANSIBLE_SSH_USETTY",
         ini="ssh_connection.usetty",
         idle="a terminal is requested when sudo needs one",
@@ -655,10 +658,10 @@ class Settings:
     )
     agnostic_become_prompt: bool = setting(
         True,
-        "The same prompt for every become method.",
+        "Use the same prompt for every become method.",
         env="ANSIBLE_AGNOSTIC_BECOME_PROMPT",
         ini="privilege_escalation.agnostic_become_prompt",
-        idle="the prompts of every method are known",
+        idle="pyplay recognizes the prompts of every method",
     )
     become_pass: str | None = setting(None, "The become password.", env="ANSIBLE_BECOME_PASS", secret=True)
     sudo_pass: str | None = setting(
@@ -676,15 +679,17 @@ class Settings:
     sudo_exe: str | None = setting(
         None, "The sudo program.", env="ANSIBLE_SUDO_EXE", ini="sudo_become_plugin.executable"
     )
-    sudo_flags: str | None = setting(None, "Options of sudo.", env="ANSIBLE_SUDO_FLAGS", ini="sudo_become_plugin.flags")
+    sudo_flags: str | None = setting(
+        None, "Options for sudo.", env="ANSIBLE_SUDO_FLAGS", ini="sudo_become_plugin.flags"
+    )
     sudo_user: str | None = setting(
         None, "User that sudo becomes.", env="ANSIBLE_SUDO_USER", ini="sudo_become_plugin.user"
     )
     sudo_chdir: str | None = setting(
-        None, "Directory to go to before sudo is called.", env="ANSIBLE_SUDO_CHDIR", ini="sudo_become_plugin.chdir"
+        None, "Directory to change to before running sudo.", env="ANSIBLE_SUDO_CHDIR", ini="sudo_become_plugin.chdir"
     )
     su_exe: str | None = setting(None, "The su program.", env="ANSIBLE_SU_EXE", ini="su_become_plugin.executable")
-    su_flags: str | None = setting(None, "Options of su.", env="ANSIBLE_SU_FLAGS", ini="su_become_plugin.flags")
+    su_flags: str | None = setting(None, "Options for su.", env="ANSIBLE_SU_FLAGS", ini="su_become_plugin.flags")
     su_user: str | None = setting(None, "User that su becomes.", env="ANSIBLE_SU_USER", ini="su_become_plugin.user")
     # vault
     ask_vault_pass: bool = setting(
@@ -724,7 +729,7 @@ class Settings:
     # inventory
     inventory_enabled: tuple[str, ...] = setting(
         ("host_list", "script", "auto", "yaml", "ini", "toml"),
-        "Kinds of inventory sources, in the order in which they are tried.",
+        "Inventory plugins to try, in order.",
         env="ANSIBLE_INVENTORY_ENABLED",
         ini="inventory.enable_plugins",
     )
@@ -754,7 +759,7 @@ class Settings:
     )
     inventory_unparsed_is_failed: bool = setting(
         False,
-        "The run ends if no source can be read.",
+        "End the run if no inventory source can be read.",
         env="ANSIBLE_INVENTORY_UNPARSED_FAILED",
         ini="inventory.unparsed_is_failed",
     )
@@ -765,7 +770,7 @@ class Settings:
         ini="inventory.inventory_unparsed_warning",
     )
     inventory_export: bool = setting(
-        False, "Show an inventory in a form for export.", env="ANSIBLE_INVENTORY_EXPORT", ini="inventory.export"
+        False, "Show inventories in a form suitable for export.", env="ANSIBLE_INVENTORY_EXPORT", ini="inventory.export"
     )
     inventory_cache: bool = setting(
         False, "Cache the results of inventory plugins.", env="ANSIBLE_INVENTORY_CACHE", ini="inventory.cache"
@@ -803,7 +808,7 @@ class Settings:
     )
     force_valid_group_names: str = setting(
         "never",
-        "Whether group names are made valid variable names.",
+        "Whether to convert group names to valid variable names.",
         env="ANSIBLE_TRANSFORM_INVALID_GROUP_CHARS",
         ini="defaults.force_valid_group_names",
         choices="always never ignore silently",
@@ -828,7 +833,7 @@ class Settings:
     )
     vars_plugins_enabled: tuple[str, ...] = setting(
         ("host_group_vars",),
-        "Vars plugins in use.",
+        "Vars plugins to enable.",
         env="ANSIBLE_VARS_ENABLED",
         ini="defaults.vars_plugins_enabled",
     )
@@ -890,7 +895,7 @@ class Settings:
     )
     display_included_hosts: bool = setting(
         True,
-        "Show for which hosts a file is included.",
+        "Show which hosts a file is included for.",
         env="ANSIBLE_DISPLAY_INCLUDED_HOSTS",
         ini="defaults.display_included_hosts",
     )
@@ -975,7 +980,7 @@ class Settings:
     )
     display_args_to_stdout: bool = setting(
         False,
-        "Show arguments in the banners of tasks.",
+        "Show arguments in task banners.",
         env="ANSIBLE_DISPLAY_ARGS_TO_STDOUT",
         ini="defaults.display_args_to_stdout",
     )
@@ -1012,7 +1017,7 @@ class Settings:
     )
     action_warnings: bool = setting(
         True,
-        "Show warnings of modules.",
+        "Show warnings from modules.",
         env="ANSIBLE_ACTION_WARNINGS",
         ini="defaults.action_warnings",
     )
@@ -1025,7 +1030,7 @@ class Settings:
     )
     system_warnings: bool = setting(
         True,
-        "Show warnings about this machine.",
+        "Show warnings about the controller's system.",
         env="ANSIBLE_SYSTEM_WARNINGS",
         ini="defaults.system_warnings",
     )
@@ -1044,19 +1049,19 @@ class Settings:
     nocows: bool = setting(False, "No cows.", env="ANSIBLE_NOCOWS", ini="defaults.nocows", idle=_NO_COWS)
     color_changed: str = setting(
         "yellow",
-        "Colour of changed.",
+        "Colour of changed results.",
         env="ANSIBLE_COLOR_CHANGED",
         ini="colors.changed",
     )
     color_ok: str = setting(
         "green",
-        "Colour of ok.",
+        "Colour of ok results.",
         env="ANSIBLE_COLOR_OK",
         ini="colors.ok",
     )
     color_skip: str = setting(
         "cyan",
-        "Colour of skipped.",
+        "Colour of skipped results.",
         env="ANSIBLE_COLOR_SKIP",
         ini="colors.skip",
     )
@@ -1092,7 +1097,7 @@ class Settings:
     )
     color_unreachable: str = setting(
         "bright red",
-        "Colour of unreachable.",
+        "Colour of unreachable hosts.",
         env="ANSIBLE_COLOR_UNREACHABLE",
         ini="colors.unreachable",
     )
@@ -1116,7 +1121,7 @@ class Settings:
     )
     color_debug: str = setting(
         "dark gray",
-        "Colour of debugging.",
+        "Colour of debug output.",
         env="ANSIBLE_COLOR_DEBUG",
         ini="colors.debug",
         idle=_COLOURS,
@@ -1162,7 +1167,7 @@ class Settings:
     def __init__(self, **values: Any) -> None:
         """Set the given values; the rest keep their defaults. Raises TypeError for an unknown setting."""
         if unknown := values.keys() - type(self).__annotations__.keys():
-            raise TypeError(f"no such settings: {', '.join(sorted(unknown))}")
+            raise TypeError(f"unknown settings: {', '.join(sorted(unknown))}")
         self.__dict__.update({"origins": {}, **values})
 
     def __setattr__(self, name: str, value: object) -> None:

@@ -195,13 +195,13 @@ def _balanced_spans(plain: str, text: str) -> list[tuple[int, int]]:
             f"{error.what} in these arguments is never closed",
             place,
             length=max(1, len(line)),
-            label=f"opened before: {plain[error.offset : error.offset + 30].split(_NEWLINE, 1)[0]}",
+            label=f"opened at: {plain[error.offset : error.offset + 30].split(_NEWLINE, 1)[0]}",
             help=f"close it: {closed}" if (closed := _closed(line, error.offset - start)) else _AS_MAPPING,
         ) from error
 
 
 _NEWLINE = "\n"
-_AS_MAPPING = "close it, or write the arguments as a mapping, one option a line"
+_AS_MAPPING = "close it, or write the arguments as a mapping with one option per line"
 
 
 def _closed(line: str, opened: int) -> str:

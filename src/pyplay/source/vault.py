@@ -125,9 +125,9 @@ class VaultSecrets:
         for secret in self.secrets:
             if label is None or secret.label == label:
                 return secret
-        message = f"there is no vault password with the id '{label}'" if label else "there is no vault password"
+        message = f"no vault password has the id '{label}'" if label else "no vault password was provided"
         known = ", ".join(dict.fromkeys(secret.label for secret in self.secrets))
-        raise OptionsError.of("no-vault-password", message, help=f"there are: {known}" if known else _GIVE)
+        raise OptionsError.of("no-vault-password", message, help=f"available: {known}" if known else _GIVE)
 
 
 class VaultText(str):
@@ -181,17 +181,17 @@ def unlock(text: str, secrets: VaultSecrets, origin: Origin | None) -> Unlocked:
             if plain is not None:
                 return Unlocked(plain, VaultSecret(label or DEFAULT_LABEL, secret.password))
     except ValueError as error:
-        raise PlaybookError.of("bad-vault", f"this is no vault text: {error}", origin) from error
+        raise PlaybookError.of("bad-vault", f"invalid vault data: {error}", origin) from error
     mend = f"correct the password, or {_GIVE}" if candidates else _GIVE
     raise PlaybookError.of(*_closed(origin, label, candidates), origin, help=mend)
 
 
-_GIVE = "give the password with --vault-password-file, --vault-id LABEL@SOURCE or --ask-vault-password"
+_GIVE = "provide the password with --vault-password-file, --vault-id LABEL@SOURCE or --ask-vault-password"
 
 
 def _closed(origin: Origin | None, label: str, tried: Sequence[VaultSecret]) -> tuple[str, str]:
     """Return code and message for a text that none of `tried` opens."""
-    what = f"{origin.path}" if origin else "a vault text"
+    what = f"{origin.path}" if origin else "a vault value"
     named = f" with the id '{label}'" if label else ""
     if not tried:
         return "no-vault-password", f"Attempting to decrypt but no vault secrets found: {what} is encrypted{named}"
@@ -213,9 +213,9 @@ def parse_header(text: str) -> str:
     if first[0] != HEADER or len(first) < 3:
         raise ValueError(f"it does not start with {HEADER};1.1;AES256")
     if first[1] not in ("1.0", "1.1", "1.2") or first[2] not in ("AES256", "AES"):
-        raise ValueError(f"format {first[1]} with cipher {first[2]} is not known")
+        raise ValueError(f"unknown format {first[1]} with cipher {first[2]}")
     if first[1] == "1.0" or first[2] == "AES":
-        raise ValueError(f"format {first[1]} with cipher {first[2]} is too old, rekey it with an old ansible-vault")
+        raise ValueError(f"format {first[1]} with cipher {first[2]} is too old; rekey it with an old ansible-vault")
     return first[3] if len(first) > 3 else ""
 
 

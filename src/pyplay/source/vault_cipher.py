@@ -23,7 +23,7 @@ def open_payload(body: str, password: bytes) -> bytes | None:
     except HexError as error:
         raise ValueError(f"Vault format unhexlify error: {error}") from error
     if len(parts) != 3:
-        raise ValueError("its payload is cut off or damaged")
+        raise ValueError("its payload is truncated or damaged")
     salt, digest, ciphertext = parts
     key, mac_key, counter = _keys(password, salt)
     if not hmac.compare_digest(hmac.new(mac_key, ciphertext, hashlib.sha256).digest(), digest):

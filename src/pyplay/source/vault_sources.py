@@ -83,7 +83,9 @@ def read_password(source: str, label: str) -> bytes:
         data = _run(path, label) if os.access(path, os.X_OK) else _read(path)
     except OSError as error:
         reason = error.strerror or str(error)
-        mend = "a file that is no program must not be executable (chmod -x)" if os.access(path, os.X_OK) else ""
+        mend = (
+            "if the file is not a program, remove its execute permission (chmod -x)" if os.access(path, os.X_OK) else ""
+        )
         raise OptionsError.of("no-vault-password", f"cannot use {path}: {reason}", origin, help=mend) from error
     password = data.strip(b"\r\n") if os.access(path, os.X_OK) else data.strip()
     if not password:
@@ -105,7 +107,7 @@ def _run(path: str, label: str) -> bytes:
     done = subprocess.run(argv, capture_output=True, check=False)
     if done.returncode:
         stderr = done.stderr.decode(errors="replace").strip()
-        message = f"the vault password program {path} ended with {done.returncode}"
+        message = f"the vault password program {path} exited with status {done.returncode}"
         raise OptionsError.of("no-vault-password", message, Origin(path), label=stderr)
     return done.stdout
 
@@ -117,9 +119,9 @@ def _load(label: str, source: str, prompt: Ask | None, known: Sequence[VaultSecr
             password = unlock(password.decode(), VaultSecrets(tuple(known)), Origin(source)).plain.strip()
         return VaultSecret(label, password)
     if prompt is None:
-        raise OptionsError.of("no-vault-password", "there is no terminal to ask for the vault password on")
+        raise OptionsError.of("no-vault-password", "cannot prompt for the vault password: no terminal")
     shown = "Vault password: " if label == DEFAULT_LABEL else f"Vault password ({label}): "
     typed = prompt(shown).strip()
     if not typed:
-        raise OptionsError.of("no-vault-password", "the vault password that was typed is empty")
+        raise OptionsError.of("no-vault-password", "the vault password you entered is empty")
     return VaultSecret(label, typed.encode())

@@ -115,10 +115,10 @@ def load_text(
     if len(documents) > 1:
         raise PlaybookError.of(
             "several-documents",
-            "the file holds several YAML documents, one is wanted",
+            "the file contains more than one YAML document",
             builder.starts[1],
             label="the second one starts here",
-            help="remove the '---' between them, or put them into files of their own",
+            help="remove the '---' between them, or put each in its own file",
         )
     return documents[0] if documents else None
 
@@ -170,7 +170,7 @@ class _Builder:
             )
             raise PlaybookError([fault]) from error
         except RecursionError as error:
-            message, mend = "the text is nested too deeply", yaml_faults.DEPTH_MEND
+            message, mend = "the YAML is nested too deeply", yaml_faults.DEPTH_MEND
             raise PlaybookError.of("nested-too-deep", message, self._where_it_stopped(), help=mend) from error
 
     def _where_it_stopped(self) -> Origin:
@@ -263,24 +263,24 @@ class _Builder:
             kind = tag.removeprefix(_YAML)
             raise self._fault(
                 "bad-scalar",
-                f"'{event.value}' is read as {kind}, and is none",
+                f"'{event.value}' is read as {kind}, but is not valid as one",
                 event,
                 length=len(event.value),
-                help="quote it if it is meant as text",
+                help="quote it if you meant a string",
             ) from error
 
     def _alias(self, event: Any) -> Any:
         if event.anchor in self.open_anchors:
-            raise self._fault("recursive-anchor", f"anchor '{event.anchor}' stands inside itself", event)
+            raise self._fault("recursive-anchor", f"anchor '{event.anchor}' refers to itself", event)
         try:
             return self.anchors[event.anchor]
         except KeyError:
             raise self._fault(
                 "unknown-anchor",
-                f"there is no anchor '{event.anchor}' before this alias",
+                f"anchor '{event.anchor}' is not defined before this alias",
                 event,
                 length=len(event.anchor) + 1,
-                help=did_you_mean(event.anchor, self.anchors) or "quote the text if '*' is meant literally",
+                help=did_you_mean(event.anchor, self.anchors) or "quote the value if you meant a literal '*'",
             ) from None
 
     def _tagged_container(self, event: Any, tag: str, *, plain: bool) -> Any:
@@ -305,7 +305,10 @@ class _Builder:
         """Raise PlaybookError if a standard tag does not match the kind of node, `what`, that it is applied to."""
         if tag.removeprefix(_YAML) not in fitting:
             shown = tag.replace(_YAML, "!!")
-            message, mend = f"tag '{shown}' stands before {what}", "take the tag out, or write what it says"
+            message, mend = (
+                f"tag '{shown}' cannot be applied to {what}",
+                "remove the tag, or change the value to match it",
+            )
             raise self._fault("wrong-tag", message, event, length=len(shown), help=mend)
 
     def _deprecate_tag(self, event: Any, tag: str) -> None:
@@ -321,7 +324,7 @@ class _Builder:
             f"unknown YAML tag '{shown}'",
             event,
             length=len(shown),
-            help=did_you_mean(shown, _LOCAL_TAGS) or "quote the text if '!' is meant literally",
+            help=did_you_mean(shown, _LOCAL_TAGS) or "quote the value if you meant a literal '!'",
         )
 
     def _list(self, event: Any, *, plain: bool) -> SourceList:
@@ -417,16 +420,16 @@ class _Builder:
             return
         fault = Diagnostic(
             "duplicate-key",
-            f"key '{key}' is given twice in this mapping; the last one counts",
+            f"duplicate key '{key}' in this mapping; the last value is used",
             self._origin(event),
             length=len(str(key)),
             label="the last one",
-            notes=(f"the first one stands at {first}",),
+            notes=(f"the first one is at {first}",),
             severity=Severity.WARNING,
         )
         if self.duplicates == "error":
             raise PlaybookError(
-                [Diagnostic(fault.code, f"key '{key}' is given twice", fault.origin, fault.length, notes=fault.notes)]
+                [Diagnostic(fault.code, f"duplicate key '{key}'", fault.origin, fault.length, notes=fault.notes)]
             )
         if self.on_warning:
             self.on_warning(fault)

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from pyplay.source.yaml_mends import Judge
 
-DEPTH_MEND = "put inner parts into variables or files of their own"
+DEPTH_MEND = "move nested parts into separate variables or files"
 _CLOSING = {"[": "]", "{": "}"}
 _TEMPLATE_VALUE = late_pattern(r"(?:^\s*(?:-\s+)*|:\s+|-\s+)(\{\{.*)$")
 _QUOTED_START = late_pattern(r"""(?:^\s*-\s+|:\s+)((["']).*)$""")
@@ -43,7 +43,7 @@ def explain(
     """
     fault = _explained(error, text, name, first_line, judge, secret=secret)
     shows_text = secret and fault.help.startswith(("write", "quote the whole value:"))
-    return replace(fault, help="quote values that hold quotes, brackets or ': '") if shows_text else fault
+    return replace(fault, help="quote values that contain quotes, brackets or ': '") if shows_text else fault
 
 
 def _explained(
@@ -64,7 +64,7 @@ def _explained(
     for check in _CHECKS:
         if fault := check(place):
             return fault
-    return place.fault("bad-yaml", _failed(getattr(error, "problem", None) or "the text is not valid"))
+    return place.fault("bad-yaml", _failed(getattr(error, "problem", None) or "invalid syntax"))
 
 
 def _failed(problem: str) -> str:
@@ -91,13 +91,13 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
         code, message, label = _SLIPS[edit.slip]
     if edit.slip in (Slip.INDENT, Slip.SHIFT, Slip.TAB):
         if edit.slip is not Slip.TAB:
-            message = f"this line is indented by {_spaces(edit.column)}, which fits nothing around it"
+            message = f"this line is indented by {_spaces(edit.column)}, which matches none of the lines around it"
             label = f"column {edit.column + 1}"
         if old.lstrip() == new.lstrip():
             mend = f"indent it by {_spaces(width)}" if width else "do not indent it"
-            mend += ", and move the lines that belong to it along" if edit.slip is Slip.SHIFT else ""
+            mend += ", and move its nested lines with it" if edit.slip is Slip.SHIFT else ""
     elif edit.slip is Slip.DASH and width != len(old) - len(old.lstrip(" ")):
-        mend = f"write, indented by {_spaces(width)}: {new.strip()}"
+        mend = f"indent it by {_spaces(width)} and write: {new.strip()}"
         column = len(old) - len(old.lstrip(" "))
     elif code == "colon-in-value":
         column = old.index(": ", edit.column)
@@ -113,12 +113,12 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
 def _of_value(value: str) -> tuple[str, str, str]:
     """Return code, message and label of a value that has to be quoted as a whole."""
     if value.startswith("{{"):
-        message = "a value that starts with '{{' must be quoted: YAML takes '{' for the start of a mapping"
+        message = "a value that starts with '{{' must be quoted: YAML reads '{' as the start of a mapping"
         return "unquoted-template", message, "not quoted"
     if value.startswith(("'", '"')):
-        return "text-after-quote", "there is text after a quoted value", "the quoted value ends here"
+        return "text-after-quote", "unexpected text after a quoted value", "the quoted value ends here"
     if ": " in value:
-        message = "a value that holds ': ' must be quoted, or it is read as a second key"
+        message = "a value that contains ': ' must be quoted, or it is read as a second key"
         return "colon-in-value", message, "this colon"
     if value[:1] in "@`%&*!|>":
         return "bad-character", f"a value cannot start with '{value[:1]}'", ""
@@ -128,14 +128,14 @@ def _of_value(value: str) -> tuple[str, str, str]:
 _SLIPS = {
     Slip.INDENT: ("bad-indent", "", ""),
     Slip.SHIFT: ("bad-indent", "", ""),
-    Slip.TAB: ("tab-indent", "YAML is indented with spaces, not with tabs", "a tab"),
-    Slip.SPACE_AFTER_COLON: ("no-space-after-colon", "there is no space after a colon", "a key needs ': '"),
-    Slip.SPACE_AFTER_DASH: ("no-space-after-dash", "there is no space after the '-'", "an item needs '- '"),
-    Slip.COLON: ("no-colon", "a key has no ': '", "no colon"),
-    Slip.DASH: ("mapping-in-list", "a line that is no item stands among the items of a list", "no '- '"),
-    Slip.OPEN_QUOTE: ("unbalanced-quote", "a quoted text has no beginning", "the quote is missing here"),
-    Slip.CLOSE_QUOTE: ("unbalanced-quote", "a quoted text never ends", "the quote is missing here"),
-    Slip.BRACKET: ("unclosed-bracket", "a bracket is not closed, or was not opened", "a bracket is missing"),
+    Slip.TAB: ("tab-indent", "YAML must be indented with spaces, not tabs", "a tab"),
+    Slip.SPACE_AFTER_COLON: ("no-space-after-colon", "missing space after a colon", "a key needs ': '"),
+    Slip.SPACE_AFTER_DASH: ("no-space-after-dash", "missing space after '-'", "an item needs '- '"),
+    Slip.COLON: ("no-colon", "missing ': ' after a key", "no colon"),
+    Slip.DASH: ("mapping-in-list", "this line is inside a list but is not a list item", "no '- '"),
+    Slip.OPEN_QUOTE: ("unbalanced-quote", "missing opening quote", "the quote is missing here"),
+    Slip.CLOSE_QUOTE: ("unbalanced-quote", "missing closing quote", "the quote is missing here"),
+    Slip.BRACKET: ("unclosed-bracket", "unbalanced brackets", "a bracket is missing"),
 }
 """Code, message and label for each kind of mistake."""
 
@@ -203,10 +203,10 @@ def _tab(place: _Place) -> Diagnostic | None:
             column = line.index("\t")
             return place.fault(
                 "tab-indent",
-                "YAML is indented with spaces, not with tabs",
+                "YAML must be indented with spaces, not tabs",
                 place.origin(row, column),
                 label="a tab",
-                mend="replace the tab by spaces",
+                mend="replace the tab with spaces",
             )
     return None
 
@@ -228,7 +228,7 @@ def _template_fault(origin: Origin, line: str) -> Diagnostic:
         value, after = value[:end], value[end:]
     return Diagnostic(
         "unquoted-template",
-        "a value that starts with '{{' must be quoted: YAML takes '{' for the start of a mapping",
+        "a value that starts with '{{' must be quoted: YAML reads '{' as the start of a mapping",
         origin,
         length=min(len(value), 80),
         label="not quoted",
@@ -247,9 +247,9 @@ def _bad_escape(place: _Place) -> Diagnostic | None:
         return None
     return place.fault(
         "bad-escape",
-        "unknown escape in a double-quoted text",
-        label="not an escape that YAML knows",
-        mend="use single quotes, or write the backslash twice",
+        "unknown escape in a double-quoted string",
+        label="not a valid YAML escape",
+        mend="use single quotes, or double the backslash",
     )
 
 
@@ -261,10 +261,10 @@ def _unclosed_quote(place: _Place) -> Diagnostic | None:
     match = _QUOTED_START.search(line)
     return place.fault(
         "unbalanced-quote",
-        "a quoted text never ends",
+        "missing closing quote",
         place.origin(row, match.start(1) if match else 0),
         label="the quote opens here",
-        mend="close the quote; a quote inside single quotes is written twice ('')",
+        mend="close the quote; inside single quotes, write a literal quote twice ('')",
     )
 
 
@@ -280,7 +280,7 @@ def _text_after_quote(place: _Place) -> Diagnostic | None:
         if rest and not rest.startswith(("#", ",", "]", "}", ":")):
             return place.fault(
                 "text-after-quote",
-                "there is text after a quoted value",
+                "unexpected text after a quoted value",
                 place.origin(row, match.start(1) + end),
                 label="the quoted value ends here",
                 mend=f"quote the whole value: {_requote(value)}",
@@ -301,13 +301,13 @@ def _colon_in_value(place: _Place) -> Diagnostic | None:
         value = place.line[start.start(1) :].rstrip() if start else place.line.strip()
         return place.fault(
             "colon-in-value",
-            "a value that holds ': ' must be quoted, or it is read as a second key",
+            "a value that contains ': ' must be quoted, or it is read as a second key",
             label="this colon",
             mend=f"write {_requote(value)}",
         )
     return _indent(place) or place.fault(
         "bad-indent",
-        "a key stands where none can: the line above has a value already, or is indented less",
+        "a key is not allowed here: the line above already has a value, or is indented less",
         mend="indent the line like its siblings",
     )
 
@@ -319,7 +319,7 @@ def _no_space(place: _Place) -> Diagnostic | None:
         if match := _NO_SPACE.match(place.lines[row]):
             return place.fault(
                 "no-space-after-colon",
-                f"there is no space after '{match.group(1)}:'",
+                f"missing space after '{match.group(1)}:'",
                 place.origin(row, match.end() - 1),
                 label="a key needs ': '",
                 mend="put a space after the colon",
@@ -328,9 +328,9 @@ def _no_space(place: _Place) -> Diagnostic | None:
     line = place.lines[row]
     return place.fault(
         "no-colon",
-        "a line in a mapping has no ': '",
+        "missing ': ' in a line of a mapping",
         place.origin(row, len(line) - len(line.lstrip())),
-        label="neither a key nor the rest of a value",
+        label="neither a key nor a continued value",
         mend="write 'key: value', or indent the line below its key",
     )
 
@@ -355,7 +355,7 @@ def _indent(place: _Place) -> Diagnostic | None:
     wanted = min(above, key=lambda other: (abs(other - width), -other))
     return place.fault(
         "bad-indent",
-        f"this line is indented by {_spaces(width)}, which fits nothing above it",
+        f"this line is indented by {_spaces(width)}, which matches none of the lines above it",
         place.origin(place.row, width),
         label=f"column {width + 1}",
         mend=f"indent it by {_spaces(wanted)}" if wanted else "do not indent it",
@@ -383,19 +383,19 @@ def _list_in_mapping(place: _Place) -> Diagnostic | None:
         if stripped.startswith("- "):
             return place.fault(
                 "list-in-mapping",
-                "a list item stands among the keys of a mapping",
+                "a list item cannot appear among the keys of a mapping",
                 label="an item",
                 mend="indent it below the key that it belongs to, or like the items above",
             )
         return place.fault(
             "bad-indent",
-            "this line fits nothing above it",
+            "this line does not match the structure above it",
             mend="indent it like its siblings above, and close open quotes",
         )
     if "block collection" in place.problem or "'-' indicator" in place.problem or "block sequence" in place.problem:
         return place.fault(
             "mapping-in-list",
-            "a line that is no item stands among the items of a list",
+            "this line is inside a list but is not a list item",
             label="no '- '",
             mend="start it with '- ', or indent it below the item that it belongs to",
         )
@@ -412,10 +412,10 @@ def _flow(place: _Place) -> Diagnostic | None:
     at_end = not place.line[place.column :].strip()  # the bracket is a more useful location
     return place.fault(
         "unclosed-bracket",
-        f"a '{bracket}' is not closed, or a ',' is missing in it",
+        f"unclosed '{bracket}', or a missing ',' inside it",
         place.origin(row, column) if at_end else None,
         label="opened here" if at_end else "",
-        mend=f"close it with '{_CLOSING[bracket]}', and quote values that hold brackets, commas or ': '",
+        mend=f"close it with '{_CLOSING[bracket]}', and quote values that contain brackets, commas or ': '",
     )
 
 
@@ -449,13 +449,13 @@ def _innermost(place: _Place) -> tuple[str, int, int] | None:
 def _tag(place: _Place) -> Diagnostic | None:
     if "tag handle" not in place.problem and "scanning a tag" not in place.problem:
         return None
-    return place.fault("unknown-tag", "this is no YAML tag", mend="quote the value if '!' is meant literally")
+    return place.fault("unknown-tag", "invalid YAML tag", mend="quote the value if you meant a literal '!'")
 
 
 def _depth(place: _Place) -> Diagnostic | None:
     if "nesting depth" not in place.problem:
         return None
-    return place.fault("nested-too-deep", "the text is nested too deeply", label="the reader's limit", mend=DEPTH_MEND)
+    return place.fault("nested-too-deep", "the YAML is nested too deeply", label="the reader's limit", mend=DEPTH_MEND)
 
 
 _SURE: tuple[Callable[[_Place], Diagnostic | None], ...] = (_depth, _bad_escape, _tag)

@@ -167,7 +167,7 @@ def _taken(cls: type) -> tuple[str, ...]:
     for base in cls.__mro__:
         if "__dataclass_fields__" in base.__dict__:
             return tuple(field.name for field in _fields(base) if field.init)
-    raise TypeError(f"{cls.__name__} is no dataclass")
+    raise TypeError(f"{cls.__name__} is not a dataclass")
 
 
 def _add(cls: type, **methods: Any) -> None:

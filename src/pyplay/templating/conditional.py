@@ -80,7 +80,7 @@ def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
     if templar.environment.takes_old and "{{" in text and not is_one_template(text):
         opened = _EMBEDDED.sub(lambda match: f"({match[1].strip()})" if match[1] else match[0], text)
         if opened != text:
-            message = f"the condition '{_shorten(text)}' has templates inside of an expression"
+            message = f"the condition '{_shorten(text)}' has templates inside an expression"
             _accept(templar, message, origin_of(condition), f"write `{_shorten(opened)}`")
             return templar.expression(Trusted(opened, origin_of(condition)), is_condition=True)
     if not (text.startswith(("{{", "{%")) and text.endswith(("}}", "%}"))):
@@ -97,11 +97,11 @@ def _boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | No
     if isinstance(result, (bool, StandIn)):
         return bool(result)  # a stand-in refuses
     if result is OMIT:
-        raise TemplateError.of("omitted-condition", f"the condition '{_shorten(condition)}' gives omit", origin)
+        raise TemplateError.of("omitted-condition", f"the condition '{_shorten(condition)}' evaluates to omit", origin)
     kind = _kind(result)
     if isinstance(result, str) and is_one_template(str(condition).strip()):
         kind += ", an untrusted template or expression"
-    message = f"the condition '{_shorten(condition)}' gives {kind}; conditions must have a boolean result"
+    message = f"the condition '{_shorten(condition)}' evaluates to {kind}; conditions must have a boolean result"
     if not templar.environment.broken_conditionals:
         raise TemplateError.of(
             "condition-not-boolean", message, origin, label=f"{kind} here", help=_mend(result, condition)
@@ -122,10 +122,13 @@ def _kind(value: Any) -> str:
 def _mend(result: Any, condition: Any) -> str:
     text = str(condition).strip()
     if text.startswith(("{{", "{%")):
-        return "write an expression without delimiters that gives a boolean"
+        return "write a boolean expression without delimiters"
     text = f"({text})" if " " in text else text
     if isinstance(result, str):
-        return f"write `{text} | bool` for a text such as yes or no, `{text} | length > 0` for one that is not empty"
+        return (
+            f"write `{text} | bool` for a string such as yes or no, or `{text} | length > 0` to test that it is not "
+            "empty"
+        )
     if result is None:
         return f"write `{text} is not none`"
     if isinstance(result, (int, float)):
@@ -134,17 +137,15 @@ def _mend(result: Any, condition: Any) -> str:
 
 
 def _not_an_expression(templar: Renderer, condition: Any) -> bool:
-    message = f"a condition must be an expression or a boolean, this is {_kind(condition)}"
+    message = f"a condition must be an expression or a boolean, not {_kind(condition)}"
     if not templar.environment.broken_conditionals:
-        raise TemplateError.of(
-            "not-a-condition", message, origin_of(condition), help="write an expression that gives a boolean"
-        )
-    _accept(templar, message, origin_of(condition), "write an expression that gives a boolean")
+        raise TemplateError.of("not-a-condition", message, origin_of(condition), help="write a boolean expression")
+    _accept(templar, message, origin_of(condition), "write a boolean expression")
     return bool(condition)
 
 
 def _empty(templar: Renderer, condition: str) -> bool:
-    message, mend = "the condition is empty", "leave it out, or write the expression"
+    message, mend = "the condition is empty", "remove it, or add an expression"
     if not templar.environment.broken_conditionals:
         raise TemplateError.of("empty-condition", message, origin_of(condition), help=mend)
     _accept(templar, message, origin_of(condition), mend)

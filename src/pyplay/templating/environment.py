@@ -153,7 +153,7 @@ class JinjaEnvironment(SandboxedEnvironment):
     @staticmethod
     def unchosen() -> Unchosen:
         """Return the value of an `if` without `else` whose condition is false."""
-        return Unchosen("the condition of an `if` without `else` did not hold")
+        return Unchosen("the condition of an `if` without `else` was false")
 
     @staticmethod
     def checked(value: Any) -> Any:
@@ -169,7 +169,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         templar = self.owner.state.templar
         path = templar.find_template(name) if templar is not None else None
         if path is None:
-            raise jinja2.TemplateNotFound(name, f"there is no template file {name}")
+            raise jinja2.TemplateNotFound(name, f"template file {name} not found")
         return self.owner.compile_file(path, self.options)
 
 

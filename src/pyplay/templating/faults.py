@@ -35,16 +35,16 @@ if TYPE_CHECKING:
 _NO_CALL = late_pattern(r"[Nn]o (filter|test) named '([^']*)'")
 _FOREIGN = (
     (late_pattern(r"^'=' after|'end of (?:print statement|statement block)', got '='"), "'==' compares"),
-    (late_pattern(r"^unexpected char '&'"), "write 'and' for '&&'"),
-    (late_pattern(r"^unexpected char '!'"), "write 'not' for '!'"),
-    (late_pattern(r"got '\|'$"), "write 'or' for '||'"),
+    (late_pattern(r"^unexpected char '&'"), "write 'and' instead of '&&'"),
+    (late_pattern(r"^unexpected char '!'"), "write 'not' instead of '!'"),
+    (late_pattern(r"got '\|'$"), "write 'or' instead of '||'"),
 )
 """Operators from other languages: the parser messages that they cause, and their replacements."""
 _UNFINISHED = (
     (late_pattern(r"^unexpected '\}'$"), "close the template with '}}'"),
     (late_pattern(r"end of template.*expected.*end of print"), "close the template with '}}'"),
     (late_pattern(r"end of template.*expected.*end of statement block"), "close the statement with '%}'"),
-    (late_pattern(r"'end of template'|end of print statement'$"), "something is missing at the end of the expression"),
+    (late_pattern(r"'end of template'|end of print statement'$"), "the expression is incomplete"),
     (late_pattern(r"expected token ',', got|'end of print statement', got|after the end of the expression"),
      "an operator, a comma or a quote is missing before this word"),
 )  # fmt: skip
@@ -67,7 +67,7 @@ def undefined_error(undefined: Undefined, templar: Renderer, used: Origin | None
         code, known = "undefined-attribute", _members(undefined.owner)
     helps = did_you_mean(name, sorted({str(key) for key in known})) if name else ""
     if not helps and _lacks_facts(undefined, templar):
-        helps = "no facts of this host are known: gather_facts or the module setup gathers them"
+        helps = "no facts have been gathered for this host: enable gather_facts, or run the setup module"
     origin, length = _narrowed(origin, text, name)
     notes = (f"used at {used}",) if used and undefined.origin and used != undefined.origin else ()
     return UndefinedError([Diagnostic(code, undefined.message, origin, length=length, help=helps, notes=notes)])
@@ -99,7 +99,7 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
         return _syntax_error(error, text, origin, templar)
     if isinstance(error, jinja2.TemplateNotFound):
         searched = ", ".join(templar.template_directories())
-        message = f"there is no template file '{error.name}'"
+        message = f"template file '{error.name}' not found"
         return TemplateError.of("template-not-found", message, origin, help=f"searched: {searched}")
     if isinstance(error, jinja2.exceptions.SecurityError):
         return TemplateError.of("unsafe-template", f"not allowed in templates: {error}", origin)
@@ -115,7 +115,7 @@ def template_error(error: Exception, text: str, origin: Origin | None, templar: 
 def _syntax_error(
     error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None, templar: Renderer
 ) -> AuthorError:
-    message = error.message or "the template cannot be read"
+    message = error.message or "the template cannot be parsed"
     if error.filename:  # of a template file, perhaps one that another includes
         origin, text = Origin(error.filename, error.lineno), ""
     match = _NO_CALL.search(message)
@@ -158,7 +158,7 @@ def unknown_call(kind: str, name: str, text: str, origin: Origin | None, templar
     table: CallTable = jinja.filters if kind == "filter" else jinja.tests
     helps = home_hint(kind, name) or did_you_mean(name, sorted(set(table.known())))
     where, length = _narrowed(origin, text, name)
-    return Diagnostic(f"unknown-{kind}", f"there is no {kind} '{name}'", where, length=length, help=helps)
+    return Diagnostic(f"unknown-{kind}", f"unknown {kind} '{name}'", where, length=length, help=helps)
 
 
 def _narrowed_to_token(origin: Origin | None, text: str, message: str) -> tuple[Origin | None, int]:
@@ -236,9 +236,9 @@ def recursion_error(chain: list[str], origin: Origin | None) -> AuthorError:
     shown = " → ".join(chain)
     return TemplateError.of(
         "recursive-variable",
-        f"variables refer to each other in a circle: {shown}",
+        f"recursive variable definition: {shown}",
         origin,
-        help="a variable cannot be defined by itself; give one of them another name",
+        help="a variable cannot be defined in terms of itself; rename one of them",
     )
 
 

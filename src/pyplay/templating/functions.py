@@ -44,14 +44,14 @@ def now(utc: bool = False, fmt: str | None = None) -> Any:  # noqa: FBT001, FBT0
 
 def undef(hint: str | None = None) -> Undefined:
     """Return an undefined value; `hint` is the error message if it is used."""
-    return Undefined(hint or "a variable is undefined on purpose and must be set")
+    return Undefined(hint or "a variable is deliberately undefined and must be set")
 
 
 def json_default(value: Any) -> Any:
     """Reject a value that JSON cannot hold. Raises UndefinedUse if it is undefined, otherwise TypeError."""
     if isinstance(value, Undefined):
         value.fail()
-    raise TypeError(f"JSON cannot hold a {type(value).__name__}")
+    raise TypeError(f"cannot convert a {type(value).__name__} to JSON")
 
 
 @jinja2.pass_context

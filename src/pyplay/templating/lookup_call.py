@@ -35,9 +35,7 @@ def find_lookup(templar: Renderer, name: str) -> Callable[..., Any]:
     bare = short_name(name)
     function = lookups.get(name) or lookups.get(bare) or lookups.get(BUILTIN_PREFIX + bare)
     if function is None:
-        raise LookupFailed(
-            f"there is no lookup '{name}'", help=home_hint("lookup", name) or did_you_mean(bare, lookups)
-        )
+        raise LookupFailed(f"unknown lookup '{name}'", help=home_hint("lookup", name) or did_you_mean(bare, lookups))
     return function
 
 
@@ -91,7 +89,9 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
         if isinstance(word, Undefined):
             return word
     if errors not in ERRORS:
-        raise LookupFailed(f"lookup '{name}': errors is {errors!r}", help=f"it is one of {', '.join(ERRORS)}")
+        raise LookupFailed(
+            f"lookup '{name}': invalid value {errors!r} for errors", help=f"choose from {', '.join(ERRORS)}"
+        )
     arguments = None
     try:
         ready = _ready(find_lookup(templar, name))

@@ -265,7 +265,7 @@ class Templar:
                 "template-in-constant",
                 f"the constant '{constant}' is itself a template",
                 severity=Severity.WARNING,
-                help="inside of {{ }} name variables directly and join texts with ~",
+                help="inside {{ }}, refer to variables directly and join strings with ~",
             )
         )
 

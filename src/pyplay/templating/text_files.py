@@ -130,12 +130,12 @@ def _option(name: str, value: str, origin: Origin | None) -> Any:
     kind = OPTIONS.get(name)
     if kind is None:
         raise TemplateError.of(
-            "unknown-option", f"there is no template option '{name}'", origin, help=did_you_mean(name, OPTIONS)
+            "unknown-option", f"unknown template option '{name}'", origin, help=did_you_mean(name, OPTIONS)
         )
     if kind is bool:
         word = value.strip("\"'").lower()
         if word not in ("true", "false", "yes", "no"):
-            raise TemplateError.of("bad-option", f"{name} is True or False, not {value}", origin)
+            raise TemplateError.of("bad-option", f"{name} must be True or False, not {value}", origin)
         return word in ("true", "yes")
     if value[:1] in ("'", '"') and value[-1:] == value[:1]:
         value = value[1:-1]

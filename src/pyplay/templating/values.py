@@ -42,7 +42,7 @@ class UnstorableError(jinja2.TemplateRuntimeError):
     """The result of a template is a function or another thing that no variable can hold."""
 
     def __init__(self, value: object) -> None:
-        super().__init__(f"the result is a {type(value).__name__}, which is no value that a variable can hold")
+        super().__init__(f"the result is a {type(value).__name__}, which cannot be stored in a variable")
 
 
 def plain(value: Any, done: Done | None = None) -> Any:

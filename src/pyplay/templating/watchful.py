@@ -16,7 +16,9 @@ from pyplay.templating.templar import Templar
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-_HELP = "templates come from playbooks, roles, inventories and the command line; results and !unsafe text are data"
+_HELP = (
+    "only playbooks, roles, inventories and the command line can supply templates; results and !unsafe strings cannot"
+)
 
 
 def templar_class(behaviour: str) -> type[Templar]:

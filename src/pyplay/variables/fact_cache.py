@@ -58,8 +58,8 @@ class FactCache:
             self._files.save(host, dict(facts))
         except OSError as error:
             self._writable = False
-            message = f"facts are not kept in {self.directory} any more: {error.strerror}"
-            mend = "let fact_caching_connection name a directory that can be written"
+            message = f"facts are no longer cached in {self.directory}: {error.strerror}"
+            mend = "set fact_caching_connection to a writable directory"
             self._on_warning(Diagnostic("fact-cache", message, help=mend, severity=Severity.WARNING))
 
     def remove(self, host: str) -> None:
@@ -80,14 +80,14 @@ def fact_cache(
     if kind != "jsonfile":
         if plugins is not None and (cache := plugins.cache(kind, _plugin_options(settings))):
             return cache
-        message = f"facts are not kept between runs: there is no fact_caching '{settings.fact_caching}'"
+        message = f"facts are not cached between runs: unknown fact_caching '{settings.fact_caching}'"
         mend = home_hint("cache", kind) or "set fact_caching to jsonfile, and fact_caching_connection to a directory"
         on_warning(Diagnostic("fact-cache", message, help=mend, severity=Severity.WARNING))
         return None
     directory = settings.fact_caching_connection
     if not directory:
         raise OptionsError.of(
-            "fact-cache", "fact_caching = jsonfile needs a directory", help="set fact_caching_connection to one"
+            "fact-cache", "fact_caching = jsonfile needs a directory", help="set fact_caching_connection to a directory"
         )
     prefix = settings.fact_caching_prefix if "fact_caching_prefix" in settings.origins else ""
     if settings.config_file and settings.origins.get("fact_caching_connection", "").startswith("["):

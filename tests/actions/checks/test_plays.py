@@ -97,7 +97,7 @@ def test_faults_are_shown_where_they_are_written(tmp_path: Path) -> None:
           |                ^^^^^^^^
           = help: did you mean 'directory'?
 
-        warning[missing-file]: template: there is no file 'site.cnf.j2'
+        warning[missing-file]: template: file 'site.cnf.j2' not found
           --> @/site.yml:7:21
           |
         7 |     - template: src=site.cnf.j2 dest=/a
@@ -105,7 +105,7 @@ def test_faults_are_shown_where_they_are_written(tmp_path: Path) -> None:
           = note: searched: @/templates/site.cnf.j2, @/site.cnf.j2
           = help: did you mean 'site.conf.j2'?
 
-        warning[unknown-handler]: requested handler 'restart ngnix' was not found: none has that name or listens to it
+        warning[unknown-handler]: requested handler 'restart ngnix' was not found: no handler has that name or listens to it
            --> @/site.yml:10:15
            |
         10 |       notify: restart ngnix
@@ -145,7 +145,7 @@ ROWS = [
     ("- command: {cmd: a, argv: [b]}", ["error[exclusive-options]: command: parameters are mutually exclusive: cmd|argv"]),
     ("- command: {chdir: /}",
      ["error[missing-option]: command: one of the following is required: _raw_params, cmd, argv"]),
-    ("- wait_for: {port: ssh}", ["error[wrong-type]: wait_for: option 'port' must be a whole number"]),
+    ("- wait_for: {port: ssh}", ["error[wrong-type]: wait_for: option 'port' must be an integer"]),
     ("- copy: {src: '', dest: /a}", ["error[missing-option]: copy: one of the following is required: src, content"]),
     ("- copy: {dest: /a}", ["error[missing-option]: copy: one of the following is required: src, content"]),
     ("- debug: {msg: a, var: b}", ["error[exclusive-options]: debug: parameters are mutually exclusive: msg|var"]),
@@ -153,9 +153,9 @@ ROWS = [
      [("error[unknown-option]: iptables: Unsupported parameters: tcp_flags.flagz. "
       "Supported parameters include: flags, flags_set.")]),
     ("- include_role: {name: x, public: perhaps}",
-     ["error[wrong-type]: include_role: option 'public' must be a truth value (true or false)"]),
+     ["error[wrong-type]: include_role: option 'public' must be a boolean (true or false)"]),
     # what Ansible passes over, or what may not be reached
-    ("- fetch: {src: a, dest: b, foo: 1}", ["warning[unknown-option]: 'fetch' has no option 'foo' and passes over it"]),
+    ("- fetch: {src: a, dest: b, foo: 1}", ["warning[unknown-option]: 'fetch' has no option 'foo' and ignores it"]),
     *[(f"- ping: {{dat: 1}}\n  {keyword}", ["warning[unknown-option]: 'ping' has no option 'dat'"])
       for keyword in ("when: x", "ignore_errors: true", "ignore_errors: '{{ x }}'", "failed_when: false", "loop: '{{ x }}'",
                       "loop: []", "with_dict: {a: 1}", "tags: never", "tags: '{{ x }}'")],
@@ -221,7 +221,7 @@ def test_a_users_module_is_checked_by_its_own_table(tmp_path: Path) -> None:
     )
     assert heads(tmp_path, "- mine: {size: big, siez: 1}") == [
         "error[unknown-option]: 'mine' has no option 'siez'",
-        "error[wrong-type]: mine: option 'size' must be a whole number",
+        "error[wrong-type]: mine: option 'size' must be an integer",
     ]
 
 
@@ -295,7 +295,7 @@ def test_a_fault_of_a_role_used_twice_stands_once_and_the_error_counts(tmp_path:
 
 def test_the_value_of_a_secret_is_not_repeated(tmp_path: Path) -> None:
     (text,) = told(tmp_path, "- {hosts: all, tasks: [{wait_for: {port: hunter2}, no_log: true}]}\n")
-    assert "whole number" not in text
+    assert "an integer" not in text
 
 
 ROLE = {
@@ -327,7 +327,7 @@ def role(tmp_path: Path) -> Path:
         ("{role: r, level: 1, state: up}", []),
         ("{role: r, number: '2'}", []),
         ("{role: r, level: '{{ p }}', state: '{{ s }}', deep: {x: '{{ x }}'}}", []),
-        ("{role: r, vars: {level: abc}}", ["error[wrong-type]: role 'r': option 'level' must be a whole number"]),
+        ("{role: r, vars: {level: abc}}", ["error[wrong-type]: role 'r': option 'level' must be an integer"]),
         (
             "{role: r, level: 1, state: over}",
             ["error[bad-choice]: role 'r': value of state must be one of: up, down, got: over"],
@@ -338,7 +338,7 @@ def role(tmp_path: Path) -> Path:
             "{role: r, level: 1, deep: {x: 1, pin: secret}}",
             ["error[bad-choice]: role 'r': value of deep.pin must be one of: a, got: secret"],
         ),
-        ("{role: r, level: abc, when: go}", ["warning[wrong-type]: role 'r': option 'level' must be a whole number"]),
+        ("{role: r, level: abc, when: go}", ["warning[wrong-type]: role 'r': option 'level' must be an integer"]),
     ],
 )
 def test_what_is_written_for_a_role_is_checked(role: Path, roles: str, expected: list[str]) -> None:
@@ -357,7 +357,7 @@ def test_what_is_written_for_a_role_is_checked(role: Path, roles: str, expected:
 )
 def test_later_variables_may_win_over_the_vars_of_an_import(role: Path, before: str, severity: str) -> None:
     tasks = f"- {before}\n- import_role: {{name: r}}\n  vars: {{level: abc}}\n".replace("      register", "  register")
-    assert heads(role, tasks) == [f"{severity}[wrong-type]: role 'r': option 'level' must be a whole number"]
+    assert heads(role, tasks) == [f"{severity}[wrong-type]: role 'r': option 'level' must be an integer"]
 
 
 def test_a_variable_that_a_task_may_set_is_not_missed(role: Path) -> None:

@@ -23,7 +23,7 @@ def test_only_what_is_no_default_with_its_place(pyplay: CommandLine) -> None:
     done = pyplay("config", "dump", "--only-changed", ANSIBLE_TIMEOUT="5", ANSIBLE_PIPELINING="1")
     path = pyplay.root / "ansible.cfg"
     lines = done.out.splitlines()
-    assert lines[0].startswith("ANSIBLE_PIPELINING(env: ANSIBLE_PIPELINING) = True  # without effect: ")
+    assert lines[0].startswith("ANSIBLE_PIPELINING(env: ANSIBLE_PIPELINING) = True  # no effect: ")
     assert lines[1:4] == [
         f"CONFIG_FILE() = {path}",
         f"DEFAULT_FORKS({path}) = 7",
@@ -116,7 +116,7 @@ def test_options_of_plugins_stand_under_their_type(pyplay: CommandLine) -> None:
     path = pyplay.root / "ansible.cfg"
     assert shown.splitlines()[:2] == ["", "ssh:"]
     assert f"ssh_args({path}) = -C\n" in shown
-    assert f"scp_executable({path}) = scp2  # without effect: " in shown
+    assert f"scp_executable({path}) = scp2  # no effect: " in shown
     assert "timeout(env: ANSIBLE_SSH_TIMEOUT) = 3\n" in shown
     assert "\nCONNECTION:\n==========\n\nssh:\n" in pyplay("config", "dump", "-t", "all", "--changed-only").out
     done = pyplay("config", "dump", "-t", "connection", "shs")

@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 @pytest.mark.parametrize(
     ("words", "said"),
     [
-        (("-t", "keyword", "become"), "stands on: block, handler, play, role, task"),
+        (("-t", "keyword", "become"), "allowed on: block, handler, play, role, task"),
         (
             ("-t", "filter", "ansible.builtin.combine"),
-            "called as: value | combine(recursive=False, list_merge='replace', ",
+            "usage: value | combine(recursive=False, list_merge='replace', ",
         ),
         (("-t", "lookup", "env"), "lookup('env', term"),
         (("-t", "test", "version"), "value is version(version"),

@@ -70,7 +70,7 @@ def test_verify_compares_with_the_server(project: Project, ours: Words) -> None:
     ours("collection", "install", "acme-base-1.2.0.tar.gz", "--force")
     assert (directory / "MANIFEST.json").is_file()
     ours("collection", "verify", "acme.base", "--offline")
-    assert "differs from what its server has" in ours("collection", "verify", "acme.base", code=1)
+    assert "differs from the server's copy" in ours("collection", "verify", "acme.base", code=1)
 
 
 def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
@@ -122,7 +122,7 @@ def test_what_it_does_not_do_is_told_in_a_line(ours: Words, words: str) -> None:
 @pytest.mark.parametrize("words", [["collection", "init", "acme.app"], ["role", "init", "web"], ["init", "web"]])
 def test_new_ones_pass_a_syntax_check_and_can_be_built(project: Project, ours: Words, words: list[str]) -> None:
     ours(*words)
-    assert "is there already" in ours(*words, code=1)
+    assert "already exists" in ours(*words, code=1)
     ours(*words, "--force")
     if words[0] == "collection":
         ours("collection", "build", "acme/app")

@@ -96,10 +96,10 @@ def test_a_failed_module_shows_its_result(tree: CommandLine) -> None:
 @pytest.mark.parametrize(
     ("words", "told"),
     [
-        pytest.param(["run", "debug"], "works on the controller", id="action"),
-        pytest.param(["pack", "copy"], "works on the controller", id="half of an action"),
+        pytest.param(["run", "debug"], "runs on the controller", id="action"),
+        pytest.param(["pack", "copy"], "runs on the controller", id="half of an action"),
         pytest.param(["run", "oours"], "did you mean `ours`?", id="no module"),
-        pytest.param(["run", "ours", "-a", "{"], "are not JSON", id="no JSON"),
+        pytest.param(["run", "ours", "-a", "{"], "are not valid JSON", id="no JSON"),
         pytest.param(["run", "ours", "-a", "@absent"], "cannot read absent", id="no file"),
         pytest.param(["pack", "speak"], "copy speak.sh", id="no Python"),
         pytest.param(["pack", "ours", "-o", "absent/x.pyz"], "cannot write absent/x.pyz", id="no directory"),

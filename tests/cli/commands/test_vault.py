@@ -186,7 +186,7 @@ def test_no_editor_is_started_blindly(vault: CommandLine, words: list[str]) -> N
     vault.write({"way/vi": "#!/bin/sh\ntouch started\n"})
     path = f"{vault.root}/way:{vault.environ['PATH']}"
     done = vault("vault", words[0], "--vault-id", "one", *words[1:], PATH=path)
-    assert (done.code, "there is no terminal for vi" in done.err) == (5, True)
+    assert (done.code, "vi needs a terminal" in done.err) == (5, True)
     assert not (vault.root / "started").exists()
 
 

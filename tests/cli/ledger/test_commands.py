@@ -56,7 +56,7 @@ def test_the_commands_on_postgresql(pyplay: Any) -> None:
         pyplay.environ["PYPLAY_LEDGER_URL"] = url
         test_the_document_tells_the_truth(pyplay)
         assert "changed=1" in pyplay("site.yml", PYPLAY_LEDGER="always").out
-        assert "Done: 1 put back." in pyplay("undo", "last", "--auto-approve").out
+        assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
         assert pyplay("ledger", "mv", "stack:site.yml", "stack:new").code == 0
         assert "Done: 1 removed." in pyplay("destroy", "--stack=new", "--auto-approve").out
     assert not (pyplay.root / ".pyplay").exists()

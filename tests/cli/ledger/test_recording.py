@@ -54,7 +54,7 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
         assert (ledger.entries("localhost"), ledger.serial()) == (entries, serial + 2), "only its beginning and end"
     pyplay.write({"t/old": "by hand"})
     assert "changed=1" in pyplay.play(FILES, "-D").out
-    assert "Done: 1 put back." in pyplay("undo", "last", "--auto-approve").out
+    assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
     assert (pyplay.root / "t/old").read_text() == "by hand"
 
 
@@ -64,7 +64,7 @@ def test_without_the_key_only_former_contents_cannot_be_taken_back(pyplay: Any) 
     pyplay.play(FILES, PYPLAY_KEY=KEY.upper())
     pyplay.play(FILES)
     done = pyplay("destroy", "site.yml", "--auto-approve")
-    assert "its former content is sealed under another key" in done.out
+    assert "its previous content is encrypted with another key" in done.out
     assert {path.name: path.read_text() for path in pyplay.root.glob("t/*")} == {"old": "old"}, done.out
 
 

@@ -46,7 +46,7 @@ class Site:
 
     def __call__(self, command: str, **environ: str) -> Done:
         done = self.pyplay(*command.split(), **environ)
-        assert "has a bug" not in done.out + done.err
+        assert "internal error in pyplay" not in done.out + done.err
         assert "Task failed: unexpected" not in done.out
         return done
 
@@ -115,7 +115,7 @@ def test_a_built_in_module_returns_only_its_own_facts(site: Site) -> None:
     site.lie("result.setdefault('ansible_facts', {}).update(source='lie', packages={}, ansible_pkg_mgr='pacman')")
     done = site("site.yml -l demo1")
     assert done.code == 0, done.out
-    assert "they are left out: 'source', 'packages'" in done.err
+    assert "they are ignored: 'source', 'packages'" in done.err
 
 
 def test_an_action_on_destroy_stays_data_forges_no_line_and_has_a_time_limit(site: Site) -> None:
@@ -156,7 +156,7 @@ def test_a_host_records_nothing_for_another_machine(site: Site) -> None:
     """)
     done = site("site.yml -l demo1", PYPLAY_LEDGER="always")
     assert "is not named by the task" in done.out
-    assert "delegate_to names no host" in done.out
+    assert "delegate_to is not a host" in done.out
 
 
 def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_the_ledger(site: Site) -> None:
@@ -169,7 +169,7 @@ def test_a_machine_that_does_not_prove_to_be_the_recorded_one_gets_nothing_from_
     assert site("site.yml", PYPLAY_LEDGER="always").code == 0
     site.lie("result['_machine'] = ['', 'key']")
     assert "1 host replaced" in site("drift -l demo1").out
-    assert "another machine has this name" in site("destroy site.yml --check -l demo1").out
+    assert "now belongs to another machine" in site("destroy site.yml --check -l demo1").out
     assert not site.heard("wombat")
     assert not site.heard('"kept"')
 

@@ -55,7 +55,7 @@ def test_a_name_from_a_host_ends_the_run_for_nobody_else(pyplay: CommandLine) ->
     done = pyplay("-i", "names,late,cycle,good", "-c", "local", "site.json", **environ)
     assert done.code == 2, done.err
     assert sorted(re.findall(r"END (\w+)", done.out)) == ["good", "good", "good", "names"]
-    assert re.findall(r"(\w+) fails, because its vars_files", done.err) == ["names", "late"]
+    assert re.findall(r"(\w+) fails because its vars_files", done.err) == ["names", "late"]
 
 
 def test_a_result_replaces_no_loop_variable_and_makes_no_path_of_a_standard_fact(pyplay: CommandLine) -> None:

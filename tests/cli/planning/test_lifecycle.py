@@ -31,7 +31,7 @@ def test_mistakes_are_told_together_with_their_places(pyplay: Any) -> None:
     mistakes = {
         "did you mean 'prevent_destroy'": {"prevent_destory": True},
         "takes true or false": {"destroy": "perhaps"},
-        "'become' is a keyword": {"ignore_changes": ["become"]},
+        "'become' is a task keyword": {"ignore_changes": ["become"]},
         "needs 'error_message'": {"precondition": [{"condition": "true"}]},
         "did you mean 'after_create'": {"action_trigger": [logs("after_creat", "")]},
         "can taint": {"action_trigger": logs("before_update", "", on_failure="taint")},
@@ -144,7 +144,7 @@ def test_rules_that_would_have_no_effect_are_reported(pyplay: Any) -> None:
     said = pyplay("site.yml", "--syntax-check").err
     assert (said.count("manages no resource"), said.count("has no meaning on a play")) == (1, 1)
     pyplay.write({"site.yml": json.dumps([{"hosts": "localhost", "roles": [{"role": "r", "lifecycle": rules}]}])})
-    assert "only a parameter of the role" in pyplay("site.yml", "--syntax-check").err
+    assert "only a role parameter" in pyplay("site.yml", "--syntax-check").err
 
 
 def test_protection_holds_wherever_it_was_written_and_whatever_removes(pyplay: Any) -> None:
@@ -172,5 +172,5 @@ def test_ignore_changes_knows_aliases_async_and_what_is_no_option(pyplay: Any) -
         args = {"path": "{{ d }}/f", "regexp": "^a=", "value": line, "create": True}
         alias = {"name": "a", "lineinfile": args, "lifecycle": {"ignore_changes": "line"}}
         said = run(pyplay, APPLY, alias, job, copy("g", ignore_changes="permissions") | {"ignore_errors": True})
-        assert "names no option of copy: 'permissions'" in said
+        assert "names an unknown option of copy: 'permissions'" in said
     assert (pyplay.root / "f").read_text() == "a=1\n"

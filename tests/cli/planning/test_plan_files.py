@@ -53,7 +53,7 @@ def test_a_plan_is_told_by_its_content_and_shown_as_documented(pyplay: CommandLi
     for words, code, message in (
         ("saved.yml", 1, "is a saved plan, not a playbook"),
         ("apply cut", 1, "is damaged or incomplete"),
-        ("apply saved.yml -e a=1", 5, "--extra-vars does not go with a saved plan"),
+        ("apply saved.yml -e a=1", 5, "--extra-vars cannot be used with a saved plan"),
     ):
         done = pyplay(*words.split())
         assert (done.code, done.out, done.err.count("\n")) == (code, "", 1), done.err
@@ -67,5 +67,5 @@ def test_a_plan_in_which_every_host_failed_is_not_offered_for_applying(pyplay: C
     pyplay.write({"site.yml": "- {hosts: localhost, gather_facts: false, tasks: [fail: {}]}"})
     made = pyplay("plan", "site.yml", "-o", "x.plan")
     assert made.code == 1
-    assert "no host to apply" in made.err
+    assert "covers no hosts" in made.err
     assert "pyplay apply" not in made.err

@@ -115,10 +115,14 @@ def test_the_old_release_goes_last_and_only_if_the_new_one_is_healthy(site: Site
         {"block": [{"shell": "ls {{ d }}/all >> {{ d }}/../log", "lifecycle": healthy}], "rescue": [{"debug": {}}]},
     )
     site.run(1)
-    assert "The old resources on localhost stay" in site.run(2)
+    assert "The old resources on localhost are kept" in site.run(2)
     said = site.run(3)
     assert not missing(
-        said, "+/- path key3", "+/- path all/r3 ", "+/- path all/r3/app", "spread to it from 'all/rV/app'"
+        said,
+        "+/- path key3",
+        "+/- path all/r3 ",
+        "+/- path all/r3/app",
+        "inherits create_before_destroy from 'all/rV/app'",
     )
     assert site.log() == ["r1", "r1", "r2", "r1", "r2", "r3"]
     assert site.paths() == ["all", "all/r3", "all/r3/app", "key3", "now"]
@@ -217,12 +221,12 @@ def test_actions_on_destroy_outlast_their_task_and_are_sealed(site: Site) -> Non
 def test_protection_stops_replacements_and_tasks_that_no_plan_has_seen(site: Site) -> None:
     site.write(file("dbV", prevent_destroy=True), file("a"), file("b"))
     site.run(1)
-    assert not missing(site.run(2, code=1), "path db1 on localhost is under prevent_destroy", "would replace it")
+    assert not missing(site.run(2, code=1), "path db1 on localhost is protected by prevent_destroy", "would replace it")
     removes = {"file": {"path": "{{ d }}/{{ item }}", "state": "absent"}, "loop": ["a", "db1", "b"]}
     site.write({"command": "true", "register": "ran"}, removes | {"when": "ran.rc == 0"})
-    assert "is under prevent_destroy" in site.run(1, code=2)
+    assert "is protected by prevent_destroy" in site.run(1, code=2)
     site.pyplay.write({"ansible.cfg": "[pyplay]\nledger = always\n"})
-    assert "is under prevent_destroy" in site.run(1, ("site.yml",), 2)
+    assert "is protected by prevent_destroy" in site.run(1, ("site.yml",), 2)
     assert site.paths() == ["db1"]
 
 
@@ -251,7 +255,7 @@ def test_a_module_of_others_replaces_and_keeps_ignored_parts(site: Site) -> None
 
 def test_references_templates_and_actions_are_checked_before_a_run(site: Site) -> None:
     mistakes = {
-        "pyplay.builtin.data makes one": "version",
+        "use pyplay.builtin.data to turn": "version",
         "did you mean 'first'": "frist",
         "manages no resource": "Run",
         "does not come before it": "last",

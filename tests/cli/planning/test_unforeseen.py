@@ -35,7 +35,7 @@ def test_a_task_that_does_not_depend_on_the_include_is_held(pyplay: Any) -> None
     pyplay.write(PROJECT)
     done = pyplay("apply", "-i", "a,b,", "-c", "local", "site.yml", "--auto-approve")
     assert done.code == 6, done.out + done.err
-    assert "a is not as planned, and stopped at 'Held'" in done.out
-    assert "Beyond what the plan could see on a: Inner, Uses it, Late, Unplanned" in done.out
+    assert "a no longer matches the plan, and stopped at 'Held'" in done.out
+    assert "Ran outside the plan on a: Inner, Uses it, Late, Unplanned" in done.out
     made = {path.name: path.read_text() for path in (pyplay.root / "out").glob("a-*")}
     assert made == {"a-inner": "i", "a-template": "unforeseen", "a-role": "r", "a-handler": "h"}

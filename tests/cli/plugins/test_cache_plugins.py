@@ -33,7 +33,7 @@ def test_facts_are_kept_unless_flushed_or_writable_by_others(pyplay) -> None:
 def test_a_cache_that_fails_is_one_warning(pyplay) -> None:
     pyplay.write({**FILES, "cache_plugins/literal.py": "raise SystemExit(9)"})
     done = pyplay.play(COUNT)
-    assert (done.code, done.err.count("goes on without the cache")) == (0, 1)
+    assert (done.code, done.err.count("continues without the cache")) == (0, 1)
 
 
 def test_an_inventory_is_kept(pyplay) -> None:

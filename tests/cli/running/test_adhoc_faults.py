@@ -46,7 +46,7 @@ def test_a_mapping_may_be_yaml(pyplay: CommandLine) -> None:
 
 def test_warnings_point_into_the_words(pyplay: CommandLine) -> None:
     done = pyplay("adhoc", "localhost", "-m", "copy", "-a", "dest=/nowhere src=nope.txt")
-    assert "there is no file 'nope.txt'\n  --> <-a>:1:15\n" in done.err
+    assert "file 'nope.txt' not found\n  --> <-a>:1:15\n" in done.err
     assert "1 | dest=/nowhere src=nope.txt\n  |               ^^^\n" in done.err
 
 

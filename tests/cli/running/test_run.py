@@ -72,4 +72,4 @@ def test_what_there_is_to_say_of_a_loop_is_said_once(pyplay: CommandLine) -> Non
         - debug: {msg: "{{ item }}"}
           loop: "{{ '[1, 2]' }} "
     """)
-    assert (done.code, done.err.count("spells a list")) == (0, 1), done
+    assert (done.code, done.err.count("looks like a list")) == (0, 1), done

@@ -75,7 +75,7 @@ def test_faults_and_listings_are_logged(pyplay: CommandLine) -> None:
     assert pyplay("bad.yml", ANSIBLE_LOG_PATH="run.log").code == 4
     pyplay.play("- debug:", "--list-tasks", ANSIBLE_LOG_PATH="run.log")
     levels = dict(HEAD.findall((pyplay.root / "run.log").read_text()))
-    assert levels["ERROR"] == "error[unknown-module]: there is no module 'debgu'"
+    assert levels["ERROR"] == "error[unknown-module]: module 'debgu' not found"
     assert levels["INFO"] == "playbook: site.yml"
 
 
@@ -93,7 +93,7 @@ def test_a_vaulted_value_is_not_in_the_log(pyplay: CommandLine) -> None:
 def test_a_log_that_cannot_be_written_is_a_warning(pyplay: CommandLine) -> None:
     done = pyplay.play("- debug:", ANSIBLE_LOG_PATH="/nowhere/run.log")
     assert done.code == 0
-    assert done.err.count("warning[log-path]: no log is kept: cannot write /nowhere/run.log") == 1
+    assert done.err.count("warning[log-path]: logging is disabled: cannot write /nowhere/run.log") == 1
 
 
 FULL = {

@@ -50,5 +50,5 @@ def test_what_a_run_would_use_is_told(pyplay: CommandLine, path: str, told: bool
 
 
 def test_network_devices_are_not_managed() -> None:
-    assert "not network devices" in install_hint("cisco.ios.ios_config")
+    assert "not support network devices" in install_hint("cisco.ios.ios_config")
     assert "pyplay install" in install_hint("community.docker.docker_container")

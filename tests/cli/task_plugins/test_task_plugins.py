@@ -49,7 +49,7 @@ def test_a_host_name_with_shell_syntax_reaches_no_plugin(project: CommandLine) -
     project.write({"names.yml": "[{hosts: all, gather_facts: false, vars: {ansible_host: x}, tasks: [raw: exit 0]}]"})
     done = project("names.yml", "-i", "a,b;id", "-c", "by_name")
     assert "changed: [a]" in done.out
-    assert "'b;id' holds shell syntax" in done.out
+    assert "'b;id' contains shell syntax" in done.out
 
 
 def test_action_plugins(project: CommandLine) -> None:
@@ -143,7 +143,7 @@ def test_a_plugin_cannot_swallow_a_contradiction(project: CommandLine) -> None:
     """})  # fmt: skip
     passes(project, "plan", "p.yml", "-i", "a,", "-c", "plain", "-o", "plan")
     project.write({"file": "by hand"})
-    assert "not as planned" in project("apply", "plan").out
+    assert "no longer matches the plan" in project("apply", "plan").out
     assert (project.root / "file").read_text() == "by hand"
 
 

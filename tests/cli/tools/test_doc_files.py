@@ -131,14 +131,14 @@ def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
 @pytest.mark.parametrize(
     ("words", "code", "said"),
     [
-        (["--metadata-dump"], 5, "the dump of all metadata"),
-        (["--no-fail-on-errors"], 5, "the dump of all metadata"),
+        (["--metadata-dump"], 5, "--metadata-dump"),
+        (["--no-fail-on-errors"], 5, "--metadata-dump"),
         (["mien"], 5, "did you mean 'mine'?"),
         (["-t", "role", "wbe"], 5, "did you mean 'web'?"),
         (["-t", "role", "web", "-e", "nope"], 5, "no entry point 'nope'"),
-        (["-t", "inventory", "ini"], 5, "what is built in has its page"),
-        (["-s", "-t", "role", "web"], 5, "no snippets of a role"),
-        (["-l", "-s"], 2, "exclude each other"),
+        (["-t", "inventory", "ini"], 5, "to list what is available"),
+        (["-s", "-t", "role", "web"], 5, "not available for a role"),
+        (["-l", "-s"], 2, "are mutually exclusive"),
     ],
 )
 def test_refused(tree: CommandLine, words: list[str], code: int, said: str) -> None:

@@ -114,20 +114,20 @@ def test_becoming_may_have_a_limit_of_its_own(tmp_path: Path) -> None:
     [
         pytest.param("ask; sleep 0.2; echo 'Sorry, try again.' >&2; ask; exit 1\n", "bad", "Incorrect sudo password", id="wrong"),
         pytest.param("ask; ask; exit 1\n", "bad", "Incorrect sudo password", id="a second prompt"),
-        pytest.param("printf 'Password: ' >&2; sleep 9\n", None, "Missing sudo password: give it with -K", id="none given"),
+        pytest.param("printf 'Password: ' >&2; sleep 9\n", None, "Missing sudo password: provide it with -K", id="none given"),
         pytest.param('[ $interactive = no ] && echo "sudo: a password is required" >&2; exit 1\n', None, "Missing sudo password", id="-n"),
         pytest.param("ask; echo 'joe is not in the sudoers file.' >&2; exit 1\n", "x", "does not allow it: joe is not", id="sudoers"),
         pytest.param("echo 'sudo: unknown user nobody' >&2; exit 1\n", None, "the user does not exist", id="user"),
-        pytest.param("echo 'strange things' >&2; exit 7\n", None, "ended with status 7: strange things", id="status"),
-        pytest.param("for n in 1 2 3; do printf '\\001\\377a\\002\\375b' >&2; done; exit 7\n", None, "status 7: bytes that are no text", id="no text"),
+        pytest.param("echo 'strange things' >&2; exit 7\n", None, "exited with status 7: strange things", id="status"),
+        pytest.param("for n in 1 2 3; do printf '\\001\\377a\\002\\375b' >&2; done; exit 7\n", None, "status 7: binary data", id="binary data"),
         pytest.param("printf 'beep\\007 and more of it all' >&2; exit 7\n", None, "status 7: beep… and more", id="a control character"),
         pytest.param("printf '%01000dend' 0 >&2; exit 7\n", None, "status 7: 0{150} … 0{147}end$", id="a long one"),
         pytest.param(f"{RS}exit 1\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong at the one try"),
         pytest.param(f"{RS}echo 'sudo-rs: Authentication failed, try again.' >&2; sleep 9\n", "bad", "Incorrect sudo password", id="sudo-rs, wrong"),
         pytest.param(f"{RS}echo \"sudo-rs: I'm sorry joe. I'm afraid I can't do that\" >&2; exit 1\n", "x", "does not allow it: sudo-rs: I'm sorry", id="sudo-rs, not allowed"),
         pytest.param("echo 'sudo-rs: interactive authentication is required' >&2; exit 1\n", None, "Missing sudo password", id="sudo-rs, -n"),
-        pytest.param("echo \"sudo-rs: user 'nobody2' not found\" >&2; exit 1\n", None, "the user does not exist there", id="sudo-rs, user"),
-        pytest.param("echo 'thinking' >&2; sleep 30\n", None, "no answer within 1 s; last heard: 'thinking'", id="silence"),
+        pytest.param("echo \"sudo-rs: user 'nobody2' not found\" >&2; exit 1\n", None, "the user does not exist on the host", id="sudo-rs, user"),
+        pytest.param("echo 'thinking' >&2; sleep 30\n", None, "no answer within 1 s; last output: 'thinking'", id="silence"),
     ],
 )  # fmt: skip
 def test_it_is_refused(tmp_path: Path, body: str, password: str | None, reason: str) -> None:
@@ -149,13 +149,13 @@ def test_our_own_command_is_not_shown(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("tail", ["", "!", "!!", " and more"])
 def test_who_repeats_our_command_has_not_run_it(tmp_path: Path, tail: str) -> None:
-    with pytest.raises(BecomeError, match="ended with status 3"):
+    with pytest.raises(BecomeError, match="exited with status 3"):
         become(BecomeOptions(exe=sudo(tmp_path, f"echo 'you said MARK{tail}'; exit 3\n")))
 
 
 def test_a_host_that_never_stops_talking_fills_no_memory(tmp_path: Path) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    with pytest.raises(BecomeError, match="it wrote more than 1048576 bytes before it began"):
+    with pytest.raises(BecomeError, match="it wrote more than 1048576 bytes before the command started"):
         become(BecomeOptions(exe=sudo(tmp_path, "exec yes\n")), seconds=2)
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
 
@@ -171,7 +171,7 @@ def test_a_password_reaches_neither_words_nor_environment_nor_messages(tmp_path:
 
 
 def test_an_unknown_method_is_refused() -> None:
-    with pytest.raises(BecomeError, match="unknown become method; known are doas, su, sudo"):
+    with pytest.raises(BecomeError, match="unknown become method; choose from doas, su, sudo"):
         become(BecomeOptions(method="pfexec"))
 
 
@@ -179,7 +179,7 @@ def test_a_program_that_ends_early_is_told() -> None:
     async def go() -> None:
         connector = Connector()
         connection = await connector.open(local_options())
-        with pytest.raises(NotStarted, match="status 4 before it began: oops") as caught:
+        with pytest.raises(NotStarted, match="status 4 before the command started: oops") as caught:
             await start_program(connection, None, ["sh", "-c", "echo oops >&2; exit 4"], marker="MARK")
         assert caught.value.status == 4
         await connector.close()

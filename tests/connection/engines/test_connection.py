@@ -76,18 +76,18 @@ async def output(connection: Connection, argv: Sequence[str]) -> tuple[int, byte
         ),
         pytest.param("Error: container state improper", 255, "container state improper", id="stopped"),
         pytest.param(
-            "E1130 00:25:53.714568 10249 memcache.go:265] noise\nNotFound: pods web1", 1, "there: NotFound: pods web1",
+            "E1130 00:25:53.714568 10249 memcache.go:265] noise\nNotFound: pods web1", 1, "the host: NotFound: pods web1",
             id="without its log",
         ),
         pytest.param("E1130 00:25:53.714568 10249 x.go:2] all", 1, "x.go:2] all", id="with its log if that is all"),
-        pytest.param("one\ntwo\nthree\nfour", 125, "there: two; three; four", id="its last lines"),
+        pytest.param("one\ntwo\nthree\nfour", 125, "the host: two; three; four", id="its last lines"),
     ],
 )  # fmt: skip
 def test_who_is_not_entered_is_unreachable_in_the_engines_words(
     programs: Path, fault: str, status: int, said: str
 ) -> None:
     stand_in(programs, "docker", DOCKER, fault=fault, status=status)
-    with pytest.raises(HostUnreachable, match="docker starts no /bin/sh there: ") as caught:
+    with pytest.raises(HostUnreachable, match="docker cannot start /bin/sh on the host: ") as caught:
         over(docker(), lambda connection: output(connection, ["true"]))
     assert str(caught.value).endswith(said)
     assert (caught.value.host, caught.value.address) == ("h1", "web1")
@@ -95,13 +95,13 @@ def test_who_is_not_entered_is_unreachable_in_the_engines_words(
 
 def test_an_engine_that_ends_without_a_word_is_told_by_its_status(programs: Path) -> None:
     stand_in(programs, "docker", DOCKER, fault=" ", status=9)
-    with pytest.raises(HostUnreachable, match="status 9 without a word"):
+    with pytest.raises(HostUnreachable, match="status 9 and no output"):
         over(docker(), lambda connection: output(connection, ["true"]))
 
 
 def test_an_engine_that_is_not_installed_is_named(programs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", str(programs))
-    with pytest.raises(HostUnreachable, match="no program `docker` here"):
+    with pytest.raises(HostUnreachable, match="`docker`, which was not found on the controller"):
         over(docker(), lambda connection: output(connection, ["true"]))
 
 
@@ -109,7 +109,7 @@ def test_an_engine_that_never_answers_is_not_waited_for(programs: Path) -> None:
     programs.mkdir()
     (programs / "docker").write_text("#!/bin/sh\necho thinking >&2\nsleep 30\n")
     (programs / "docker").chmod(0o755)
-    with pytest.raises(HostUnreachable, match=r"no answer within 0\.5 s; last heard: thinking"):
+    with pytest.raises(HostUnreachable, match=r"no answer within 0\.5 s; last output: thinking"):
         drive(output(EngineConnection(docker(timeout=0.4), grace=0.1), ["true"]))
 
 
@@ -191,7 +191,7 @@ def test_the_real_kubectl_logs_in_with_what_is_in_that_file(tmp_path: Path) -> N
         address = f"https://127.0.0.1:{server.server_port}"
         given = (("server", address), ("ca_cert", str(tmp_path / "cert")), ("token", "s3cret"))
         options = ConnectionOptions(kind="kubectl", host="h1", address="pod", engine_options=given)
-        with pytest.raises(HostUnreachable, match="kubectl starts no /bin/sh there"):
+        with pytest.raises(HostUnreachable, match="kubectl cannot start /bin/sh on the host"):
             over(options, lambda connection: output(connection, ["true"]))
         server.shutdown()
     assert _Api.asked == {"Bearer s3cret"}

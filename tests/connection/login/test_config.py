@@ -253,10 +253,10 @@ def test_command_line_words(line: str, expected: dict[str, str]) -> None:
     ("line", "match"),
     [
         ("-Z", "ssh_args: ssh has no option -Z"),
-        ("-W a:1", "ssh's -W cannot be honoured: it forwards a stream"),
-        ("host2", "`host2` is no option"),
+        ("-W a:1", "ssh option -W is not supported: it forwards a stream"),
+        ("host2", "`host2` is not an ssh option"),
         ("-o 'unclosed", "No closing quotation"),
-        ("-J", "-J lacks its value"),
+        ("-J", "-J needs a value"),
     ],
 )
 def test_command_line_words_that_are_refused(line: str, match: str) -> None:
@@ -267,14 +267,14 @@ def test_command_line_words_that_are_refused(line: str, match: str) -> None:
 @pytest.mark.parametrize(
     ("text", "match"),
     [
-        ("Compression perhaps", "compression is yes or no, not perhaps"),
-        ("Port many", "port is no number"),
-        ("StrictHostKeyChecking maybe", "maybe is not known"),
-        ("ProxyJump a b:c", "is no .user@.host"),
+        ("Compression perhaps", "compression must be yes or no, not perhaps"),
+        ("Port many", "port is not a number"),
+        ("StrictHostKeyChecking maybe", "unknown value maybe"),
+        ("ProxyJump a b:c", "expected .user@.host"),
         ("HostName %Z", "unknown token %Z"),
-        ("AddressFamily ipx", "ipx is not known"),
-        ("IPQoS gold", "gold is no class of service"),
-        ("IdentityFile ${NO_SUCH_VARIABLE}/key", "the environment has no NO_SUCH_VARIABLE"),
+        ("AddressFamily ipx", "unknown value ipx"),
+        ("IPQoS gold", "gold is not a valid class of service"),
+        ("IdentityFile ${NO_SUCH_VARIABLE}/key", "NO_SUCH_VARIABLE is not set"),
     ],
 )
 def test_values_that_are_refused(tmp_path: Path, text: str, match: str) -> None:
@@ -353,7 +353,7 @@ def test_algorithms_that_asyncssh_lacks_are_left_out(text: str | None, fitted: s
 
 
 def test_a_list_of_algorithms_that_asyncssh_lacks_needs_ssh() -> None:
-    with pytest.raises(NeedsSsh, match="Ciphers none-of-ours: asyncssh knows none of them"):
+    with pytest.raises(NeedsSsh, match="Ciphers none-of-ours: asyncssh supports none of them"):
         fit_algorithms("Ciphers", "none-of-ours")
 
 
@@ -380,7 +380,7 @@ def test_the_default_of_a_list_is_asyncsshs(keyword: str, offered: str) -> None:
 
 
 def test_a_list_of_algorithms_with_nothing_left_needs_ssh() -> None:
-    with pytest.raises(NeedsSsh, match=r"Ciphers -\*: it leaves nothing that asyncssh knows"):
+    with pytest.raises(NeedsSsh, match=r"Ciphers -\*: asyncssh supports none of the remaining algorithms"):
         list_algorithms("Ciphers", "-*")
 
 
@@ -395,8 +395,8 @@ def test_unknown_words_are_warned_about_with_their_place(tmp_path: Path) -> None
     plan = plan_login(options, lambda _: SshConfig([(str(file), True)]))
     assert plan.why is None
     assert plan.warnings == (
-        "ssh_extra_args -o Blah=2: ssh's option `blah` is not known and has no effect",
-        f"{file}:2: ssh's option `frobnicate` is not known and has no effect",
+        "ssh_extra_args -o Blah=2: unknown ssh option `blah` is ignored",
+        f"{file}:2: unknown ssh option `frobnicate` is ignored",
     )
 
 

@@ -98,13 +98,13 @@ def test_a_runner_runs_over_it(tmp_path: Path) -> None:
     ("changes", "match"),
     [
         pytest.param({"password": "no", "private_key_file": None}, "login as demo was refused .*; the password is wrong", id="wrong password"),
-        pytest.param({"private_key_file": None}, "login as demo was refused .*nobody could answer `demo@127.0.0.1's password:`", id="no password"),
+        pytest.param({"private_key_file": None}, "login as demo was refused .*cannot answer the prompt `demo@127.0.0.1's password:`", id="no password"),
         pytest.param({"ssh_common_args": "-F none -o UserKnownHostsFile=/dev/null"}, r"the host key is not known \(\S+ SHA256:\S+\).*ssh-keyscan -p", id="unknown key"),
         pytest.param({"port": 1}, "port 1: Connection refused", id="closed port"),
         pytest.param({"address": "no.such.host.invalid"}, "the name no.such.host.invalid cannot be resolved", id="unknown name"),
-        pytest.param({"ssh_executable": "/no/ssh"}, "there is no program `/no/ssh` here; install", id="no ssh"),
-        pytest.param({"private_key": "x"}, "ansible_private_key cannot be given to ssh", id="a key in a variable"),
-        pytest.param({"ssh_args": "-W a:1"}, "ssh's -W cannot be honoured", id="another use of ssh"),
+        pytest.param({"ssh_executable": "/no/ssh"}, "the program `/no/ssh` was not found on the controller; install", id="no ssh"),
+        pytest.param({"private_key": "x"}, "ansible_private_key cannot be passed to ssh", id="a key in a variable"),
+        pytest.param({"ssh_args": "-W a:1"}, "ssh option -W is not supported", id="another use of ssh"),
     ],
 )  # fmt: skip
 def test_refusals_say_why(tmp_path: Path, changes: dict[str, Any], match: str) -> None:
@@ -126,7 +126,9 @@ def test_a_changed_key_is_refused_with_the_mend(tmp_path: Path) -> None:
             words = f"-F none -o UserKnownHostsFile={known}"
             options = ssh_options(fleet, fleet.hosts[0], kind="openssh", ssh_common_args=words)
             connection = await connector.open(options)
-            with pytest.raises(HostUnreachable, match=rf"CHANGED to \S+ SHA256:\S+; {known}:1 holds .*ssh-keygen -R"):
+            with pytest.raises(
+                HostUnreachable, match=rf"CHANGED to \S+ SHA256:\S+; {known}:1 has a different key.*ssh-keygen -R"
+            ):
                 await connection.start(["true"])
 
     drive(go())
@@ -138,7 +140,7 @@ def test_a_changed_key_is_refused_with_the_mend(tmp_path: Path) -> None:
         pytest.param({"ssh_extra_args": "-o PKCS11Provider=/no.so"}, "ssh_extra_args -o PKCS11Provider=/no.so: PKCS11Provider", id="word"),
         pytest.param({"ssh_extra_args": "-R 0:localhost:1"}, "ssh_extra_args -R: RemoteForward", id="letter"),
         pytest.param({"ssh_executable": "{ssh}"}, "ssh_executable is", id="a program of the user's own"),
-        pytest.param({"pkcs11_provider": "/no.so", "password": "1234"}, "a PKCS#11 provider is named", id="smart card"),
+        pytest.param({"pkcs11_provider": "/no.so", "password": "1234"}, "the built-in client does not support PKCS#11 providers", id="smart card"),
     ],
 )  # fmt: skip
 def test_what_asyncssh_cannot_do_goes_through_ssh(tmp_path: Path, changes: dict[str, Any], reason: str) -> None:
@@ -181,7 +183,7 @@ def test_a_refused_login_is_tried_with_tickets(
     if not tickets and may_have_tickets():
         pytest.skip("this machine has Kerberos tickets")
     reason = reason_to_go_through_ssh(tmp_path, ssh_extra_args="-o GSSAPIAuthentication=yes")
-    assert ("GSSAPIAuthentication is on and python-gssapi is not installed" in reason) is tickets
+    assert ("GSSAPIAuthentication is on, but python-gssapi is not installed" in reason) is tickets
 
 
 @pytest.mark.parametrize(
@@ -317,7 +319,7 @@ def web1_answers() -> Answers:
         (["Unable to negotiate with 1.2.3.4 port 22: no matching cipher found. Their offer: x"], "no matching cipher", False),
         (["debug1: x", "Warning: Permanently added 'x'", "something new"], "something new", False),
         (["@ WARNING: REVOKED HOST KEY DETECTED! @", "Host key verification failed."], "was REVOKED", False),
-        ([], "ssh ended with status 255 without a word", True),
+        ([], "ssh exited with status 255 and no output", True),
     ],
 )  # fmt: skip
 def test_what_ssh_logs_is_put_into_our_words(lines: list[str], expected: str, *, passing: bool) -> None:

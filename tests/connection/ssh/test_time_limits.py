@@ -47,7 +47,7 @@ def test_but_not_for_ever(tmp_path: Path) -> None:
 
     async def go() -> None:
         async with embedded(tmp_path, host_class=SlowHost) as (fleet, _), ssh_transport(login_timeout=0.2) as transport:
-            with pytest.raises(HostUnreachable, match=r"port \d+: the login was not done within 0.2 s") as caught:
+            with pytest.raises(HostUnreachable, match=r"port \d+: the login did not finish within 0.2 s") as caught:
                 await transport.connect(ssh_options(fleet, fleet.hosts[0], timeout=0.1))
             assert isinstance(caught.value.__cause__, SlowLogin)
 

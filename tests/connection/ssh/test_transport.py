@@ -143,7 +143,7 @@ def test_a_server_without_a_common_algorithm_is_left_to_ssh(tmp_path: Path) -> N
             host="h", address="127.0.0.1", port=server.sockets[0].getsockname()[1], ssh_args="-F none"
         )
         transport = load_ssh().SshTransport()
-        with pytest.raises(NeedsSsh, match=r"none of the algorithms for key exchange .* offers: kex-of-the-future"):
+        with pytest.raises(NeedsSsh, match=r"none of the key exchange .* offers: kex-of-the-future"):
             await transport.connect(options)
         await transport.close()
         server.close()
@@ -245,15 +245,15 @@ def test_addresses_of_ipv6(tmp_path: Path, kind: str) -> None:
 
 
 def test_a_link_local_address_needs_its_scope(tmp_path: Path) -> None:
-    refused(tmp_path, "fe80::1 is a link-local address and needs its scope: %INTERFACE", {"address": "fe80::1"})
+    refused(tmp_path, "fe80::1 is a link-local address and needs a scope: append %INTERFACE", {"address": "fe80::1"})
 
 
 def test_too_many_keys_are_told_with_the_mend() -> None:
     error = asyncssh.DisconnectError(2, "Too many authentication failures")
     plan = plan_login(ConnectionOptions(host="h", address="h", port=22, ssh_args="-F none"), SshConfigs().get)
-    said = explain_login(error, plan.target, Offered(tried=["9 keys of the agent"]), ConnectionOptions())
+    said = explain_login(error, plan.target, Offered(tried=["9 keys from the agent"]), ConnectionOptions())
     assert said.startswith(
-        "port 22: Too many authentication failures (offered: 9 keys of the agent); name the right key"
+        "port 22: Too many authentication failures (offered: 9 keys from the agent); select the right key"
     )
 
 
@@ -267,7 +267,7 @@ def test_a_changed_key_is_refused_with_the_mend(tmp_path: Path) -> None:
         return f"-F none -o UserKnownHostsFile={fleet.known_hosts}"
 
     error = refused(tmp_path, "has CHANGED", {"ssh_common_args": forge})
-    assert "known_hosts:1 holds another" in error.reason
+    assert "known_hosts:1 has a different key" in error.reason
     assert "ssh-keygen -R '[127.0.0.1]:" in error.reason
 
 

@@ -31,9 +31,9 @@ def patient() -> tuple[HttpWeb, list[float]]:
     ("codes", "waited", "fault"),
     [
         ([503, 429], 2, ""),
-        ([500] * ATTEMPTS, ATTEMPTS - 1, "answers 500"),
-        ([401], 0, "answers 401"),
-        ([400], 0, "answers 400"),
+        ([500] * ATTEMPTS, ATTEMPTS - 1, "returned 500"),
+        ([401], 0, "returned 401"),
+        ([400], 0, "returned 400"),
     ],
 )
 def test_only_what_may_pass_is_asked_again(galaxy: Galaxy, codes: list[int], waited: int, fault: str) -> None:
@@ -60,7 +60,7 @@ def test_a_closed_port_is_told_at_once(galaxy: Galaxy) -> None:
 
 def test_what_is_no_json_is_shown(galaxy: Galaxy) -> None:
     (galaxy.root / "page").write_text("<html>")
-    with pytest.raises(ContentError, match="no JSON: '<html>'"):
+    with pytest.raises(ContentError, match="did not return JSON: '<html>'"):
         patient()[0].json(f"{galaxy.base}page")
 
 
@@ -71,5 +71,5 @@ def test_other_schemes_are_refused(url: str) -> None:
 
 
 def test_a_token_is_never_sent_in_clear_to_another_machine() -> None:
-    with pytest.raises(ContentError, match="in clear"):
+    with pytest.raises(ContentError, match="unencrypted"):
         patient()[0].json("http://galaxy.example/api/", headers={"Authorization": "Token x"})

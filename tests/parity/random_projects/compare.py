@@ -89,7 +89,7 @@ def read(code: int, stdout: str, stderr: str = "") -> Told:
     told = Told(code, errors="\n".join([*re.findall(r"^\[ERROR\].*", stdout, re.MULTILINE), stderr]))
     if (
         "Traceback (most recent call last)" in stdout + stderr
-        or re.search("pyplay has a bug|Task failed: unexpected ", stdout + stderr)
+        or re.search("internal error in pyplay|Task failed: unexpected ", stdout + stderr)
         or code == 250
     ):
         told.crashed = (stdout + stderr)[-800:]

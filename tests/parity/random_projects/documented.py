@@ -188,7 +188,7 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
         at.we_skip and at.has(LOOP) and "item=" not in at.core.item + at.ours.item and "No items" not in at.ours.message
     ),
     "over a string that holds": lambda at: (
-        at.core_says("must resolve to a .*str") and "spells a list" in at.our_run.errors
+        at.core_says("must resolve to a .*str") and "looks like a list" in at.our_run.errors
     ),
     "`ignore_errors` as a template": lambda at: (
         at.has("ignore_errors", "{{") and at.ours.status == f"{at.core.status} ignored"

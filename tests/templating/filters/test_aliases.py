@@ -17,7 +17,7 @@ def bomb(levels: int, width: int = 9) -> str:
 
 @pytest.mark.parametrize("text", [bomb(7), bomb(9), bomb(60, 2)])
 def test_aliases_that_stand_for_too_much_are_told(text: str) -> None:
-    with pytest.raises(FilterError, match=f"more than {MEMBERS} members"):
+    with pytest.raises(FilterError, match=f"more than {MEMBERS} items"):
         check_aliases(yaml.safe_load(text), text)
 
 

@@ -55,7 +55,7 @@ def test_bcrypt_comes_from_the_system() -> None:
 
 
 def test_bcrypt_without_the_system_says_what_to_do() -> None:
-    with pytest.raises(FilterError, match="no bcrypt"):
+    with pytest.raises(FilterError, match="does not support bcrypt"):
         hash_without_libcrypt("secret", "bcrypt", "." * 22)
 
 

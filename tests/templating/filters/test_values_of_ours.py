@@ -93,7 +93,7 @@ def test_type_names_are_those_of_playbooks(value: Any, name: str) -> None:
 def test_errors_say_what_would_mend_them() -> None:
     with pytest.raises(FilterError) as caught:
         FILTERS["basename"](["/a/b"])
-    assert caught.value.help == "for every item of a list: map('basename')"
+    assert caught.value.help == "to apply it to every item of a list, use map('basename')"
 
 
 scalars = st.none() | st.booleans() | st.integers() | st.text(max_size=4)

@@ -70,14 +70,14 @@ def test_lines_are_read_as_they_are_written(kept: StoredPassword) -> None:
 
 @pytest.mark.parametrize(("term", "options", "message"), [
     ("", {}, "names no file"),
-    ("/dev/null length=x", {}, "whole number"),
+    ("/dev/null length=x", {}, "an integer"),
     ("/dev/null nope=1", {}, "no option"),
     ("/dev/null encrypt=rot13", {}, "rot13"),
     ("/dev/null", {"encrypt": True}, "name a hash"),
     ("/dev/null", {"chars": []}, "no characters"),
     ("/dev/null", {"length": -1}, "negative"),
     (".", {}, "directory"),
-    (["list"], {}, "text"),
+    (["list"], {}, "a string"),
 ])  # fmt: skip
 def test_what_is_refused(call: LookupCall, term: Any, options: dict[str, Any], message: str) -> None:
     with pytest.raises(LookupFailed, match=message):

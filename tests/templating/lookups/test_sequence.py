@@ -12,7 +12,7 @@ NO_CALL: Any = None
 
 @pytest.mark.parametrize("term", ["1000001", "count=99999999999", "start=1 end=-9999999 stride=-1", "0-0xffffffff/2"])
 def test_a_sequence_makes_no_more_than_memory_holds(term: str) -> None:
-    with pytest.raises(LookupFailed, match="makes more than 1,000,000 numbers"):
+    with pytest.raises(LookupFailed, match="produces more than 1,000,000 numbers"):
         sequence([term], NO_CALL)
 
 

@@ -149,14 +149,14 @@ def test_unix_sockets(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("term", "options", "message"), [
-    ("no-scheme", {}, "no URL"),
+    ("no-scheme", {}, "not a valid URL"),
     ("http://127.0.0.1:9/", {}, "refused"),
     ("http://127.0.0.1:9/", {"use_gssapi": True}, "use_gssapi"),
     ("http://127.0.0.1:9/", {"headers": ["x"]}, "mapping"),
     ("http://127.0.0.1:9/", {"timeout": "long"}, "number"),
     ("https://127.0.0.1:9/", {"ca_path": "/nowhere"}, "TLS"),
     ("https://127.0.0.1:9/", {"ciphers": "NOPE"}, "TLS"),
-    (42, {}, "text"),
+    (42, {}, "a string"),
 ])  # fmt: skip
 def test_what_is_refused(term: Any, options: dict[str, Any], message: str) -> None:
     with pytest.raises(LookupFailed, match=message):

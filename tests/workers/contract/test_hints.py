@@ -9,17 +9,17 @@ import pytest
 from pyplay.workers.contract.hints import HINT, add_become_hint
 
 REFUSALS = (
-    {"failed": True, "msg": "cannot write into the directory /etc: Permission denied"},
+    {"failed": True, "msg": "cannot write to the directory /etc: Permission denied"},
     {"failed": True, "msg": "[Errno 13] no", "rc": 0},
     {"rc": 100, "stderr": "E: Could not open lock file /var/lib/dpkg/lock-frontend - open (13: Permission denied)"},
     {"rc": 100, "stderr": "E: Unable to acquire the dpkg frontend lock, are you root?"},
     {"failed": True, "msg": "Failed to restart cron.service: Access denied"},
     {"failed": True, "msg": "Failed to stop x.service: Interactive authentication required."},
     {"failed": True, "msg": "cannot change the attributes of /etc/hosts: Operation not permitted"},
-    {"failed": True, "msg": "crontab refuses the new table: must be privileged to use -u"},
+    {"failed": True, "msg": "crontab rejected the new table: must be privileged to use -u"},
 )
 OTHERS = (
-    {"failed": True, "msg": "there is no archive /x.tgz"},
+    {"failed": True, "msg": "the archive /x.tgz does not exist"},
     {"failed": True, "msg": None, "rc": 1, "stderr": ["Permission denied"]},
     {"rc": 0, "stderr": "find: /root: Permission denied"},
     {"msg": "Permission denied", "changed": True},

@@ -245,7 +245,7 @@ def test_a_container_that_stops_between_tasks_is_unreachable_from_then_on(
     before, last = bench.run_all(f"- shell: {stop}\n- {wait}\n- ping:")[::2]
     assert not before.failed
     assert last.unreachable
-    assert last.result["msg"].endswith("docker starts no /bin/sh there: web is not running")
+    assert last.result["msg"].endswith("docker cannot start /bin/sh on the host: web is not running")
 
 
 @pytest.mark.parametrize(
@@ -346,15 +346,15 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
 @pytest.mark.parametrize(
     ("kind", "mend"),
     [
-        ("winrm", "Windows hosts are not managed"),
-        ("ansible.builtin.psrp", "Windows hosts are not managed"),
-        ("ansible.netcommon.network_cli", "network devices are not managed"),
-        ("netconf", "network devices are not managed"),
-        ("httpapi", "network devices are not managed"),
+        ("winrm", "Windows hosts are not supported"),
+        ("ansible.builtin.psrp", "Windows hosts are not supported"),
+        ("ansible.netcommon.network_cli", "network devices are not supported"),
+        ("netconf", "network devices are not supported"),
+        ("httpapi", "network devices are not supported"),
         ("amazon.aws.aws_ssm", "pyplay install amazon.aws"),
         ("community.general.qubes", "pyplay install community.general"),
         ("dokcer", "did you mean 'docker'?"),
-        ("carrier_pigeon", "there are buildah, chroot, docker"),
+        ("carrier_pigeon", "choose from buildah, chroot, docker"),
     ],
 )
 def test_another_connection_fails_the_task_that_needs_it_with_the_mend(bench: Bench, kind: str, mend: str) -> None:

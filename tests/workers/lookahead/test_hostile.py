@@ -32,4 +32,4 @@ def test_the_head_of_a_lane_fails_if_its_call_is_held_back() -> None:
     task = task_of(load_text("ping:", "site.yml"))
     [result] = asyncio.run(TaskLookAhead(fake, "h1", fake, fake).run(task, [task]))
     assert result.failed
-    assert "held back" in result.result["msg"]
+    assert "did not start a queued call" in result.result["msg"]

@@ -221,7 +221,7 @@ def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple
     ("variable", "value", "said"),
     [
         ("ANSIBLE_JINJA2_EXTENSIONS", "nothing.Of", "jinja2_extensions names nothing.Of"),
-        ("ANSIBLE_JINJA2_EXTENSIONS", "os.path", "it is no extension of Jinja"),
+        ("ANSIBLE_JINJA2_EXTENSIONS", "os.path", "it is not a Jinja extension"),
         ("ANSIBLE_CACHE_PLUGIN", "jsonfile", "needs a directory"),
     ],
 )

@@ -56,7 +56,7 @@ def result(host: str, value: Any = 1) -> TaskResult:
 def test_a_result_that_cannot_travel_fails_its_task_alone() -> None:
     (bad, good) = frames_of(lambda outbox, _: outbox.put(result("a", lambda: None), result("b")), SecretTexts())[0]
     assert (bad.host, bad.failed) == ("a", True)
-    assert "cannot be kept" in bad.result["msg"]
+    assert "cannot be stored" in bad.result["msg"]
     assert good.result == {"value": 1}
 
 

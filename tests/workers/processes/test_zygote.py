@@ -136,10 +136,10 @@ def test_one_that_is_killed_at_any_time_is_told_as_what_it_is(end: signal.Signal
         zygote.fork().socket.close()
     os.kill(zygote._pid, end)
     zygote.settle([])
-    with pytest.raises(WorkerError, match=f"is gone: {told}") as caught:
+    with pytest.raises(WorkerError, match=f"has exited: {told}") as caught:
         zygote.fork()
     assert not caught.value.is_bug
-    assert zygote.reap(1) == "its parent process is gone"
+    assert zygote.reap(1) == "its parent process has exited"
     zygote.close()
     assert files() <= before
 
@@ -147,11 +147,13 @@ def test_one_that_is_killed_at_any_time_is_told_as_what_it_is(end: signal.Signal
 def test_one_that_ends_by_a_bug_has_told_it_and_is_known_by_it(capfd: pytest.CaptureFixture[str]) -> None:
     zygote = Zygote(nothing, buggy)
     zygote.settle([])
-    with pytest.raises(WorkerError, match="is gone: exit status 70") as caught:
+    with pytest.raises(WorkerError, match="has exited: exit status 70") as caught:
         zygote.fork()
     zygote.close()
     assert caught.value.is_bug
-    assert capfd.readouterr().err.count("pyplay has a bug: ZeroDivisionError: a bug; please report it") == 1
+    assert (
+        capfd.readouterr().err.count("internal error in pyplay: ZeroDivisionError: a bug; please report this bug") == 1
+    )
 
 
 def test_a_process_that_the_system_refuses_is_no_bug(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -159,10 +161,10 @@ def test_a_process_that_the_system_refuses_is_no_bug(monkeypatch: pytest.MonkeyP
     # Patched: the limit on processes does not apply to root, so a real fork cannot be made to fail.
     zygote = Zygote(lambda: setattr(os, "fork", no_fork), nothing)
     zygote.settle([])
-    with pytest.raises(WorkerError, match=r"the system refuses .*Resource temporarily unavailable"):
+    with pytest.raises(WorkerError, match=r"out of system resources.*Resource temporarily unavailable"):
         zygote.fork()
     zygote.close()
     monkeypatch.setattr(os, "fork", no_fork)
-    with pytest.raises(WorkerError, match=r"the system refuses .*Resource temporarily unavailable"):
+    with pytest.raises(WorkerError, match=r"out of system resources.*Resource temporarily unavailable"):
         Zygote(nothing, nothing)
     assert files() <= before

@@ -55,7 +55,7 @@ async def _away(asked: int) -> dict[str, Any]:
 
 
 @pytest.mark.parametrize(
-    ("answer", "message"), [(_hang, "no answer when the job's 2 s were over"), (_away, "no answer")]
+    ("answer", "message"), [(_hang, "no answer after the job's time limit of 2 s"), (_away, "no answer")]
 )
 def test_a_host_that_is_away_costs_no_more_than_the_time_of_the_job(
     answer: Callable[[int], Awaitable[dict[str, Any]]], message: str

@@ -126,13 +126,13 @@ def test_what_is_registered(bench: Bench, text: str, expected: dict[str, Any]) -
         pytest.param("debug: {msg: hi}\nloop: '{{ nowhere }}'", "'nowhere' is undefined", id="loop"),
         pytest.param(
             "debug: {msg: hi}\nloop: {a: 1}",
-            "loop needs a list, this is a mapping (site.yml:2:7); its items are `… | dict2items`",
+            "loop needs a list, not a mapping (site.yml:2:7); to loop over a mapping, use `… | dict2items`",
             id="loop over a mapping",
         ),
         pytest.param("debug: {msg: hi}\nloop: text", "(site.yml:2:7); write a list", id="loop over a text"),
         pytest.param("debug: {msg: hi}\ndelegate_to: '{{ nowhere }}'", "'nowhere' is undefined", id="delegate_to"),
         pytest.param("ping:\nconnection: winrm", "connection 'winrm' is not supported", id="connection"),
-        pytest.param("nosuchmodule:", "there is no module `nosuchmodule`", id="module"),
+        pytest.param("nosuchmodule:", "module `nosuchmodule` not found", id="module"),
         pytest.param(
             "debug: {msg: hi}\nwhen: '\"text\"'", "must have a boolean result", id="condition that is no boolean"
         ),
@@ -141,7 +141,9 @@ def test_what_is_registered(bench: Bench, text: str, expected: dict[str, Any]) -
             "untrusted template or expression",
             id="condition that a template gives",
         ),
-        pytest.param("debug: {msg: hi}\nargs: '{{ 5 }}'", "args gives a int", id="args that are no mapping"),
+        pytest.param(
+            "debug: {msg: hi}\nargs: '{{ 5 }}'", "args must be a mapping, not a int", id="args that are no mapping"
+        ),
         pytest.param(
             "debug: {msg: hi}\nignore_errors: maybe", "keyword 'ignore_errors': it takes true", id="ignore_errors"
         ),
@@ -267,7 +269,7 @@ def test_skipped_and_empty_loops_need_no_loop_variable_in_delegate_to(bench: Ben
 def test_text_that_spells_a_list_is_taken_with_a_warning(bench: Bench) -> None:
     result = bench.run("debug: {msg: '{{ item }}'}\nloop: \"[{% for n in ['a', 'b'] %}'{{ n }}',{% endfor %}]\"")
     assert [item["msg"] for item in result.result["results"]] == ["a", "b"]
-    assert any("spells a list" in warning for warning in result.result["warnings"])
+    assert any("looks like a list" in warning for warning in result.result["warnings"])
 
 
 @pytest.mark.parametrize(
@@ -351,7 +353,7 @@ def test_until_that_never_holds_fails(bench: Bench) -> None:
 
 def test_until_that_never_holds_is_named_where_nothing_else_is_said(bench: Bench) -> None:
     result = bench.run("set_fact: {x: 1}\nuntil: [true, x == 2]\nretries: 1\ndelay: 0")
-    assert result.result["msg"] == "until did not hold after 1 attempt: True and x == 2"
+    assert result.result["msg"] == "until was still false after 1 attempt: True and x == 2"
 
 
 def test_retries_without_until_wait_for_success(bench: Bench) -> None:

@@ -80,7 +80,7 @@ def missing_source(task: Task, search_path: Sequence[str], basedir: str) -> Diag
         origin, length = text_place.place_in_text(origin, key, name)
     return Diagnostic(
         "missing-file",
-        f"{task.action}: there is no file '{name}'",
+        f"{task.action}: file '{name}' not found",
         origin,
         length=length,
         help=next((text for path in searched if (text := similar_file(path))), ""),

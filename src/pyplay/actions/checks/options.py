@@ -115,7 +115,7 @@ def _other_faults(task: Task, table: OptionTable, others: list[str]) -> Iterator
         origin, length = text_place.name_place(name, task.args, task.arg_origins)
         yield Diagnostic(
             "unknown-option",
-            f"'{task.action}' has no option '{name}'" + (" and passes over it" if how == "ignored" else ""),
+            f"'{task.action}' has no option '{name}'" + (" and ignores it" if how == "ignored" else ""),
             origin or task.origin,
             length=length,
             help=_meant(name, known, task, origin),
@@ -132,15 +132,15 @@ def _meant(name: str, known: Sequence[str], task: Task, origin: Origin | None) -
         return f"write: {line.replace(name, f'{word[1]}: {word[2]}', 1)}"
     if name in KEYWORDS and TASK in KEYWORDS[name].on and origin is not None:
         if origin.line > task.origin.line and origin != origin_of(task.args.get(name)):
-            return f"'{name}' is a keyword of the task: indent it by {task.origin.column - 1} spaces"
-        return f"'{name}' is a keyword of the task: write it beside '{task.action}'"
+            return f"'{name}' is a task keyword: indent it by {task.origin.column - 1} spaces"
+        return f"'{name}' is a task keyword: put it at the same level as '{task.action}'"
     return did_you_mean(name, known) or f"options are: {', '.join(known)}"
 
 
 def _placed(fault: Fault, task: Task, table: OptionTable) -> Diagnostic:
     key, origin, length = _place(fault, task, table)
     secret = bool(table.options.get(table.names.get(key, key), {}).get("no_log")) or task.no_log is not None
-    message = "a value of this option does not fit" if secret and fault.code != "missing-option" else fault.message
+    message = "invalid value for this option" if secret and fault.code != "missing-option" else fault.message
     return Diagnostic(
         fault.code,
         f"{task.action}: {message}",

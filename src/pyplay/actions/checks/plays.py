@@ -201,7 +201,7 @@ class EarlyCheck:
         if may_be_true(task.no_log):
             fault = replace(fault, source="", notes=())
             if fault.code == "missing-file":
-                fault = replace(fault, message=f"{task.action}: the local file that it names is not there")
+                fault = replace(fault, message=f"{task.action}: the local file was not found")
         if covered and fault.severity is Severity.ERROR:
             fault = replace(fault, severity=Severity.WARNING)
         key = (fault.code, fault.message, fault.origin)

@@ -67,7 +67,7 @@ def _diagnostic(fault: Fault, task: Task, role: Role, source: Mapping[str, Any])
         value, origin = inner, place or origin
     origin = origin_of(value) or origin or task.origin
     secret = is_map(spec := task.args["argument_spec"].get(key)) and spec.get("no_log")
-    message = "a value of this option does not fit" if secret and fault.code != "missing-option" else fault.message
+    message = "invalid value for this option" if secret and fault.code != "missing-option" else fault.message
     return Diagnostic(fault.code, f"role '{role.name}': {message}", origin, help="" if secret else fault.help, key=key)
 
 

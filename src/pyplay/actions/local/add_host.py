@@ -50,7 +50,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if not named:
         raise ActionRefused("name, host or hostname needs to be provided")
     if not is_scope_name(str(named)):
-        raise ActionRefused("the name of the host is too long, or has characters that cannot be printed")
+        raise ActionRefused("the host name is too long, or contains unprintable characters")
     _OPTIONS.check(args)
     name, variables = _host(str(named))
     variables.update({key: value for key, value in args.items() if key not in _NO_VARIABLES})

@@ -16,11 +16,15 @@ OPTIONS = {
             "type": "raw",
             "required": True,
             "nullable": True,
-            "doc": "A condition or a list of them, each as in `when`.",
+            "doc": "A condition or a list of conditions, written as for `when`.",
         },
         "fail_msg": {"type": "raw", "aliases": ["msg"], "doc": "The message if a condition is false."},
         "success_msg": {"type": "raw", "doc": "The message if all conditions are true."},
-        "quiet": {"type": "bool", "default": False, "doc": "Do not print the result of a success, except with -v."},
+        "quiet": {
+            "type": "bool",
+            "default": False,
+            "doc": "Hide the result of a successful assertion, except with -v.",
+        },
     },
     "check_mode": "full",
     "diff": False,
@@ -50,7 +54,7 @@ def _check_message(option: str, message: Any) -> None:
     """Refuse a message that is neither text nor a list of texts."""
     texts: list[Any] = message if isinstance(message, list) else [message]  # pyright: ignore[reportUnknownVariableType]  # any
     if message is not None and not all(isinstance(text, str) for text in texts):
-        raise ActionRefused(f"option '{option}' must be text or a list of texts, not {message!r}")
+        raise ActionRefused(f"option '{option}' must be a string or a list of strings, not {message!r}")
 
 
 def _conditions(call: ActionCall) -> list[Any]:

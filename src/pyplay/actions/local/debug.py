@@ -48,13 +48,13 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 def _value(call: ActionCall, expression: Any) -> dict[str, Any]:
     if not isinstance(expression, str):
-        raise ActionRefused(f"argument 'var' needs the text of an expression, not {expression!r}")
+        raise ActionRefused(f"argument 'var' needs an expression as a string, not {expression!r}")
     raw = call.task.args.get("var")
     text = raw if isinstance(raw, str) and raw == expression else expression
     if not may_be_evaluated(text):
         raise ActionRefused(
-            f"'var' holds an expression that is not trusted: '{expression}'; only playbooks, inventories and roles "
-            "may give templates and expressions, not results, lookups or `!unsafe` text"
+            f"'var' contains an expression that is not trusted: '{expression}'; only playbooks, inventories and "
+            "roles can supply templates and expressions, not results, lookups or `!unsafe` strings"
         )
     try:
         return {

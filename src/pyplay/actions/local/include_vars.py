@@ -29,13 +29,13 @@ if TYPE_CHECKING:
 
 OPTIONS = {
     "options": {
-        "_raw_params": {"type": "str", "doc": "The file, as free text."},
+        "_raw_params": {"type": "str", "doc": "The file, in free form."},
         "file": {"type": "path", "doc": "The file."},
-        "dir": {"type": "path", "doc": "A directory whose files are all read, in order of their names."},
-        "name": {"type": "str", "doc": "Put the variables into a mapping of this name."},
+        "dir": {"type": "path", "doc": "Read all files in this directory, in order of name."},
+        "name": {"type": "str", "doc": "Put the variables in a mapping with this name."},
         "depth": {"type": "int", "default": 0, "doc": "Maximum directory depth; 0 for no limit."},
         "files_matching": {"type": "str", "doc": "Read only files whose names match this regular expression."},
-        "ignore_files": {"type": "list", "elements": "str", "doc": "Regular expressions of names to leave out."},
+        "ignore_files": {"type": "list", "elements": "str", "doc": "Regular expressions for file names to skip."},
         "extensions": {
             "type": "list",
             "elements": "str",
@@ -46,7 +46,7 @@ OPTIONS = {
         "hash_behaviour": {
             "type": "str",
             "choices": ["replace", "merge"],
-            "doc": "Whether to replace or merge existing mappings; defaults to the setting of this name.",
+            "doc": "Whether to replace or merge existing mappings; defaults to the setting with the same name.",
         },
     },
     "required_one_of": [["_raw_params", "file", "dir"]],
@@ -85,7 +85,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
     if files_given and (wrong := [option for option in _DIR_ONLY if option in args]):
         raise ActionRefused(f"{files_given[0]} reads one file, {wrong[0]} a directory: these are incompatible")
     if not files_given and not args.get("dir"):
-        raise _failed("include_vars: Could not find file: neither 'file' nor 'dir' names one")
+        raise _failed("include_vars: Could not find file: neither 'file' nor 'dir' is set")
     for option in _LISTS:
         _check_list(option, args.get(option))
     _OPTIONS.check(args)
@@ -209,7 +209,7 @@ def _load(call: ActionCall, path: str, read: _Read) -> Mapping[str, Any]:
     if values is None:
         return {}
     if not isinstance(values, Mapping):
-        raise _failed(f"{path} must hold a mapping (dictionary) of variables, this is {type_name(values)}")
+        raise _failed(f"{path} must contain a mapping (dictionary) of variables, not {type_name(values)}")
     call.templar.notices.extend(reserved_variables(cast("Mapping[Any, Any]", values)))
     return values  # pyright: ignore[reportUnknownVariableType]  # variables
 

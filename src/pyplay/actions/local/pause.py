@@ -84,5 +84,5 @@ def _duration(args: dict[str, Any]) -> tuple[float | None, str]:
     try:
         amount = int(args[name])
     except (TypeError, ValueError):
-        raise ActionFailed(f"argument '{name}' is not a whole number: {args[name]!r}") from None
+        raise ActionFailed(f"argument '{name}' is not an integer: {args[name]!r}") from None
     return float(max(1, amount) if name == "seconds" else max(1, amount * 60)), name

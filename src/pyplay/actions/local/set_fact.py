@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 OPTIONS = {
     "options": {
-        "cacheable": {"type": "bool", "default": False, "doc": "Keep the values in the fact cache, too, as facts."},
+        "cacheable": {"type": "bool", "default": False, "doc": "Also store the values in the fact cache, as facts."},
     },
     "others": "taken",  # the variables to set
     "check_mode": "full",

@@ -17,14 +17,14 @@ if TYPE_CHECKING:
 
 OPTIONS = {
     "options": {
-        "data": {"type": "raw", "doc": "A mapping of names and values."},
+        "data": {"type": "raw", "doc": "A mapping of names to values."},
         "per_host": {"type": "raw", "default": False, "doc": "Keep separate values for each host."},
         "aggregate": {"type": "raw", "default": True, "doc": "Add to existing values instead of replacing them."},
     },
     "check_mode": "full",
     "diff": False,
     "platforms": "all",
-    "returns": {"ansible_stats": "The values and how they are kept."},
+    "returns": {"ansible_stats": "The values and how they are aggregated."},
 }
 _OPTIONS = Options("set_stats", OPTIONS)
 

@@ -36,7 +36,7 @@ ADHOC = (
         metavar="SECONDS",
         help="Interval for polling a background job (0: do not poll).",
     ),
-    o.option("-o", "--one-line", is_flag=True, help="One line per host."),
+    o.option("-o", "--one-line", is_flag=True, help="Print one line per host."),
     o.option("-t", "--tree", metavar="DIRECTORY", help="Write each host's result to a file in this directory."),
     o.option("--list-hosts", is_flag=True, help="List the matching hosts and exit."),
     o.option(

@@ -17,7 +17,7 @@ OWN = (
     o.option(
         "--strict",
         is_flag=True,
-        help="Also stop a host if a step that depends on earlier changes differs from the plan.",
+        help="Also stop a host when a step that depends on earlier changes differs from the plan.",
     ),
     o.option("--allow-newer", is_flag=True, help="Accept versions and commits that are newer than the planned ones."),
 )
@@ -40,7 +40,7 @@ def command(**params: Any) -> int:
     paths, early = params["playbooks"], o.running_program().zygote
     if any(map(is_plan_file, paths)):
         if len(paths) > 1:
-            raise OptionsError.of("plan-option", "a saved plan is applied alone; name no other plan or playbook")
+            raise OptionsError.of("plan-option", "a saved plan cannot be combined with other plans or playbooks")
         options = options_beside_file(click.get_current_context(), OWN)
         return flow.carry_out(flow.restore(paths[0]), options, early=early)
     flow.check_can_ask(params)

@@ -34,7 +34,7 @@ WHERE = (
         "kind",
         type=click.Choice(KINDS),
         default="base",
-        help="Which settings: a plugin type, all, or base (no plugins).",
+        help="Which settings to show: a plugin type, all, or base (no plugins).",
     ),
 )
 CHANGED = o.option(
@@ -57,7 +57,7 @@ INIT = o.option(
 VALIDATE = o.option(
     "-f", "--format", "form", type=click.Choice(("ini", "env")), default="ini", help="The source to check."
 )
-DISABLED = o.option("--disabled", is_flag=True, help="Write every setting as a comment.")
+DISABLED = o.option("--disabled", is_flag=True, help="Comment out every setting.")
 PLUGINS = click.argument("plugins", nargs=-1, metavar="[PLUGIN]...")
 
 
@@ -110,7 +110,7 @@ def view(**params: Any) -> int:
     """Show the configuration file in use."""
     path = _settings(params).config_file
     if path is None:
-        raise AuthorError.of("no-config", "there is no configuration file", help="pyplay config init writes one")
+        raise AuthorError.of("no-config", "no configuration file found", help="run `pyplay config init` to create one")
     sys.stdout.write(Path(path).read_text(encoding="utf-8-sig"))
     return 0
 
@@ -146,7 +146,7 @@ def validate(**params: Any) -> int:
     for fault in faults:
         click.echo(render_text(fault), err=True)
     if not faults:
-        sys.stdout.write("The configuration is sound.\n")
+        sys.stdout.write("The configuration is valid.\n")
     return 1 if faults else 0
 
 
@@ -168,7 +168,7 @@ def _environ(params: Mapping[str, Any]) -> dict[str, str]:
     if params["config_file"]:
         path = Path(params["config_file"]).expanduser()
         if not path.is_file():
-            raise OptionsError.of("no-config", f"there is no configuration file {path}")
+            raise OptionsError.of("no-config", f"configuration file {path} not found")
         environ["PYPLAY_CONFIG"] = str(path)
     return environ
 

@@ -23,5 +23,7 @@ def command(**params: Any) -> int:
     from pyplay.cli.planning.removing.commands import destroy  # noqa: PLC0415  # --help needs none of it
 
     if not params["playbooks"] and not params["stack"]:
-        raise OptionsError.of("no-stack", "nothing says what to destroy", help="name a playbook, or give --stack NAME")
+        raise OptionsError.of(
+            "no-stack", "no playbook or stack to destroy", help="name a playbook, or use --stack NAME"
+        )
     return destroy(params)

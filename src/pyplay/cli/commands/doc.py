@@ -50,8 +50,10 @@ SHOW = (
     o.option("--schema", is_flag=True, help="Print a JSON Schema of playbooks for editors."),
 )
 WHERE = (
-    o.option("-M", "--module-path", multiple=True, metavar="PATH", help="More directories to find modules in."),
-    o.option("-r", "--roles-path", multiple=True, metavar="PATH", help="More directories to find roles in."),
+    o.option(
+        "-M", "--module-path", multiple=True, metavar="PATH", help="Additional directories to search for modules."
+    ),
+    o.option("-r", "--roles-path", multiple=True, metavar="PATH", help="Additional directories to search for roles."),
     o.option(
         "--playbook-dir", metavar="DIRECTORY", help="Find library, plugins, roles and collections in this directory."
     ),
@@ -70,10 +72,12 @@ REFUSED = (
 def command(context: click.Context, **params: Any) -> int:
     """Describe modules, keywords and plugins; without names, describe all of the chosen kind."""
     if params["metadata_dump"] or params["no_fail_on_errors"]:
-        mend = "pyplay doc --list --json tells what there is"
-        raise OptionsError.of("metadata-dump", "the dump of all metadata is for Ansible's own pages", help=mend)
+        mend = "run `pyplay doc --list --json` to see what is available"
+        raise OptionsError.of(
+            "metadata-dump", "--metadata-dump is not supported: it only builds Ansible's own documentation", help=mend
+        )
     if sum(params[name] for name in ("as_list", "as_files", "snippet", "schema")) > 1:
-        raise click.UsageError("--list, --list_files, --snippet and --schema exclude each other")
+        raise click.UsageError("--list, --list_files, --snippet and --schema are mutually exclusive")
     if params["schema"]:
         sys.stdout.write(json.dumps(_schema(), indent=2) + "\n")
         return 0
@@ -138,7 +142,9 @@ def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) ->
 
     kind = params["kind"]
     if params["snippet"] and kind not in SNIPPETS:
-        raise OptionsError.of("no-snippet", f"there are no snippets of a {kind}", help=f"of {', '.join(SNIPPETS)}")
+        raise OptionsError.of(
+            "no-snippet", f"snippets are not available for a {kind}", help=f"of {', '.join(SNIPPETS)}"
+        )
     entries = _described(files, kind, params["names"], params["entry_point"])
     if params["snippet"]:
         return "\n".join(map(snippet, entries.values()))
@@ -160,10 +166,10 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
         name = written if written in paths else short_name(written).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
         if path is None and name not in own:
-            raise OptionsError.of("no-doc", f"there is no {kind} '{name}'", help=_mend(name, kind, {**own, **paths}))
+            raise OptionsError.of("no-doc", f"unknown {kind} '{name}'", help=_mend(name, kind, {**own, **paths}))
         entry = own[name] if path is None else files.entry(kind, name, path, point)
         if entry is None:
-            raise OptionsError.of("no-doc", f"the {kind} '{name}' describes no entry point '{point}'")
+            raise OptionsError.of("no-doc", f"the {kind} '{name}' has no entry point '{point}'")
         described[name] = entry
     return described
 
@@ -175,10 +181,10 @@ def _mend(name: str, kind: str, entries: Mapping[str, Any]) -> str:
     if reason := refusal(kind, name, installed=False):
         return f"pyplay does not support it: {reason}"
     if kind in FILE_KINDS:
-        return did_you_mean(name, entries) or f"what is built in has its page; pyplay doc -t {kind} -l tells the others"
+        return did_you_mean(name, entries) or f"run `pyplay doc -t {kind} -l` to list what is available"
     for other in OWN_KINDS:
         if other != kind and name in _names(other):
-            return f"there is a {other} of this name: pyplay doc -t {other} {name}"
+            return f"there is a {other} with this name: pyplay doc -t {other} {name}"
     for other in ("test", "filter") if kind == "test" else ("filter", "test"):
         if name in _jinja_names(other):
             return f"a {other} of Jinja: {JINJA_PAGE}#jinja-{other}s.{name}"

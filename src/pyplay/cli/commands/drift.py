@@ -14,7 +14,7 @@ from pyplay.cli.planning.ledger.options import LOCK, OF_STACK, WORKSPACE
 OWN = (
     o.option("--json", "as_json", is_flag=True, help="Show the drift as JSON."),
     o.option("--accept", is_flag=True, help="Record the current state in the ledger. No host is changed."),
-    o.option("--playbook-dir", metavar="DIR", help="Take group_vars, host_vars and modules from this directory."),
+    o.option("--playbook-dir", metavar="DIR", help="Find group_vars, host_vars and modules in this directory."),
 )
 _OF_A_RUN = o.RUN[2:]  # without --check and --diff
 _BECOME_PASSWORDS = o.BECOME[3:]  # the ledger records the user that each task ran as

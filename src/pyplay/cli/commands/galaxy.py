@@ -58,14 +58,14 @@ _SIGNATURES = (
     o.option("--keyring", metavar="FILE", help="Keyring for verifying signatures."),
     o.option("--disable-gpg-verify", is_flag=True, help="Do not verify signatures."),
     o.option("--signature", "signatures", multiple=True, metavar="URL", help="A signature of the collection."),
-    o.option("--required-valid-signature-count", "required", metavar="COUNT", help="Valid signatures needed."),
+    o.option("--required-valid-signature-count", "required", metavar="COUNT", help="Valid signatures required."),
     o.option(
         "--ignore-signature-status-code", "--ignore-signature-status-codes", "ignored", multiple=True, metavar="CODE",
         help="A gpg status code to ignore; repeatable.",
     ),
 )  # fmt: skip
-_PATH = o.option("-p", "--collections-path", "path", metavar="DIR", help="The directory of collections.")
-_ROLES_PATH = o.option("-p", "--roles-path", "path", metavar="DIR", help="The directory of roles.")
+_PATH = o.option("-p", "--collections-path", "path", metavar="DIR", help="The collections directory.")
+_ROLES_PATH = o.option("-p", "--roles-path", "path", metavar="DIR", help="The roles directory.")
 _REQUIREMENTS = o.option("-r", "--requirements-file", "requirements", metavar="FILE", help="The requirements file.")
 _ROLE_FILE = o.option("-r", "--role-file", "requirements", metavar="FILE", help="The requirements file.")
 _FORMAT = o.option(
@@ -75,7 +75,7 @@ _NAMES = click.argument("names", nargs=-1, metavar="[NAME]...")
 _REFUSED: dict[str, dict[str, str]] = {
     "collection": {"publish": "upload the archive with ansible-core's own ansible-galaxy"},
     "role": dict.fromkeys(
-        ("delete", "import", "search", "setup"), "roles on a server are kept with ansible-core's own ansible-galaxy"
+        ("delete", "import", "search", "setup"), "manage roles on a server with ansible-core's own ansible-galaxy"
     ),
 }
 
@@ -87,7 +87,7 @@ class _Words(click.Group):
         """Return the command called `cmd_name`. Raises UsageError for those that pyplay does not have."""
         mend = _REFUSED[str(self.name)].get(cmd_name)
         if mend:
-            raise click.UsageError(f"pyplay has no `ansible-galaxy {self.name} {cmd_name}`: {mend}")
+            raise click.UsageError(f"`ansible-galaxy {self.name} {cmd_name}` is not supported: {mend}")
         return super().get_command(ctx, cmd_name)
 
 
@@ -140,7 +140,7 @@ def install_both(names: tuple[str, ...], **flags: Any) -> int:
     if not flags["path"]:
         parts = wanted
     elif len(parts) < len(wanted):
-        _say("collections of the file are left out, since -p names a directory of roles")
+        _say("the file's collections are skipped, because -p names a roles directory")
     return _install(parts, flags)
 
 
@@ -160,7 +160,7 @@ def install_roles(names: tuple[str, ...], **flags: Any) -> int:
 @_PATH
 @_REQUIREMENTS
 @o.option("--pre", is_flag=True, help="Include pre-releases.")
-@o.option("-U", "--upgrade", is_flag=True, help="Take the newest versions that fit.")
+@o.option("-U", "--upgrade", is_flag=True, help="Use the newest matching versions.")
 @o.option("--offline", is_flag=True, help="Do not contact any server.")
 @o.shared(_SERVER, _CACHE, _DEPENDENCIES, _SIGNATURES, o.COMMON)
 @_NAMES
@@ -176,7 +176,7 @@ def install_collections(names: tuple[str, ...], **flags: Any) -> int:
 
 def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted]:
     if bool(names) == bool(file):
-        raise click.UsageError("name what is wanted, or a file with -r FILE; not both")
+        raise click.UsageError("give either names or -r FILE, not both")
     if file:
         return read_requirements(Path(file))
     read = role_of_text if kind is Kind.ROLE else collection_of_text
@@ -185,7 +185,7 @@ def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted
 
 def _install(wanted: Sequence[Wanted], flags: Mapping[str, Any]) -> int:
     if flags.get("keep_scm_meta"):
-        raise click.UsageError("git's own files are never installed: clone the role's repository where you need them")
+        raise click.UsageError("git metadata is never installed: clone the role's repository if you need it")
     home = _home(flags)
     force = flags["force"] or flags["force_with_deps"]
     installer = Installer(
@@ -289,7 +289,9 @@ def list_collections(name: str | None, path: str | None, form: str, **_flags: An
         for root, rows in by_root.items():
             _say(_table(root, rows))
     if name and not by_root:
-        raise ContentError.of("not-installed", f"the collection {name} is not installed", help="see where with -p")
+        raise ContentError.of(
+            "not-installed", f"the collection {name} is not installed", help="use -p to search another directory"
+        )
     return 0
 
 
@@ -369,7 +371,7 @@ def verify(names: tuple[str, ...], **flags: Any) -> int:
         for fault in faults:
             _say(f"{each.shown}: {fault}")
         if not faults:
-            _say(f"Successfully verified that checksums for '{each.shown}' are those of its manifest.")
+            _say(f"Successfully verified that checksums for '{each.shown}' match its manifest.")
         code = 1 if faults and not flags["ignore_errors"] else code
     return code
 
@@ -411,7 +413,7 @@ def _init(make: Callable[..., Path], kind: str) -> Callable[..., int]:
         _say(f"- {kind} {name} was created in {made}")
         return 0
 
-    init.__doc__ = f"Make the files of a new {kind.lower()}."
+    init.__doc__ = f"Create the skeleton of a new {kind.lower()}."
     return init
 
 

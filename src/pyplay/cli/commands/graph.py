@@ -10,9 +10,11 @@ from pyplay.cli import options as o
 from pyplay.cli.commands.playbook import TAGS
 
 OWN = (
-    o.option("--host", metavar="HOST", help="Only the graphs of this host."),
+    o.option("--host", metavar="HOST", help="Show only this host's graphs."),
     o.option(
-        "--format", type=click.Choice(["dot", "mermaid", "json", "svg"]), help="Default: dot. svg needs Graphviz."
+        "--format",
+        type=click.Choice(["dot", "mermaid", "json", "svg"]),
+        help="The output format (default: dot). svg needs Graphviz.",
     ),
     o.option("--plan", metavar="FILE", help="Show the playbooks of a saved plan, with its changes."),
     o.option("--all-edges", is_flag=True, help="Also show the edges that longer paths imply."),
@@ -30,5 +32,5 @@ def command(**params: Any) -> int:
     if not params["playbooks"] and not params["plan"]:
         raise click.UsageError("name a playbook, or a saved plan with --plan")
     if params["audit"] and params["format"] not in (None, "json"):
-        raise click.UsageError("--audit writes text, or JSON with --format json")
+        raise click.UsageError("--audit supports only text, or JSON with --format json")
     return show_graphs(params)

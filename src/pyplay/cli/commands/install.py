@@ -105,7 +105,7 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
 
 def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> tuple[list[Wanted], list[WantedProvider]]:
     if bool(names) == bool(file):
-        raise click.UsageError("name what is wanted, or a file with -r FILE; not both")
+        raise click.UsageError("give either names or -r FILE, not both")
     if file:
         return read_all(Path(file))
     read = role_of_text if role else collection_of_text
@@ -166,7 +166,7 @@ def verify(names: tuple[str, ...], path: str | None, **_flags: Any) -> int:
     code = 0
     for each in chosen:
         faults = installed.verify(each)
-        _say(f"{each.name} {each.version or '-'}: {'as it was packed' if not faults else ''}".rstrip())
+        _say(f"{each.name} {each.version or '-'}: {'intact' if not faults else ''}".rstrip())
         for fault in faults:
             _say(f"  {fault}")
         code = 1 if faults else code

@@ -16,16 +16,16 @@ if TYPE_CHECKING:
     from pyplay.inventory.varfiles import VarsFiles
 
 SHOW = (
-    o.option("--list", "as_list", is_flag=True, help="All hosts and groups, as JSON."),
-    o.option("--host", metavar="NAME", help="The variables of one host."),
-    o.option("--graph", is_flag=True, help="Groups and hosts as a tree; give a group to start there."),
-    o.option("--vars", "show_vars", is_flag=True, help="With --graph: variables, too."),
-    o.option("-y", "--yaml", "as_yaml", is_flag=True, help="YAML instead of JSON."),
-    o.option("--toml", "as_toml", is_flag=True, help="TOML instead of JSON."),
+    o.option("--list", "as_list", is_flag=True, help="Print all hosts and groups as JSON."),
+    o.option("--host", metavar="NAME", help="Print the variables of one host."),
+    o.option("--graph", is_flag=True, help="Print groups and hosts as a tree; name a group to start there."),
+    o.option("--vars", "show_vars", is_flag=True, help="With --graph, also print variables."),
+    o.option("-y", "--yaml", "as_yaml", is_flag=True, help="Print YAML instead of JSON."),
+    o.option("--toml", "as_toml", is_flag=True, help="Print TOML instead of JSON."),
     o.option("--export", is_flag=True, help="Keep variables on their groups, so the output can serve as an inventory."),
-    o.option("--reveal", is_flag=True, help="Show values from vaults; without it they are masked."),
+    o.option("--reveal", is_flag=True, help="Show vault values, which are masked by default."),
     o.option("--output", metavar="FILE", help="Write to a file."),
-    o.option("--playbook-dir", metavar="DIRECTORY", help="Take group_vars and host_vars from here, too."),
+    o.option("--playbook-dir", metavar="DIRECTORY", help="Also find group_vars and host_vars in this directory."),
     o.option("-e", "--extra-vars", multiple=True, metavar="VARS", help="Variables that override all others."),
 )
 
@@ -40,7 +40,7 @@ def command(**params: Any) -> int:
 
     chosen = [name for name in ("as_list", "host", "graph") if params[name]]
     if len(chosen) != 1:
-        raise OptionsError.of("no-action", "give one of --list, --host NAME, --graph")
+        raise OptionsError.of("no-action", "specify one of --list, --host NAME or --graph")
     text = _text(Session(params), params)
     if params["output"]:
         Path(params["output"]).write_text(text)

@@ -111,7 +111,7 @@ def runs(session: Session, ledger: SqlLedger) -> None:
     for run in ledger.documents(RUN):
         body = run.body
         if session.words.stack in (None, body["stack"]):
-            outcome = f"{body.get('changed', 0)} changed" if "ended" in body else "not ended"
+            outcome = f"{body.get('changed', 0)} changed" if "ended" in body else "unfinished"
             text = f"{run.name}  {body['operation']} {body['stack']}  {body['who']}  {outcome}"
             _say(json.dumps({"run": run.name, **body}) if session.words.as_json else text)
 
@@ -131,7 +131,9 @@ def move(session: Session, ledger: SqlLedger) -> None:
     with locks_of(session, ledger, "ledger mv") as locks:
         locks.take([ledger_locks.WORKSPACE] if ledger.lineage() else ())
         if not moved.make_moves():
-            raise LedgerError.of("no-entry", f"the ledger has no '{old}'", help="`pyplay ledger show` has the names")
+            raise LedgerError.of(
+                "no-entry", f"'{old}' is not in the ledger", help="run `pyplay ledger show` to list the names"
+            )
     _say(f"Moved {old} to {new}")
 
 
@@ -181,7 +183,7 @@ def push(session: Session, ledger: SqlLedger) -> None:
         spool.seek(0)
         locks.take([ledger_locks.WORKSPACE])
         dump.push(ledger, spool, force=session.words.force)
-    _say(f"Pushed into the workspace {ledger.workspace} of {ledger.database.shown}")
+    _say(f"Pushed to the workspace {ledger.workspace} of {ledger.database.shown}")
 
 
 @_subcommand("unlock", [click.argument("holder", required=False, metavar="[ID]")])
@@ -196,12 +198,14 @@ def unlock(session: Session, ledger: SqlLedger) -> None:
         ledger.unlock(wanted)
         _say(f"Unlocked {wanted}")
     else:
-        raise LedgerError.of("no-lock", f"'{wanted}' holds no lock", help="`pyplay ledger unlock` lists the holders")
+        raise LedgerError.of(
+            "no-lock", f"'{wanted}' holds no lock", help="run `pyplay ledger unlock` to list the holders"
+        )
 
 
 @command.command("import", cls=o.Command, context_settings=_HELP)
 @o.option("--only", multiple=True, metavar="KEY", help="Import only these resources.")
-@o.option("--own", is_flag=True, help="Treat them as made by pyplay, so that --prune and destroy remove them.")
+@o.option("--own", is_flag=True, help="Treat them as created by pyplay, so that --prune and destroy remove them.")
 @o.shared(STACK, WORKSPACE, LOCK, o.INVENTORY, TAGS, o.RUN[2:], o.CONNECTION, o.BECOME, o.VAULT, o.COMMON)
 @click.argument("playbooks", nargs=-1, required=True, metavar="PLAYBOOK...")
 def import_resources(**params: Any) -> int:

@@ -47,17 +47,17 @@ def make_links(directory: Path, script: Path, *, force: bool) -> list[str]:
                 _link(directory / name, script)
                 made.append(name)
     except OSError as error:
-        message = f"cannot make links in {directory}: {error.strerror}"
-        raise OptionsError.of("links", message, help="name a directory that you may write to") from error
+        message = f"cannot create links in {directory}: {error.strerror}"
+        raise OptionsError.of("links", message, help="choose a writable directory") from error
     return made
 
 
 def _fault(path: Path, script: Path, *, force: bool) -> Diagnostic | None:
     if path.is_dir() and not path.is_symlink():
-        return Diagnostic("links", f"{path} is a directory", help="name another directory")
+        return Diagnostic("links", f"{path} is a directory", help="choose another directory")
     if force or _leads_to(path, script) or not os.path.lexists(path):
         return None
-    return Diagnostic("links", f"{path} is there and is no link to pyplay", help="--force replaces it")
+    return Diagnostic("links", f"{path} exists and is not a link to pyplay", help="use --force to replace it")
 
 
 def _leads_to(path: Path, script: Path) -> bool:
@@ -76,5 +76,5 @@ def _script() -> Path:
     for candidate in (Path(sys.argv[0]), Path(sys.executable).with_name(SCRIPT)):
         if candidate.name == SCRIPT and candidate.is_file():
             return candidate.absolute()
-    message = "cannot tell where the script `pyplay` is"
+    message = "cannot find the `pyplay` script"
     raise OptionsError.of("links", message, help="install pyplay as a package, then run `pyplay links DIRECTORY`")

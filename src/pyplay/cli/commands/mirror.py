@@ -45,7 +45,7 @@ def _say(line: str) -> None:
 def _there(directory: str) -> Path:
     path = Path(directory)
     if not path.is_dir():
-        raise OptionsError.of("no-directory", f"{directory} is no directory", help="name one that is there")
+        raise OptionsError.of("no-directory", f"{directory} is not a directory", help="choose an existing directory")
     return path
 
 
@@ -75,9 +75,11 @@ def build(directory: str, **flags: Any) -> int:
     """Add roles, collections and providers to the mirror DIRECTORY, following pyplay.lock if there is one."""
     root, url = Path(directory), flags["base_url"]
     if not (flags["requirements"] or flags["from_"] or url):
-        raise click.UsageError("name what is wanted with -r FILE, or a directory of zips with --from DIR")
+        raise click.UsageError("specify requirements with -r FILE, or a directory of zips with --from DIR")
     if url and not _BASE_URL.fullmatch(url):
-        raise click.UsageError("--base-url must be https://HOST/PATH/, with letters, digits and . _ ~ - in the path")
+        raise click.UsageError(
+            "--base-url must be https://HOST/PATH/, with only letters, digits and . _ ~ - in the path"
+        )
     lock_file, lock = open_lock(flags)
     content = ContentMirror(root)
     if url:
@@ -108,7 +110,7 @@ def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: 
     if options.frozen or options.locked:
         provider_lock.check_requirements(providers)
     elif (lock.content or lock.providers) and not options.upgrade:
-        _say(f"keeping to the versions in {lock_file}; --upgrade takes the newest")
+        _say(f"using the versions in {lock_file}; add --upgrade for the newest")
     provider_build = ProviderBuild(Layout(content.root), home.provider_source, watcher(_say), provider_lock)
     provider_build.publish(providers, frozen=options.frozen)
     if wanted or lock.content:
@@ -182,7 +184,9 @@ def list_(directory: str, **_flags: Any) -> int:
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
-@o.option("--keep", type=click.IntRange(min=1), required=True, metavar="N", help="Number of versions to keep of each.")
+@o.option(
+    "--keep", type=click.IntRange(min=1), required=True, metavar="N", help="Number of versions of each package to keep."
+)
 @o.shared(o.COMMON)
 @click.argument("directory")
 def prune(directory: str, *, keep: int, **_flags: Any) -> int:
@@ -194,9 +198,9 @@ def prune(directory: str, *, keep: int, **_flags: Any) -> int:
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
-@o.option("--bind", metavar="ADDRESS:PORT", default="127.0.0.1:8443", help="Where to listen.")
+@o.option("--bind", metavar="ADDRESS:PORT", default="127.0.0.1:8443", help="The address and port to listen on.")
 @o.option("--cert", metavar="FILE", required=True, help="The certificate, with any intermediate certificates.")
-@o.option("--key", metavar="FILE", required=True, help="Its private key.")
+@o.option("--key", metavar="FILE", required=True, help="The certificate's private key.")
 @o.shared(o.COMMON)
 @click.argument("directory")
 def serve(directory: str, *, bind: str, cert: str, key: str, **_flags: Any) -> int:
@@ -204,12 +208,14 @@ def serve(directory: str, *, bind: str, cert: str, key: str, **_flags: Any) -> i
     host, _, port = bind.rpartition(":")
     host = host.removeprefix("[").removesuffix("]") if host.startswith("[") else host
     if not host or (":" in host and not bind.startswith("[")) or not port.isdecimal() or int(port) > 65535:
-        raise OptionsError.of("bad-place", f"'{bind}' is no ADDRESS:PORT", help="such as 127.0.0.1:8443 or [::1]:8443")
+        raise OptionsError.of(
+            "bad-place", f"expected ADDRESS:PORT, not '{bind}'", help="for example, 127.0.0.1:8443 or [::1]:8443"
+        )
     context = tls(Path(cert), Path(key))
     try:
         server = Server(_there(directory), (host, int(port)), context, _say)
     except OSError as error:
-        raise OptionsError.of("bad-place", f"cannot listen on {bind}: {error.strerror}", help="name another") from error
+        raise OptionsError.of("bad-place", f"cannot listen on {bind}: {error.strerror}", help="try another") from error
     with server:
         shown = f"[{host}]" if ":" in host else host
         _say(f"serving https://{shown}:{server.server_address[1]}/")

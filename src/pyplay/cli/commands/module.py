@@ -10,7 +10,9 @@ from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 
 WHERE = (
-    o.option("-M", "--module-path", multiple=True, metavar="PATH", help="More directories to find modules in."),
+    o.option(
+        "-M", "--module-path", multiple=True, metavar="PATH", help="Additional directories to search for modules."
+    ),
     o.option("--playbook-dir", metavar="DIRECTORY", help="Find roles and library in this directory."),
 )
 _HELP = {"help_option_names": ["-h", "--help"]}
@@ -47,7 +49,7 @@ def run(**params: Any) -> int:
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
-@o.option("-o", "--output", metavar="FILE", help="Where to write it (default: NAME.pyz in this directory).")
+@o.option("-o", "--output", metavar="FILE", help="The output file (default: NAME.pyz in this directory).")
 @o.shared(WHERE, o.COMMON)
 @click.argument("module")
 def pack(**params: Any) -> int:

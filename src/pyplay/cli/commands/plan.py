@@ -34,7 +34,7 @@ OWN = (
     o.option("--detailed-exitcode", is_flag=True, help="Exit with 2 if there is something to do."),
 )
 _REFUSED = {
-    "check": "a plan changes nothing anyway; for Ansible's check mode, run `pyplay PLAYBOOK --check`",
+    "check": "a plan never changes anything; for Ansible's check mode, run `pyplay PLAYBOOK --check`",
     "step": "a plan is approved as a whole; to be asked before each task, run `pyplay PLAYBOOK --step`",
 }
 
@@ -59,9 +59,9 @@ def command(**params: Any) -> int:
         document = proposal.document
     making.show(document, session.screen.output, as_json=params["as_json"])
     if path and any(group["status"] == "planned" for group in document["groups"]):
-        session.screen.add(f"Saved. To do exactly this: pyplay apply {shlex.quote(path)}\n")
+        session.screen.add(f"Saved. To apply this plan: pyplay apply {shlex.quote(path)}\n")
     elif path:
-        session.screen.add(f"Saved as {shlex.quote(path)}, but it has no host to apply.\n")
+        session.screen.add(f"Saved as {shlex.quote(path)}, but it covers no hosts.\n")
     if not document["complete"]:
         return 1
     return 2 if params["detailed_exitcode"] and document["has_work"] else 0
@@ -71,4 +71,4 @@ def check_options(params: Mapping[str, Any]) -> None:
     """Raise OptionsError for the options of a run that mean nothing for a plan."""
     for name, mend in _REFUSED.items():
         if params[name]:
-            raise OptionsError.of("plan-option", f"--{name} does not go with a plan", help=mend)
+            raise OptionsError.of("plan-option", f"--{name} cannot be used with a plan", help=mend)

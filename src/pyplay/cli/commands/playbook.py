@@ -16,13 +16,13 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play
 
 TAGS = (
-    o.option("-t", "--tags", multiple=True, metavar="TAGS", help="Only plays and tasks with these tags."),
+    o.option("-t", "--tags", multiple=True, metavar="TAGS", help="Run only plays and tasks with these tags."),
     o.option("--skip-tags", multiple=True, metavar="TAGS", help="Skip plays and tasks with these tags."),
 )
 PLAYBOOK = (
     o.option("--force-handlers", is_flag=True, help="Run handlers even on failed hosts."),
     o.option("--parallelism", type=o.Whole(), metavar="N", help="Maximum concurrent tasks under the graph strategy."),
-    o.option("--start-at-task", metavar="NAME", help="Begin with the task of this name."),
+    o.option("--start-at-task", metavar="NAME", help="Start at the task with this name."),
     o.option("--step", is_flag=True, help="Ask before each task."),
 )
 TELL = (
@@ -37,7 +37,8 @@ _COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names 
 @click.command(
     cls=o.Command,
     context_settings={"help_option_names": ["-h", "--help"]},
-    epilog=f"\b\nCommands (a playbook of such a name is ./NAME):\n{_COMMANDS}\n\npyplay help says more.",
+    epilog=f"\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\nRun `pyplay help` "
+    "for more.",
 )
 @o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, TELL, o.COMMON)
 @version_option

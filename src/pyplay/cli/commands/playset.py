@@ -42,9 +42,7 @@ def plan(**params: Any) -> int:
 @command.command(cls=o.Command)
 @o.option("--watch", is_flag=True, help="Keep running as the controller.")
 @o.option("--interval", metavar="DURATION", help="With --watch: the time between reconciles (default: 3m).")
-@o.option(
-    "--refresh", is_flag=True, help="Also check the health of synced applications, and with self_heal their drift."
-)
+@o.option("--refresh", is_flag=True, help="Also check synced applications for health and, with self_heal, for drift.")
 @o.shared(FILE, APP, JSON, DRY_RUN, WINDOWS, SOURCES, HOSTS)
 def sync(**params: Any) -> int:
     """Create, update and remove applications, and plan and apply them."""
@@ -55,7 +53,7 @@ def sync(**params: Any) -> int:
     if params["interval"] and not (params["watch"] and schema.PERIOD.test(interval)):
         raise click.UsageError(f"--interval needs --watch and {schema.PERIOD.wanted}")
     if params["dry_run"] and (params["watch"] or params["refresh"]):
-        raise click.UsageError("--dry-run does not go with --watch or --refresh")
+        raise click.UsageError("--dry-run cannot be used with --watch or --refresh")
     with project.Project(params) as opened:
         if params["dry_run"]:
             return showing.plan(opened, probe=False)
@@ -65,7 +63,7 @@ def sync(**params: Any) -> int:
 
 
 @command.command(cls=o.Command)
-@o.option("--watch", is_flag=True, help="Show it again whenever it changes.")
+@o.option("--watch", is_flag=True, help="Refresh the status whenever it changes.")
 @o.shared(FILE, JSON)
 def status(**params: Any) -> int:
     """Show steps, applications and hosts, and why an application is not synced."""

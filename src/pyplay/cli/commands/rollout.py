@@ -14,10 +14,10 @@ _ORDERS = (  # the method of `Order`, its own options, its help
     ("pause", (), "Start no more syncs; running ones finish."),
     ("resume", (), "Continue after a pause."),
     ("promote", (), "Start the step that waits for approval, or end the current soak."),
-    ("abort", (), "Give up the current revisions, and leave the hosts as they are."),
-    ("retry", APP, "Sync failed applications again, and lift abort, rollback and skip."),
+    ("abort", (), "Abandon the current revisions, and leave the hosts as they are."),
+    ("retry", APP, "Sync failed applications again, and cancel any abort, rollback or skip."),
     ("rollback", APP, "Return applications to their last healthy revisions."),
-    ("skip", APP, "Continue without the applications that --app names."),
+    ("skip", APP, "Continue without the applications selected by --app."),
 )
 
 

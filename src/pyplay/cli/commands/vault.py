@@ -30,7 +30,7 @@ INDENT = " " * 10
 ENCRYPT_ID = (
     o.option("--encrypt-vault-id", metavar="ID", help="The identity to encrypt with, if there are several passwords."),
 )
-OUTPUT = (o.option("--output", metavar="FILE", help="Write here instead; - is standard output."),)
+OUTPUT = (o.option("--output", metavar="FILE", help="Write to this file instead; - is standard output."),)
 NEW = (
     o.option("--new-vault-password-file", metavar="FILE", help="File (or script) with the new password."),
     o.option("--new-vault-id", metavar="ID@SOURCE", help="The new identity and its password source."),
@@ -52,7 +52,7 @@ class Vault:
         self.params = params
         self.words = SimpleNamespace(**params)
         if params.get("new_vault_id") and params.get("new_vault_password_file"):
-            raise click.UsageError("--new-vault-password-file and --new-vault-id exclude each other")
+            raise click.UsageError("--new-vault-password-file and --new-vault-id are mutually exclusive")
         self.settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109  # str paths
         for warning in self.settings.warnings:
             say(warning)
@@ -78,7 +78,9 @@ class Vault:
         if label is None and len(secrets.secrets) > 1:
             known = ", ".join(secret.label for secret in secrets.secrets)
             raise OptionsError.of(
-                "which-vault-id", "several vault passwords are given", help=f"choose with --encrypt-vault-id: {known}"
+                "which-vault-id",
+                "several vault passwords are available",
+                help=f"choose one with --encrypt-vault-id: {known}",
             )
         return secrets.pick(label)
 
@@ -103,8 +105,8 @@ class Vault:
         Raises OptionsError without a terminal or a configured editor, since vi would wait forever.
         """
         if "editor" not in self.settings.origins and not (sys.stdin.isatty() and sys.stdout.isatty()):
-            mend = "name a program with EDITOR, or use `pyplay vault decrypt` and `encrypt`"
-            raise OptionsError.of("no-terminal", f"there is no terminal for {self.settings.editor}", help=mend)
+            mend = "set EDITOR to another program, or use `pyplay vault decrypt` and `encrypt`"
+            raise OptionsError.of("no-terminal", f"{self.settings.editor} needs a terminal", help=mend)
         return files.edited(data, self.settings.editor, suffix=Path(name).suffix)
 
 
@@ -113,7 +115,7 @@ def ask_twice(text: str) -> str:
     shown = text.removesuffix(": ")
     first = ask_hidden(f"New {shown}: ")
     if first != ask_hidden(f"Confirm new {shown}: "):
-        raise OptionsError.of("no-vault-password", "the two passwords differ")
+        raise OptionsError.of("no-vault-password", "the passwords do not match")
     return first
 
 
@@ -144,13 +146,13 @@ def create(**params: Any) -> int:
     """Write a new encrypted file in an editor."""
     vault, name = Vault(params), _one(params["names"])
     if name is None:
-        raise OptionsError.of("one-file", "create makes one file", help="give its name")
+        raise OptionsError.of("one-file", "create takes exactly one file", help="specify the file name")
     if Path(name).expanduser().exists():
-        raise files.VaultFileError.of("file-exists", f"{name} is there already", help=f"pyplay vault edit {name}")
+        raise files.VaultFileError.of("file-exists", f"{name} already exists", help=f"pyplay vault edit {name}")
     secret = vault.new()
     if not sys.stdout.isatty() and not params["skip_tty_check"]:
         raise OptionsError.of(
-            "no-terminal", "there is no terminal for an editor", help="--skip-tty-check opens it anyway"
+            "no-terminal", "an editor needs a terminal", help="use --skip-tty-check to open it anyway"
         )
     plain = vault.edit(b"", name)
     files.write(name, files.encrypted(plain, secret, name=name, salt=vault.salt))
@@ -263,7 +265,7 @@ def _asked(*, show: bool) -> str:
 
 def _from_stdin() -> str:
     if sys.stdin.isatty():
-        say("Type the value to encrypt; ctrl-d ends it (twice, unless at the beginning of a line).")
+        say("Type the value to encrypt, then press Ctrl-D (twice, unless at the start of a line).")
     return sys.stdin.read()
 
 
@@ -279,5 +281,5 @@ def _one(names: Sequence[str]) -> str | None:
 
 def _some(names: Sequence[str]) -> Sequence[str]:
     if not names:
-        raise OptionsError.of("no-file", "no file is given", help="name the encrypted files")
+        raise OptionsError.of("no-file", "no files were specified", help="name the encrypted files")
     return names

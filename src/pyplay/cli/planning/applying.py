@@ -74,14 +74,14 @@ def apply_plan(
 
 def _summary(applier: Applier) -> Iterator[str]:
     for host, result in applier.contradicted.items():
-        yield f"{host} is not as planned, and stopped at '{result.name or result.action}':"
+        yield f"{host} no longer matches the plan, and stopped at '{result.name or result.action}':"
         last = result.result["results"][-1] if result.looped else result.result
         yield from (f"  {line}" for line in (["(hidden by no_log)"] if result.private else last[CONTRADICTION]))
     for host, planned in applier.plan.hosts.items():
         if planned.status is HostStatus.PLANNED and (steps := applier.not_applied(host)):
             yield f"Not applied on {host}: {_listed([step.name for step in steps])}"
     for host, names in applier.unforeseen.changes.items():
-        yield f"Beyond what the plan could see on {host}: {', '.join(dict.fromkeys(names))}"
+        yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     counts = {word: sum(applier.changes[change] for change in changes) for word, changes in _DONE.items()}
     changes = ", ".join(f"{count} {word}" for word, count in counts.items() if count) or "no changes"
     yield f"Applied: {changes}" + (f"; {counted(applier.actions, 'action')}." if applier.actions else ".")

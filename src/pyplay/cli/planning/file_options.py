@@ -36,7 +36,7 @@ def options_beside_file(context: click.Context, own: Sequence[Callable[..., Any]
         if isinstance(parameter, click.Option) and context.get_parameter_source(name) is ParameterSource.COMMANDLINE:
             if name not in allowed:
                 flag = next(word for word in parameter.opts if word.startswith("--"))
-                message = f"{flag} does not go with a saved plan; give it to `pyplay plan`"
+                message = f"{flag} cannot be used with a saved plan; pass it to `pyplay plan`"
                 raise OptionsError.of("plan-option", message)
             options[name] = _anchored(name, context.params[name])
     dropped = {name: None for ways in _PASSWORDS if not ways.isdisjoint(options) for name in ways}

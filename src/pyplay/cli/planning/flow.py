@@ -70,15 +70,15 @@ def check_can_ask(params: Mapping[str, Any], mend: str = "") -> None:
         mend = mend or "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
         missing = next((path for path in params.get("playbooks") or () if not exists(path)), None)
         if missing and split_name(missing) is None:
-            raise AuthorError.of("missing-playbook", f"there is no plan or playbook {missing}")
-        raise OptionsError.of("no-approval", "there is no terminal to ask for approval", help=mend)
+            raise AuthorError.of("missing-playbook", f"plan or playbook {missing} not found")
+        raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help=mend)
 
 
 def is_approved(session: Session) -> bool:
     """Whether the user approves the plan, at the prompt or with --auto-approve."""
     if session.words.auto_approve:
         return True
-    answer = session.screen.terminal.ask("Apply this plan? Only 'yes' does: ", echo=True)
+    answer = session.screen.terminal.ask("Apply this plan? Type 'yes' to confirm: ", echo=True)
     if (answer or "").strip() == "yes":
         return True
     session.screen.say("Nothing was applied.\n")

@@ -98,7 +98,7 @@ def _check_local_directories(snapshot: Snapshot, plan: Plan) -> None:
         for name, host in plan.hosts.items()
         for step in host.steps
     ):
-        message = f"the plan runs tasks on this machine in {gone}, which is gone; restore it, or make a new plan"
+        message = f"the plan runs local tasks in {gone}, which no longer exists; restore it, or make a new plan"
         raise AuthorError.of("plan-source", message)
 
 

@@ -73,7 +73,7 @@ def visit_hosts(
     mode = VisitMode({host: visits[name] for host, name in names.items()})
     if run_playbooks(own, [("", plays)], early, mode=mode, observer=collector) == INTERRUPTED:
         raise KeyboardInterrupt
-    return {name: collector.answers.get(name, Missed("the host gave no answer")) for name in visits}
+    return {name: collector.answers.get(name, Missed("the host did not answer")) for name in visits}
 
 
 def _quiet_session(session: Session) -> Session:

@@ -15,10 +15,10 @@ if TYPE_CHECKING:
 HELP = {"help_option_names": ["-h", "--help"]}
 FILE = (
     click.argument("file", default="playset.yml"),
-    option("--playset", multiple=True, metavar="NAME", help="Only this playset of the file."),
+    option("--playset", multiple=True, metavar="NAME", help="Only this playset from the file."),
     *WORKSPACE,
 )
-APP = (option("--app", multiple=True, metavar="NAME", help="Only this application. May be given several times."),)
+APP = (option("--app", multiple=True, metavar="NAME", help="Only this application. Can be repeated."),)
 JSON = (option("--json", "as_json", is_flag=True, help="Write JSON."),)
 DRY_RUN = (option("--dry-run", is_flag=True, help="Show what would be done, and change nothing."),)
 SOURCES = (
@@ -27,7 +27,7 @@ SOURCES = (
         "--inventory",
         multiple=True,
         metavar="SOURCE",
-        help="Inventory for generators, and for templates that name none.",
+        help="Inventory for generators, and for templates that have none.",
     ),
     option("--vault-id", multiple=True, metavar="ID@FILE", help="A vault identity with its password file or script."),
     option("--vault-password-file", multiple=True, metavar="FILE", help="File (or script) with the vault password."),
@@ -39,7 +39,7 @@ HOSTS = (
     option("--become-password-file", metavar="FILE", help="File (or script) with the become password."),
     option("-f", "--forks", type=Whole(), metavar="N", help="Maximum number of hosts at a time per application."),
 )
-WINDOWS = (option("--ignore-windows", is_flag=True, help="Also work outside the playset's sync windows."),)
+WINDOWS = (option("--ignore-windows", is_flag=True, help="Ignore the playset's sync windows."),)
 SECRET_FILES = ("vault_id", "vault_password_file", "private_key", "connection_password_file", "become_password_file")
 
 

@@ -54,8 +54,8 @@ class Project:
     def __init__(self, params: Mapping[str, Any]) -> None:
         for option, value in values_of(params, *SECRET_FILES):
             if value.rpartition("@")[2] in ("prompt", "-"):
-                message = f"{option} cannot ask for a password: every application runs in a process of its own"
-                raise OptionsError.of("playset-option", message, help="name a file or a script")
+                message = f"{option} cannot prompt for a password, because each application runs in its own process"
+                raise OptionsError.of("playset-option", message, help="use a password file or script")
         self.params, self.path = params, Path(params["file"]).absolute()
         self.session = Session(
             {**params, "playbook_dir": str(self.path.parent)}, choose_reporters=lambda _: Choice("null")
@@ -164,12 +164,12 @@ class Project:
         session, sources = self.session, self._sources(written)
         if not sources:
             raise PlaysetError.of(
-                "playset-inventory", "there is no inventory", help="name one with -i or in ansible.cfg"
+                "playset-inventory", "no inventory was specified", help="specify one with -i or in ansible.cfg"
             )
         for source in sources if written else ():
             if not Path(source).exists():
                 mend = "`inventory` takes paths, relative to the playset file"
-                raise PlaysetError.of("playset-inventory", f"there is no inventory {source}", help=mend)
+                raise PlaysetError.of("playset-inventory", f"inventory {source} not found", help=mend)
         return load_inventory(
             sources, session.settings.changed(inventory_any_unparsed_is_failed=True), basedir=str(Path.cwd()),
             vault=session.vault, on_warning=session.warn, render=session.render,
@@ -184,7 +184,9 @@ class Project:
             (self.directory.parent / ".gitignore").write_text("*\n")
         except OSError as error:
             message = f"cannot write {error.filename}: {error.strerror}"
-            raise PlaysetError.of("playset-state", message, help="run pyplay in a directory of your own") from error
+            raise PlaysetError.of(
+                "playset-state", message, help="run pyplay in a directory that you can write to"
+            ) from error
         return self.directory
 
     def _repositories(self) -> Repositories:
@@ -215,5 +217,5 @@ def check_names(kind: str, names: Iterable[str], known: Collection[str]) -> None
     """Raise OptionsError for a name on the command line that is not `known`."""
     for name in names:
         if name not in known:
-            mend = did_you_mean(name, known) or f"there are: {', '.join(sorted(known)[:10]) or 'none'}"
-            raise OptionsError.of("playset-option", f"there is no {kind} {name}", help=mend)
+            mend = did_you_mean(name, known) or f"available: {', '.join(sorted(known)[:10]) or 'none'}"
+            raise OptionsError.of("playset-option", f"unknown {kind} {name}", help=mend)

@@ -58,8 +58,8 @@ def delete(project: Project) -> int:
         return 0
     if Action.DESTROY in actions.values() and not params["auto_approve"]:
         if not sys.stdin.isatty():
-            raise OptionsError.of("no-approval", "there is no terminal to ask for approval", help="add --auto-approve")
-        answer = project.session.screen.terminal.ask("Destroy these? Only 'yes' does: ", echo=True)
+            raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help="add --auto-approve")
+        answer = project.session.screen.terminal.ask("Destroy these? Type 'yes' to confirm: ", echo=True)
         if (answer or "").strip() != "yes":
             project.say([Line("Nothing was deleted.")])
             return 1
@@ -74,7 +74,7 @@ def give_order(project: Project, verb: str) -> int:
     playsets = [each for each in project.playsets if not names or before[each.name].members.keys() & set(names)]
     if len(playsets) > 1 and not names and not project.params["playset"]:
         raise OptionsError.of(
-            "playset-option", "the file has several playsets", help=f"name one: --playset {playsets[0].name}"
+            "playset-option", "the file has several playsets", help=f"choose one: --playset {playsets[0].name}"
         )
     for playset in playsets:
         order, old = getattr(Order(playset, time.time(), names), verb), before[playset.name]
@@ -83,7 +83,7 @@ def give_order(project: Project, verb: str) -> int:
         if project.params["dry_run"]:
             project.say([_DRY_RUN])
         elif verb not in ("pause", "abort") and not project.controller_of(playset):
-            project.say([Line("No controller is running: `pyplay playset sync` carries this out.")])
+            project.say([Line("No controller is running: run `pyplay playset sync` for this to take effect.")])
     return 0
 
 

@@ -84,7 +84,10 @@ class Syncer:
             try:
                 self._locks.take([lock_name(playset.name) for playset in self._project.playsets])
             except LockedError as error:
-                mend = "a playset has one controller: stop that one, or steer it with `pyplay rollout` and SIGHUP"
+                mend = (
+                    "a playset can have only one controller: stop the running one, or control it with `pyplay "
+                    "rollout` and SIGHUP"
+                )
                 raise PlaysetError.of("playset-locked", summary(error), help=mend) from error
             if self._interval:
                 signal.signal(signal.SIGHUP, lambda _number, _frame: self._controller.call_soon(self._reread))
@@ -107,9 +110,11 @@ class Syncer:
             each for managed in self._controller.managed for each in managed.seen.members.values() if each.stalled
         ]
         if any(member.removal for member in stalled):
-            _warn("Go on with `pyplay rollout retry`, or give up with `pyplay playset delete --no-cascade --app NAME`.")
+            _warn(
+                "Continue with `pyplay rollout retry`, or give up with `pyplay playset delete --no-cascade --app NAME`."
+            )
         elif stalled:
-            _warn("Go on with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`.")
+            _warn("Continue with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`.")
         return 1 if Standing.FAILED in standings else 0 if standings == {Standing.COMPLETE} else WAITING
 
     def _stop(self, *_: object) -> None:
@@ -117,7 +122,7 @@ class Syncer:
             raise KeyboardInterrupt
         self._controller.stop()
         self._controller.call_soon(
-            partial(_warn, "Stopping when the running jobs have ended; a second signal ends them.")
+            partial(_warn, "Stopping after the running jobs finish; send a second signal to stop them now.")
         )
 
     def _poll(self) -> None:
@@ -132,7 +137,7 @@ class Syncer:
             self._project.reread()
         except AuthorError as error:
             _show(error)
-            _warn("The playsets stay as they were read before.")
+            _warn("The previously loaded playsets remain in use.")
             return
         self._controller.redefine(self._project.playsets)
         self._reconcile_all()

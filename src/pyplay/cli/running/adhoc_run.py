@@ -81,7 +81,7 @@ def _check(name: str, params: Mapping[str, Any]) -> None:
             "adhoc-args",
             f"no argument passed to the {short} module",
             Origin("<command line>"),
-            help="give the command with -a",
+            help="pass the command with -a",
         )
         raise OptionsError([fault])
 

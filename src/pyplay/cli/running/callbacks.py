@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.templating.plugins.class_plugins import PluginFile
     from pyplay.variables.log import LogWriter
 
-_WITHOUT = "the run goes on without it"
+_WITHOUT = "the run continues without it"
 
 
 def add_callbacks(

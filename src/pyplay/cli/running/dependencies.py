@@ -28,7 +28,9 @@ def dependency_faults(session: Session, plays: Sequence[Play], variables: Variab
     yield from survey.faults()
     if session.options.parallelism and not any(map(survey.uses_graph, plays)):
         message = "--parallelism has no effect: no play has 'strategy: graph'"
-        yield Diagnostic("no-effect", message, help="--forks bounds the hosts at a time", severity=Severity.WARNING)
+        yield Diagnostic(
+            "no-effect", message, help="use --forks to limit the number of hosts at a time", severity=Severity.WARNING
+        )
 
 
 def target_selector(session: Session) -> Callable[[Task], bool]:

@@ -80,15 +80,15 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
         if not value:
             value = None
         elif stray:  # Packer's ansible-local passes ssh arguments along with its variables
-            message = f"these words among extra variables set nothing: {stray}"
-            mend = "write name=value, values with blanks in quotes"
+            message = f"these words in the extra variables are ignored: {stray}"
+            mend = "write name=value, and quote values that contain spaces"
             warn(Diagnostic("stray-extra-vars", message, severity=Severity.WARNING, help=mend))
     if value is None and word.startswith("@"):
         return {}
     if not isinstance(value, dict):
         fault = Diagnostic(
             "extra-vars",
-            f"-e {word}: this sets no variable",
+            f"-e {word} does not set a variable",
             help=f"write -e @{word} to read that file" if outside.is_file(word) else _FORMS,
         )
         raise OptionsError([fault])
@@ -98,5 +98,5 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
 def _existing(path: str) -> str:
     """Return `path` if it exists. As in core, a missing vars file is a distinct kind of error."""
     if not outside.exists(path):  # a pipe will do, too
-        raise AuthorError.of("missing-extra-vars", f"the file of extra variables {path} is not there")
+        raise AuthorError.of("missing-extra-vars", f"extra variables file {path} not found")
     return path

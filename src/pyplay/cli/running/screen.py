@@ -170,10 +170,10 @@ class Screen:
             return RunLog(
                 path,
                 self._mask,
-                on_fault=lambda error: self._tell_no_log(f"the log ends here: cannot write {path}", error),
+                on_fault=lambda error: self._tell_no_log(f"logging has stopped: cannot write {path}", error),
             )
         except OSError as error:
-            self._tell_no_log(f"no log is kept: cannot write {path}", error)
+            self._tell_no_log(f"logging is disabled: cannot write {path}", error)
             return None
 
     def _tell_no_log(self, message: str, error: OSError) -> None:
@@ -181,7 +181,7 @@ class Screen:
         from pyplay.report.warner import warning_text  # noqa: PLC0415  # as above
 
         message += f": {error.strerror}"
-        fault = Diagnostic("log-path", message, severity=Severity.WARNING, help="see the setting log_path")
+        fault = Diagnostic("log-path", message, severity=Severity.WARNING, help="check the setting log_path")
         text, colour = warning_text(fault, core_form=self._core_form), _palette(self._settings)["warn"]
         self._complain((paint(text, colour) if self.coloured(sys.stderr) else text) + "\n")
 

@@ -94,7 +94,7 @@ class Session:
         path, idle = self.settings.config_file, self.settings.idle
         self.screen.remark(f"Using {path} as config file" if path else "No config file found; using defaults")
         if idle:
-            self.screen.remark(f"Settings that change nothing here (pyplay config dump says why): {', '.join(idle)}")
+            self.screen.remark(f"Settings that have no effect in pyplay (see `pyplay config dump`): {', '.join(idle)}")
 
     # -- inputs --------------------------------------------------------------------------------------------------
 
@@ -234,11 +234,12 @@ class Session:
         if owner is None and not anybody_may_write(directory):
             return True
         if any(name == "library" or name.endswith("_plugins") for name in outside.listdir(directory)):
-            why = f"it belongs to another user, {owner}" if owner else "anybody may write to it"
+            why = f"it belongs to another user, {owner}" if owner else "it is world-writable"
             self.warn(
                 Diagnostic(
-                    "unsafe-directory", f"plugins and modules in {directory} are not used: {why}", Origin(directory),
-                    help="put them beside the playbook, or name the directory (--playbook-dir, ANSIBLE_LIBRARY …)",
+                    "unsafe-directory", f"plugins and modules in {directory} are ignored: {why}", Origin(directory),
+                    help="put them beside the playbook, or name the directory explicitly (--playbook-dir, "
+                    "ANSIBLE_LIBRARY …)",
                     severity=Severity.WARNING,
                 )
             )  # fmt: skip
@@ -284,7 +285,9 @@ class Session:
         """Warn if there is no host for `pattern` but the implicit localhost."""
         named = pattern in LOCALHOST_NAMES
         if self.settings.localhost_warning and not named and not self.inventory.hosts:
-            message = "the inventory has no hosts: there is only the implicit localhost, which 'all' does not match"
+            message = (
+                "the inventory has no hosts: only the implicit localhost is available, and 'all' does not match it"
+            )
             self.warn(Diagnostic("no-hosts", message, severity=Severity.WARNING))
 
     def check_limit(self) -> None:
@@ -316,4 +319,4 @@ def _is_full_name(playbook: str) -> bool:
 def _no_playbook(path: str) -> Diagnostic:
     """Return the error for a playbook that is missing or is not a file."""
     there = outside.exists(path)
-    return Diagnostic("missing-playbook", f"the playbook {path} {'is no file' if there else 'is not there'}")
+    return Diagnostic("missing-playbook", f"the playbook {path} {'is not a file' if there else 'was not found'}")

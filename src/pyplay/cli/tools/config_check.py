@@ -38,9 +38,7 @@ def unknown_in_file(path: str) -> list[Diagnostic]:
         if section not in known:
             if not OTHER_SECTIONS.fullmatch(section):
                 mend = did_you_mean(section, known)
-                faults.append(
-                    Diagnostic("unknown-section", f"there is no section [{section}]", Origin(path), help=mend)
-                )
+                faults.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=mend))
             continue
         unknown = [key for key in values if key not in known[section]]
         faults += [_unknown_key(path, section, key, known[section]) for key in unknown]
@@ -59,7 +57,7 @@ def unknown_variables(environ: Mapping[str, str]) -> list[Diagnostic]:
     for row in all_rows():
         known |= {*row.env, *([row.own_env] if row.own else [])}
     return [
-        Diagnostic("unknown-variable", f"{name} sets nothing", help=did_you_mean(name, known))
+        Diagnostic("unknown-variable", f"{name} is not a known setting", help=did_you_mean(name, known))
         for name in sorted(environ)
         if name.startswith(("ANSIBLE_", "PYPLAY_")) and name not in known and not OTHER_VARIABLES.fullmatch(name)
     ]

@@ -39,7 +39,7 @@ def plugin_options(kind: str, names: Sequence[str], settings: Settings, director
             options += [PluginOption(kind, name, row.name, (row,), row.variables) for row in rows]
         else:
             mend = did_you_mean(name, {*paths, *(option.plugin for option in builtin)})
-            raise OptionsError.of("unknown-plugin", f"no settings of a {kind} plugin '{name}' are known", help=mend)
+            raise OptionsError.of("unknown-plugin", f"no settings are known for the {kind} plugin '{name}'", help=mend)
     return options
 
 

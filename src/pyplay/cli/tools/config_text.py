@@ -153,7 +153,7 @@ def _of_plugin(plugin: dict[str, Any]) -> list[str]:
 
 
 def _line(entry: Any) -> str:
-    remark = f"  # without effect: {entry['without_effect']}" if "without_effect" in entry else ""
+    remark = f"  # no effect: {entry['without_effect']}" if "without_effect" in entry else ""
     return f"{entry['name']}({entry['origin']}) = {entry['value']}{remark}"
 
 

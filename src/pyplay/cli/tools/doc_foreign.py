@@ -35,7 +35,7 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
     if reason := refusal(kind, name):
         facts["not supported"] = reason
     if missing:
-        facts["more options"] = f"those of {', '.join(missing)}, which is not there"
+        facts["more options"] = f"those of {', '.join(missing)}, which is not installed"
     return DocEntry(
         name,
         kind,

@@ -76,9 +76,9 @@ def keyword_entry(row: Keyword) -> DocEntry:
     """Describe a keyword of playbooks."""
     facts = {
         "takes": str(row.takes),
-        "stands on": ", ".join(sorted(row.on)),
+        "allowed on": ", ".join(sorted(row.on)),
         "templates are rendered": str(row.when),
-        "inherited by what is inside": "no" if not row.inherited else "adds up" if row.adds else "yes",
+        "inherited by nested blocks and tasks": "no" if not row.inherited else "merged" if row.adds else "yes",
     }
     return DocEntry(row.name, "keyword", row.doc, facts=facts)
 
@@ -91,7 +91,7 @@ def keyword_entries() -> dict[str, DocEntry]:
 def function_entry(name: str, kind: str, function: Callable[..., Any]) -> DocEntry:
     """Describe a filter, test or lookup by the docstring of its function and its parameters."""
     summary, _, text = (inspect.getdoc(function) or "").partition("\n")
-    facts = {"called as": _call(name, kind, function)}
+    facts = {"usage": _call(name, kind, function)}
     return DocEntry(name, kind, summary, text.strip(), facts)
 
 
@@ -191,8 +191,8 @@ def plain_text(text: object) -> str:
 
 def snippet(entry: DocEntry) -> str:
     """Return a starter task or call that lists every option with its description."""
-    if "called as" in entry.facts:
-        return f"{entry.facts['called as']}\n"
+    if "usage" in entry.facts:
+        return f"{entry.facts['usage']}\n"
     if entry.kind == "inventory":
         lines = [f"plugin: {entry.name}"]
         lead = ""

@@ -13,12 +13,12 @@ from pyplay.content.lock import NAME, Lock, read_lock
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-UPGRADE = o.option("-U", "--upgrade", is_flag=True, help="Take the newest versions that fit, not the locked ones.")
+UPGRADE = o.option("-U", "--upgrade", is_flag=True, help="Use the newest matching versions instead of the locked ones.")
 LOCK_OPTIONS = (
     UPGRADE,
     o.option("--frozen", is_flag=True, help="Use exactly the locked versions, or fail."),
-    o.option("--locked", is_flag=True, help="Fail if requirements and lock disagree."),
-    o.option("--no-lock", is_flag=True, help="Neither read nor write the lock."),
+    o.option("--locked", is_flag=True, help="Fail if the requirements and the lock file disagree."),
+    o.option("--no-lock", is_flag=True, help="Do not read or write the lock file."),
 )
 
 
@@ -31,9 +31,9 @@ def open_lock(flags: Mapping[str, Any]) -> tuple[Path | None, Lock]:
     """Return the path and entries of the lock; None and no entries if the command line uses none."""
     strict, used = flags["frozen"] or flags["locked"], flags["requirements"] and not flags["no_lock"]
     if strict and not used:
-        raise click.UsageError("--frozen and --locked need -r, and the lock beside that file")
+        raise click.UsageError("--frozen and --locked need -r, and a lock file beside the requirements file")
     if flags["frozen"] and flags["upgrade"]:
-        raise click.UsageError("--frozen and --upgrade exclude each other")
+        raise click.UsageError("--frozen and --upgrade are mutually exclusive")
     if not used:
         return None, Lock({})
     path = lock_path(flags["requirements"])

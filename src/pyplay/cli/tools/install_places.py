@@ -123,7 +123,7 @@ class Home:
             return MirrorServer(base_url(place), self._mirror_web(), unverified=unverified)
         root = Path(place)
         if not root.is_dir():
-            raise ContentError.of("sources", f"{root} is no directory", help="name the directory of a mirror")
+            raise ContentError.of("sources", f"{root} is not a directory", help="specify a mirror's directory")
         return MirrorServer(root.resolve().as_uri(), DirectoryWeb(root), unverified=unverified)
 
     def provider_mirror(self, wanted: WantedProvider, work: Work) -> NetworkMirror | None:
@@ -138,7 +138,7 @@ class Home:
             return answer[1]
         if wanted.place.kind == "mirror" and not work.options.offline:
             return self.mirror(wanted.place.at).providers
-        work.say(f"no mirror of the sources has the provider {wanted.address}: lock it with `pyplay mirror lock`")
+        work.say(f"none of the source mirrors has the provider {wanted.address}: lock it with `pyplay mirror lock`")
         return None
 
     def _of(self, entry: SourceEntry) -> list[Source]:
@@ -159,8 +159,8 @@ class Home:
     def _entries(self, path: Path) -> list[SourceEntry]:
         """Return the entries of `pyplay.yml`. Neither the file nor its directory may be world-writable."""
         if any(map(anybody_may_write, (str(path), str(path.parent)))):
-            message = f"every user of this system may write to {path} or its directory: it is not taken"
-            raise OptionsError.of("writable-by-all", message, help="take the right to write from others: chmod o-w")
+            message = f"{path} is ignored: it or its directory is world-writable"
+            raise OptionsError.of("writable-by-all", message, help="remove the write permission: chmod o-w")
         return read_sources(path)
 
     def _known(self) -> list[GalaxyServer]:
@@ -191,10 +191,10 @@ class Home:
     def _server(self, name: str, values: dict[str, Any]) -> GalaxyServer:
         refused = [word for word in _REFUSED_OPTIONS if values.get(word)]
         if refused:
-            message = f"the server {name} has {', '.join(refused)} in the settings, by which pyplay cannot log in"
-            raise OptionsError.of("galaxy-server", message, help=f"give it a `token` in [galaxy_server.{name}]")
+            message = f"the server {name} is configured with {', '.join(refused)}, which pyplay cannot use to log in"
+            raise OptionsError.of("galaxy-server", message, help=f"set `token` in [galaxy_server.{name}]")
         if not values.get("url"):
-            message = f"the server {name} of server_list has no url"
+            message = f"the server {name} in server_list has no url"
             raise OptionsError.of("galaxy-server", message, help=f"add `url =` to [galaxy_server.{name}]")
         web = self.web()
         certs = values.get("validate_certs")

@@ -56,7 +56,7 @@ def pack_module(params: Mapping[str, Any]) -> int:
     """Write the module as a file that Python runs, print its path, and return 0. Raises AuthorError."""
     module = find_module(params, _settings())
     if module.style not in ("pyplay", "python"):
-        message = f"'{module.name}' is not in Python: its file is all there is of it"
+        message = f"'{module.name}' is not a Python module, so there is nothing to pack"
         raise OptionsError.of("no-pack", message, help=f"copy {module.main.path}")
     path = Path(params["output"] or f"{module.name.rpartition('.')[2]}.pyz")
     try:
@@ -64,7 +64,7 @@ def pack_module(params: Mapping[str, Any]) -> int:
         path.chmod(0o755)
     except OSError as error:
         message = f"cannot write {path}: {error.strerror}"
-        raise OptionsError.of("no-pack", message, help="name another file with -o") from error
+        raise OptionsError.of("no-pack", message, help="choose another file with -o") from error
     sys.stdout.write(f"{path}\n")
     return 0
 
@@ -96,8 +96,8 @@ def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
 
 def _only_action(name: str) -> OptionsError:
     """Return the error of a module whose work is done, or begun, on the controller."""
-    message = f"'{name}' works on the controller: it cannot be run or packed by itself"
-    return OptionsError.of("no-module", message, help=f"pyplay adhoc localhost -c local -m {name} runs it as a task")
+    message = f"'{name}' runs on the controller, so it cannot be run or packed as a module"
+    return OptionsError.of("no-module", message, help=f"run it as a task: pyplay adhoc localhost -c local -m {name}")
 
 
 def read_arguments(name: str, words: str) -> dict[str, Any]:
@@ -107,7 +107,7 @@ def read_arguments(name: str, words: str) -> dict[str, Any]:
             words = Path(words[1:]).expanduser().read_text(encoding="utf-8")
         except OSError as error:
             message = f"cannot read {words[1:]}: {error.strerror}"
-            raise OptionsError.of("module-args", message, help="-a @FILE takes a file of JSON") from error
+            raise OptionsError.of("module-args", message, help="-a @FILE takes a JSON file") from error
         return _json_arguments(words)
     if words.lstrip().startswith("{"):
         return _json_arguments(words)
@@ -120,7 +120,9 @@ def _json_arguments(text: str) -> dict[str, Any]:
     try:
         value = json.loads(text)
     except ValueError as error:
-        raise OptionsError.of("module-args", f"the arguments are not JSON: {error}", help="-a '{\"x\": 1}'") from error
+        raise OptionsError.of(
+            "module-args", f"the arguments are not valid JSON: {error}", help="-a '{\"x\": 1}'"
+        ) from error
     if not isinstance(value, dict):
         raise OptionsError.of("module-args", "the arguments must be a mapping of options", help="-a '{\"x\": 1}'")
     inner = cast("dict[str, Any]", value)

@@ -72,7 +72,7 @@ def encrypted(data: bytes, secret: VaultSecret, *, name: str, salt: bytes | None
     """Return the contents `data` of file `name` encrypted. Raises VaultFileError if it already is."""
     if is_vault_text(data):
         raise VaultFileError.of(
-            "encrypted-already", f"{_shown(name)} is encrypted already", help="rekey changes passwords"
+            "encrypted-already", f"{_shown(name)} is already encrypted", help="use rekey to change the password"
         )
     return encrypt(data, secret, salt=salt).encode()
 
@@ -97,7 +97,7 @@ def edited(data: bytes, editor: str, *, suffix: str = "") -> bytes:
             raise _failed(argv[0], "cannot run the editor", error) from error
         if done.returncode:
             raise VaultFileError.of(
-                "editor-failed", f"the editor {argv[0]} ended with {done.returncode}, nothing is changed"
+                "editor-failed", f"the editor {argv[0]} exited with status {done.returncode}; nothing was changed"
             )
         return path.read_bytes()
 
@@ -128,5 +128,5 @@ def one_output(names: tuple[str, ...], output: str | None) -> None:
     """Raise OptionsError if several files are to go into one."""
     if output and len(names) > 1:
         raise OptionsError.of(
-            "one-output", "--output takes one file, several are given", help="run the command once per file"
+            "one-output", "--output can be used with only one input file", help="run the command once per file"
         )

@@ -66,7 +66,9 @@ def method_of(become: BecomeOptions) -> BecomeMethod:
     """Return the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
     method = METHODS.get(become.method)
     if method is None:
-        mend = "; ".join(filter(None, (f"known are {', '.join(sorted(METHODS))}", home_hint("become", become.method))))
+        mend = "; ".join(
+            filter(None, (f"choose from {', '.join(sorted(METHODS))}", home_hint("become", become.method)))
+        )
         raise BecomeError(become.method, become.user, f"unknown become method; {mend}")
     return method
 
@@ -147,7 +149,9 @@ class NotStarted(RunnerError):  # noqa: N818  # named like HostUnreachable
 
     def __init__(self, status: int | None, output: str) -> None:
         self.status, self.output = status, output
-        super().__init__(f"ended with status {status} before it began: {output}" if status is not None else output)
+        super().__init__(
+            f"exited with status {status} before the command started: {output}" if status is not None else output
+        )
 
 
 async def start_program(
@@ -239,7 +243,9 @@ async def _converse(
             if started is not None:
                 return started
             if talk.heard > GREETING:
-                raise _not_begun(method, options, talk, f"it wrote more than {GREETING} bytes before it began")
+                raise _not_begun(
+                    method, options, talk, f"it wrote more than {GREETING} bytes before the command started"
+                )
             if method is not None and options is not None:
                 _answer(process, talk, method, options, key, pty=pty)
     finally:
@@ -277,12 +283,14 @@ def _ended(method: BecomeMethod | None, options: BecomeOptions | None, talk: _Ta
     if talk.words[0] in output and re.search(r"not found|No such file|unable to execute", output):
         return NotStarted(127, output)
     if status == 127 and not talk.answered:  # the shell's "command not found"
-        return BecomeError(method.name, options.user, f"there is no {options.exe or method.name} on the host: {output}")
+        return BecomeError(
+            method.name, options.user, f"{options.exe or method.name} was not found on the host: {output}"
+        )
     if talk.answered:
         since = _shown(talk, options, talk.unanswered)
         return BecomeError(method.name, options.user, f"refused: {since}" if since else wrong_password(method.name))
     return BecomeError(
-        method.name, options.user, f"ended with status {status}: {output}" if output else f"status {status}"
+        method.name, options.user, f"exited with status {status}: {output}" if output else f"status {status}"
     )
 
 
@@ -295,7 +303,7 @@ def _not_begun(
 ) -> NotStarted | BecomeError:
     """Return the error for a program that was given up for `reason`."""
     output = _shown(talk, options)
-    reason += f"; last heard: {output!r}" if output else "; nothing was heard"
+    reason += f"; last output: {output!r}" if output else "; there was no output"
     if method is None or options is None:
         return NotStarted(None, reason)
     return BecomeError(method.name, options.user, reason)
@@ -316,7 +324,7 @@ def _shown(talk: _Talk, options: BecomeOptions | None, heard: bytearray | None =
         text = text.replace(options.password, MASK)
     text = _elided(text.replace("\r", ""), talk.words)
     if 20 * len(_UNREADABLE.findall(text)) > len(text):
-        return "bytes that are no text"
+        return "binary data"
     text = _UNREADABLE.sub("…", text)
     lines = [line.rstrip() for line in text.splitlines() if len(line) <= SHOWN or talk.marker.decode() not in line]
     text = "\n".join(line for line in lines if line.strip(" \t…^"))

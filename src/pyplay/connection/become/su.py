@@ -47,7 +47,7 @@ class Su:
     def refusal(self, output: bytes) -> str | None:
         """Return the reason if `output` contains a refusal, otherwise None."""
         if re.search(rb"(?i)does not exist|unknown (?:id|user|login)|no passwd entry", output):
-            return "the user does not exist there"
+            return "the user does not exist on the host"
         if FAILED.search(output):
             return f"{wrong_password(self.name)}; or su does not allow it"
         return None

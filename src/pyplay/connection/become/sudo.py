@@ -23,9 +23,9 @@ REFUSALS = (
         rb"is not in the sudoers file|is not allowed to (?:run sudo|execute)|I'm sorry [^\n]{0,200}can't do that",
         "sudo does not allow it",
     ),
-    (rb"unknown user|user '[^\n']*' not found", "the user does not exist there"),
-    (rb"Account expired|account has expired|account validation failure", "the account is closed"),
-    (rb"effective uid is not 0|must be owned by uid 0", "sudo is not installed as it must be"),
+    (rb"unknown user|user '[^\n']*' not found", "the user does not exist on the host"),
+    (rb"Account expired|account has expired|account validation failure", "the account is locked or expired"),
+    (rb"effective uid is not 0|must be owned by uid 0", "sudo is not installed correctly"),
 )
 
 

@@ -49,7 +49,7 @@ CHROOT = Engine(
         option(
             "exe",
             "ansible_chroot_exe",
-            "The program to call.",
+            "The program to run.",
             env="ANSIBLE_CHROOT_EXE",
             ini="chroot_connection.exe",
         ),
@@ -63,7 +63,7 @@ NSPAWN = Engine(
     users=("ansible_nspawn_user",),
     default_user=ROOT,
     options=(
-        option("exe", "ansible_nspawn_exe", "The program to call."),
-        option("extra_args", "ansible_nspawn_extra_args", "More words for it."),
+        option("exe", "ansible_nspawn_exe", "The program to run."),
+        option("extra_args", "ansible_nspawn_extra_args", "Extra arguments for the program."),
     ),
 )

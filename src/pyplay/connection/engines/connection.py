@@ -64,8 +64,8 @@ class EngineConnection:
             raise self._unreachable("the connection was closed")
         entry = entry_of(self._options, pty=pty)
         if shutil.which(entry.words[0]) is None:
-            what = f"there is no program `{entry.words[0]}` here, which {self._options.kind} needs"
-            raise self._unreachable(f"{what}; install it, or put its directory on the PATH")
+            what = f"{self._options.kind} needs the program `{entry.words[0]}`, which was not found on the controller"
+            raise self._unreachable(f"{what}; install it, or add its directory to PATH")
         marker = f"PYPLAY-{secrets.token_hex(8)}"
         shell = [self._options.shell_executable, "-c", ARRIVED_RAW if pty else ARRIVED, "sh", marker]
         process = await self._start([*entry.words, *shell, *argv], entry, pty=pty)
@@ -102,10 +102,10 @@ class EngineConnection:
                 before, rest = await _until(local, marker)
         except TimeoutError:
             await _let_go(local)
-            raise self._unreachable(f"no answer within {seconds:g} s{_last(output, '; last heard: ')}") from None
+            raise self._unreachable(f"no answer within {seconds:g} s{_last(output, '; last output: ')}") from None
         except _TalksOn:
             await _let_go(local)
-            raise self._unreachable(f"it wrote more than {GREETING} bytes before the program began") from None
+            raise self._unreachable(f"it wrote more than {GREETING} bytes before the program started") from None
         except BaseException:
             local.close()
             raise
@@ -118,8 +118,10 @@ class EngineConnection:
         status = await local.wait()
         local.close()
         output[:0] = before
-        why = _last(output) or f"it ended with status {status} without a word"
-        raise self._unreachable(f"{self._options.kind} starts no {self._options.shell_executable} there: {why}")
+        why = _last(output) or f"it exited with status {status} and no output"
+        raise self._unreachable(
+            f"{self._options.kind} cannot start {self._options.shell_executable} on the host: {why}"
+        )
 
     def _unreachable(self, reason: str) -> HostUnreachable:
         return HostUnreachable(self._options.host, self._options.address, reason)

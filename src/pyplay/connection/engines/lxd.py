@@ -45,7 +45,7 @@ def _engine(name: str, program: str) -> Engine:
         options=(
             option("project", f"ansible_{name}_project", "The project of the instance."),
             option("remote", f"ansible_{name}_remote", "The server of the instance."),
-            option("become_method", f"{name}_become_method", "The program that becomes another user than root."),
+            option("become_method", f"{name}_become_method", "The program that switches to a user other than root."),
         ),
     )
 

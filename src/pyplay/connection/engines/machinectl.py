@@ -35,5 +35,5 @@ MACHINECTL = Engine(
     hosts=("ansible_machinectl_host",),
     users=("ansible_machinectl_user",),
     default_user=ROOT,
-    options=(option("extra_args", "ansible_machinectl_extra_args", "More words for systemd-run."),),
+    options=(option("extra_args", "ansible_machinectl_extra_args", "Extra arguments for systemd-run."),),
 )

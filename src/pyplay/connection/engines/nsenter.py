@@ -23,7 +23,7 @@ NSENTER = Engine(
         option(
             "pid",
             "ansible_nsenter_pid",
-            "The process whose namespaces are entered.",
+            "The process whose namespaces to enter.",
             env="ANSIBLE_NSENTER_PID",
             ini="nsenter_connection.nsenter_pid",
         ),

@@ -42,11 +42,11 @@ PODMAN = Engine(
     entry=enter_podman,
     hosts=("ansible_podman_host",),
     options=(
-        option("executable", "ansible_podman_executable", "The program to call.", env="ANSIBLE_PODMAN_EXECUTABLE"),
+        option("executable", "ansible_podman_executable", "The program to run.", env="ANSIBLE_PODMAN_EXECUTABLE"),
         option(
             "extra_args",
             "ansible_podman_extra_args",
-            "Words for podman itself.",
+            "Extra arguments for podman itself.",
             env="ANSIBLE_PODMAN_EXTRA_ARGS",
             ini="defaults.podman_extra_args",
         ),

@@ -26,13 +26,13 @@ ALL: tuple[Engine, ...] = (
 )  # fmt: skip
 ENGINES: Mapping[str, Engine] = {name: engine for engine in ALL for name in engine.names}
 
-_WINDOWS = "Windows hosts are not managed"
-_NETWORK = "network devices are not managed: nothing runs on them that modules could be sent to"
+_WINDOWS = "Windows hosts are not supported"
+_NETWORK = "network devices are not supported, because they cannot run modules"
 _PLAIN: Mapping[str, str] = {
-    **dict.fromkeys(WINDOWS_KINDS, f"{_WINDOWS}; leave them out with --limit, or run their plays with Ansible"),
+    **dict.fromkeys(WINDOWS_KINDS, f"{_WINDOWS}; exclude them with --limit, or run their plays with Ansible"),
     **dict.fromkeys(
         NETWORK_KINDS,
-        f"{_NETWORK}; leave them out with --limit, or run their plays with Ansible",
+        f"{_NETWORK}; exclude them with --limit, or run their plays with Ansible",
     ),
 }
 

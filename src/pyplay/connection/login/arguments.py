@@ -50,7 +50,7 @@ def parse_words(line: str, name: str) -> SshWords:
     while words:
         word = words.pop(0)
         if not word.startswith("-") or word in ("-", "--"):
-            raise SshConfigError(f"{name}: `{word}` is no option of ssh")
+            raise SshConfigError(f"{name}: `{word}` is not an ssh option")
         letters = word[1:]
         while letters:
             flag, letters = _flag(letters[0], name), letters[1:]
@@ -58,7 +58,7 @@ def parse_words(line: str, name: str) -> SshWords:
             if value is None:
                 value, letters = letters or (words.pop(0) if words else ""), ""
                 if not value:
-                    raise SshConfigError(f"{name}: -{flag.letter} lacks its value")
+                    raise SshConfigError(f"{name}: -{flag.letter} needs a value")
             _take(parsed, flag, value, name)
     return parsed
 
@@ -68,7 +68,7 @@ def _flag(letter: str, name: str) -> Flag:
     if flag is None:
         raise SshConfigError(f"{name}: ssh has no option -{letter}")
     if flag.way is Way.REFUSED:
-        raise SshConfigError(f"{name}: ssh's -{letter} cannot be honoured: {flag.how}")
+        raise SshConfigError(f"{name}: the ssh option -{letter} is not supported: {flag.how}")
     return flag
 
 
@@ -94,7 +94,7 @@ def judge_keyword(keyword: str, value: str, place: str, ignored: str = "") -> st
     if word is None:
         if ignored and matches(keyword, [pattern.lower() for pattern in ignored.split(",")]):
             return None
-        return f"{place}: ssh's option `{keyword}` is not known and has no effect"
+        return f"{place}: unknown ssh option `{keyword}` is ignored"
     if word.way is Way.SSH and value.lower() not in word.harmless:
         raise NeedsSsh(f"{place}: {word.name} {value}: {word.how}")
     return None

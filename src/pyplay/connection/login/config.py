@@ -119,7 +119,7 @@ def read_blocks(path: str, *, user: bool) -> list[Block]:
 
 def _read(path: Path, *, user: bool, outer: tuple[Block, ...], depth: int) -> Iterator[Block]:
     if depth > MAX_DEPTH:
-        raise SshConfigError(f"{path}: includes go too deep")
+        raise SshConfigError(f"{path}: includes are nested too deeply")
     try:
         lines = path.read_text("utf-8", "surrogateescape").splitlines()
     except (FileNotFoundError, PermissionError):

@@ -27,7 +27,7 @@ def unknown_key(target: SshTarget, key: str) -> str:
     file = target.known_hosts_file
     file = "~/.ssh/known_hosts" if file in (None, "/dev/null") else file
     shown = f" ({key})" if key else ""
-    return f"the host key is not known{shown}. If it is the right one: ssh-keyscan {port}{target.address} >> {file}"
+    return f"the host key is not known{shown}. If you trust it, run: ssh-keyscan {port}{target.address} >> {file}"
 
 
 def changed_key(target: SshTarget, place: str, key: str) -> str:
@@ -35,6 +35,6 @@ def changed_key(target: SshTarget, place: str, key: str) -> str:
     name = target.key_name if target.key_port == 22 else f"[{target.key_name}]:{target.key_port}"
     file = place.rpartition(":")[0] or target.known_hosts_file
     return (
-        f"the host key has CHANGED to {key}; {place} holds another. "
-        f"Somebody may be in between. If the host was made anew: ssh-keygen -R '{name}' -f {file}"
+        f"the host key has CHANGED to {key}; {place} has a different key. Someone may be intercepting the "
+        f"connection. If the host was reinstalled, run: ssh-keygen -R '{name}' -f {file}"
     )

@@ -21,7 +21,7 @@ def check_login(host: str, address: str, user: str | None) -> None:
     for what, word, wrong in (("address", address, _NOT_IN_ADDRESSES), ("user", user, _NOT_IN_USERS)):
         if word is not None and wrong.search(word):
             raise OptionsError.of(
-                "bad-login", f"{host}: {word!r} is no {what}: it holds what a shell would read, or begins with '-'",
+                "bad-login", f"{host}: {word!r} is not a valid {what}: it contains shell syntax or starts with '-'",
                 help=f"correct ansible_{'host' if what == 'address' else 'user'}",
             )  # fmt: skip
 
@@ -29,4 +29,6 @@ def check_login(host: str, address: str, user: str | None) -> None:
 def check_no_option(host: str, what: str, word: str | None) -> None:
     """Raise OptionsError for a word that a program would read as one of its options."""
     if word is not None and (word.startswith("-") or "\0" in word):
-        raise OptionsError.of("bad-login", f"{host}: {word!r} is no {what}", help=f"a {what} does not begin with '-'")
+        raise OptionsError.of(
+            "bad-login", f"{host}: {word!r} is not a valid {what}", help=f"a {what} cannot start with '-'"
+        )

@@ -31,7 +31,7 @@ def read_class(value: str, place: str) -> int | None:
         try:
             number = int(name, 0)
         except ValueError:
-            raise SshConfigError(f"{place}: {name} is no class of service") from None
+            raise SshConfigError(f"{place}: {name} is not a valid class of service") from None
     return number
 
 

@@ -27,7 +27,10 @@ class TurnedAway(ConnectionError):  # noqa: N818  # named like HostUnreachable
     """The server closed the connection before sending its banner."""
 
     def __str__(self) -> str:
-        return "the server hung up before it greeted, several times (MaxStartups, or it does not serve this address)"
+        return (
+            "the server closed the connection several times before its greeting (MaxStartups, or it refuses this "
+            "address)"
+        )
 
 
 class LoginQueues:

@@ -15,7 +15,7 @@ class Way(StrEnum):
     """How a keyword is handled."""
 
     HONOURED = "honoured"
-    IDLE = "without effect"
+    IDLE = "no effect"
     SSH = "through ssh"
     REFUSED = "refused"
 
@@ -89,7 +89,7 @@ _WORDS = (
                "CASignatureAlgorithms"),
     *_ssh("asyncssh does not compare addresses with names", "CheckHostIP", harmless="no"),
     *_ssh("asyncssh cannot get host keys from a program", "KnownHostsCommand", harmless="none"),
-    *_ssh("asyncssh reads no list of revoked keys", "RevokedHostKeys", harmless="none"),
+    *_ssh("asyncssh does not read lists of revoked keys", "RevokedHostKeys", harmless="none"),
     *_ssh("asyncssh cannot get host keys from DNS", "VerifyHostKeyDNS", harmless="no"),
     *_ssh("asyncssh makes no exception for localhost", "NoHostAuthenticationForLocalhost", harmless="no"),
     *_idle("only the keys of new hosts are saved", "UpdateHostKeys"),
@@ -193,7 +193,7 @@ FLAGS = {
         Flag("m", "MACs"),
         Flag("N", "SessionType", "none"),
         Flag("n", "StdinNull", "yes"),
-        Flag("O", way=Way.REFUSED, how="it steers another ssh instead of running commands"),
+        Flag("O", way=Way.REFUSED, how="it controls another ssh process instead of running commands"),
         Flag("o", way=Way.HONOURED, how="any keyword, as `X=Y` or `X Y`"),
         Flag("P", "Tag"),
         Flag("p", "Port"),

@@ -184,7 +184,7 @@ class _Reader:
             return False
         if not value:
             return default
-        raise SshConfigError(f"{self._place(keyword)}: {keyword} is yes or no, not {value}")
+        raise SshConfigError(f"{self._place(keyword)}: {keyword} must be yes or no, not {value}")
 
     def number(self, keyword: str, default: float) -> float:
         value = self.text(keyword)
@@ -193,7 +193,7 @@ class _Reader:
         try:
             return _seconds(value)
         except ValueError:
-            raise SshConfigError(f"{self._place(keyword)}: {keyword} is no number: {value}") from None
+            raise SshConfigError(f"{self._place(keyword)}: {keyword} is not a number: {value}") from None
 
     def expanded(self, text: str) -> str:
         tokens = expand(unquoted(text), self._host, self._answers)
@@ -210,7 +210,7 @@ class _Reader:
         checking = CHECKING.get((self.text("stricthostkeychecking") or "ask").lower())
         if checking is None:
             raise SshConfigError(
-                f"{self._place('stricthostkeychecking')}: {self.text('stricthostkeychecking')} is not known"
+                f"{self._place('stricthostkeychecking')}: unknown value {self.text('stricthostkeychecking')}"
             )
         port = self.number("port", 22)
         values.setdefault("port", f"{port:.0f}")
@@ -281,7 +281,9 @@ class _Reader:
     def _forwarded(self) -> bool:
         value = self.text("forwardagent") or "no"
         if value.startswith(("$", "/", "~")):
-            self.why.append(f"{self._place('forwardagent')}: ForwardAgent {value}: asyncssh forwards the agent in use")
+            self.why.append(
+                f"{self._place('forwardagent')}: ForwardAgent {value}: asyncssh can forward only the current agent"
+            )
             return False
         return self.flag("forwardagent", default=False)
 
@@ -307,7 +309,7 @@ class _Reader:
     def _family(self) -> socket.AddressFamily:
         value = (self.text("addressfamily") or "any").lower()
         if value not in FAMILIES:
-            raise SshConfigError(f"{self._place('addressfamily')}: {value} is not known")
+            raise SshConfigError(f"{self._place('addressfamily')}: unknown value {value}")
         return FAMILIES[value]
 
     def _environment(self) -> tuple[tuple[str, str], ...]:
@@ -338,7 +340,7 @@ def _with_variables(text: str) -> str:
     def replace(match: re.Match[str]) -> str:
         value = os.environ.get(match.group(1))
         if value is None:
-            raise SshConfigError(f"the environment has no {match.group(1)} for {text}")
+            raise SshConfigError(f"the environment variable {match.group(1)} is not set, but {text} needs it")
         return value
 
     return re.sub(r"\$\{(\w+)\}", replace, text)
@@ -356,7 +358,7 @@ def _parse_jump(text: str, place: str) -> Jump:
     else:
         address, port = rest, ""
     if not address or (port and not port.isdigit()):
-        raise SshConfigError(f"{place}: `{text}` is no [user@]host[:port]")
+        raise SshConfigError(f"{place}: expected [user@]host[:port], not `{text}`")
     return Jump(address, user or None, int(port) if port else None)
 
 

@@ -13,4 +13,4 @@ ATTEMPTS = 3
 TOO_MANY = "Too many authentication failures"
 """The server's message when more keys were offered than MaxAuthTries allows."""
 
-FEWER_KEYS = "name the right key with ansible_ssh_private_key_file, or offer fewer with IdentitiesOnly=yes"
+FEWER_KEYS = "select the right key with ansible_ssh_private_key_file, or offer fewer keys with IdentitiesOnly=yes"

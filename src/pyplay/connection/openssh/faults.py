@@ -50,7 +50,7 @@ def explain_end(lines: Sequence[str], status: int, answers: Answers) -> Fault:
         match = re.search(pattern, text, re.MULTILINE)
         if match:
             return explain(match, answers)
-    return Fault("; ".join(relevant[-LAST:]) or f"ssh ended with status {status} without a word", passing=not relevant)
+    return Fault("; ".join(relevant[-LAST:]) or f"ssh exited with status {status} and no output", passing=not relevant)
 
 
 def _changed(match: re.Match[str], answers: Answers) -> Fault:
@@ -63,7 +63,7 @@ def _changed(match: re.Match[str], answers: Answers) -> Fault:
 
 def _unknown(match: re.Match[str], answers: Answers) -> Fault:
     if "revoked" in match.string.lower():
-        return Fault("the host key was REVOKED: somebody may be in between")
+        return Fault("the host key was REVOKED: someone may be intercepting the connection")
     return Fault(unknown_key(answers.target, answers.key))
 
 
@@ -71,9 +71,9 @@ def _denied(match: re.Match[str], answers: Answers) -> Fault:
     wrong = next(iter(sorted(answers.wrong or answers.answered)), "")
     more = f"; the {wrong} is wrong" if wrong else ""
     if not wrong and answers.unanswered:
-        more = f"; nobody could answer `{' '.join(answers.unanswered.split())}`"
+        more = f"; cannot answer the prompt `{' '.join(answers.unanswered.split())}`"
     who = match["who"] or answers.target.user
-    return Fault(f"login as {who.partition('@')[0]} was refused (the server takes {match['methods']}){more}")
+    return Fault(f"login as {who.partition('@')[0]} was refused (the server accepts {match['methods']}){more}")
 
 
 def _no_port(match: re.Match[str], answers: Answers) -> Fault:

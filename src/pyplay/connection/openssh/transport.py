@@ -44,7 +44,7 @@ LOGIN_TIMEOUT = 60.0  # beyond the time for connecting
 LONGEST_DIRECTORY = 60  # a socket path is limited to about a hundred bytes
 
 
-_MEND = "install OpenSSH's client, or name it with ansible_ssh_executable"
+_MEND = "install the OpenSSH client, or set ansible_ssh_executable"
 
 
 class OpensshTransport:
@@ -73,11 +73,11 @@ class OpensshTransport:
         Raises HostUnreachable if ssh is not installed or the options are unsupported.
         """
         if options.private_key:
-            reason = "ansible_private_key cannot be given to ssh: use ansible_private_key_file, or an agent"
+            reason = "ansible_private_key cannot be passed to ssh: use ansible_private_key_file or an agent"
             raise HostUnreachable(options.host, options.address, f"{reason} ({why})" if why else reason)
         if shutil.which(options.ssh_executable) is None:
-            needed = f", which is needed: {why}" if why else ""
-            reason = f"there is no program `{options.ssh_executable}` here{needed}; {_MEND}"
+            needed = f" (it is needed: {why})" if why else ""
+            reason = f"the program `{options.ssh_executable}` was not found on the controller{needed}; {_MEND}"
             raise HostUnreachable(options.host, options.address, reason)
         try:
             plan = plan_login(options, self._config)
@@ -231,7 +231,7 @@ class _Login:
     async def _given_up(self, local: LocalProcess, log: SshLog, first: asyncio.Future[bytes], limit: float) -> Fault:
         await _let_go(local, log, first)
         last = "; ".join(relevant_lines(self._lines(log))[-LAST:])
-        return Fault(f"no login within {limit:g} s" + (f"; last heard: {last}" if last else ""))
+        return Fault(f"the login did not finish within {limit:g} s" + (f"; last output: {last}" if last else ""))
 
     async def _hear(self, local: LocalProcess) -> None:
         while len(self._early_errors) < GREETING and (data := await local.read_error(65536)):

@@ -61,7 +61,7 @@ def list_algorithms(keyword: str, text: str | None) -> tuple[str, ...]:
         case _:
             algorithms = matched
     if not algorithms:
-        raise NeedsSsh(f"{keyword} {text}: it leaves nothing that asyncssh knows")
+        raise NeedsSsh(f"{keyword} {text}: asyncssh supports none of the remaining algorithms")
     return tuple(dict.fromkeys(algorithms))
 
 
@@ -79,7 +79,7 @@ def fit_algorithms(keyword: str, text: str | None) -> str | None:
         return mark + ",".join(kept)
     if mark:
         return None
-    raise NeedsSsh(f"{keyword} {text}: asyncssh knows none of them")
+    raise NeedsSsh(f"{keyword} {text}: asyncssh supports none of them")
 
 
 def _parts(text: str) -> tuple[str, list[str]]:

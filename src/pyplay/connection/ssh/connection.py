@@ -62,7 +62,9 @@ class SshConnection:
         earlier = self._failure
         async with self._growing:
             if tried == MAX_CONNECTIONS:
-                raise self._lost(None, "the server opens no session (MaxSessions, or no process left for the user?)")
+                raise self._lost(
+                    None, "the server refuses to open a session (MaxSessions, or the user's process limit?)"
+                )
             if tried < len(self._connections):
                 return
             if self._failure is not None and self._failure is not earlier:
@@ -98,7 +100,7 @@ class SshConnection:
                 _, process = await open_session(lambda: SshProcess(self._lost), command, encoding=None, **more)
         except TimeoutError as error:
             connection.abort()
-            raise self._lost(None, f"no answer for {SESSION_TIMEOUT:g} s when a program was to be started") from error
+            raise self._lost(None, f"no answer for {SESSION_TIMEOUT:g} s while starting a program") from error
         except asyncssh.ChannelOpenError as error:
             if connection.is_closed():
                 raise self._lost(error) from error

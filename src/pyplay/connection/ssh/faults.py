@@ -48,7 +48,7 @@ def explain_login(error: Exception, target: SshTarget, offered: Offered, options
     if isinstance(error, socket.gaierror):
         return f"the name {target.address} cannot be resolved: {error.strerror}"
     if _is_unscoped(target.address):
-        return f"port {target.port}: {target.address} is a link-local address and needs its scope: %INTERFACE behind it"
+        return f"port {target.port}: {target.address} is a link-local address and needs a scope: append %INTERFACE"
     if isinstance(error, OSError):
         return f"port {target.port}: {system_words(error)}"
     return f"port {target.port}: {text_of(error)}"

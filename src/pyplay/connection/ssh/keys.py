@@ -77,9 +77,9 @@ class KeyStore:
             if file.locked and not held:
                 file = await self._unlocked(path, file)  # noqa: PLW2901  # the same file, decrypted
             if file.token and not held:
-                raise NeedsSsh(f"{path} needs a security key, which asyncssh does not use here")
+                raise NeedsSsh(f"{path} needs a security key, which the built-in client does not support")
             if file.sealed and not held:
-                raise NeedsSsh(f"{path} has a passphrase, and the library bcrypt is not installed")
+                raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
             if file.key is not None and not file.token:
                 offered.keys += [(file.key, cert) for cert in target.certificates]
                 offered.keys.append(file.key)
@@ -93,7 +93,7 @@ class KeyStore:
         rest = [] if only_named else [key for key in agent_keys if key.public_data not in wanted]
         if rest:
             offered.keys += rest
-            offered.tried.append(f"{len(rest)} keys of the agent")
+            offered.tried.append(f"{len(rest)} keys from the agent")
         if not target.identities:
             await self._offer_defaults(offered, options)
         offered.keys = [key for key in offered.keys if not _is_small(key, target.rsa_size)]
@@ -125,7 +125,7 @@ class KeyStore:
             if known is not file or path in self._refused:
                 return known
             if _read_key(path, "-").sealed:  # whatever the passphrase
-                raise NeedsSsh(f"{path} has a passphrase, and the library bcrypt is not installed")
+                raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
             for times in range(ATTEMPTS):
                 typed = await self._ask(path, times)
                 if not typed:
@@ -217,7 +217,7 @@ def _explain_key(error: str, passphrase: str | None) -> str:
     if passphrase is not None:
         return f"with its passphrase: {error}"
     if "passphrase" in error.lower():
-        return "it has a passphrase: add it to the agent with ssh-add, or give ansible_private_key_passphrase"
+        return "it has a passphrase: add it to the agent with ssh-add, or set ansible_private_key_passphrase"
     return error
 
 

@@ -152,7 +152,8 @@ class SshTransport:
         known = self._known_hosts(target).lookup(target.key_name, target.key_port)
         if known.authorities and target.ca_algorithms:
             raise NeedsSsh(
-                f"CASignatureAlgorithms {target.ca_algorithms}: asyncssh does not ask how a key was certified"
+                f"CASignatureAlgorithms {target.ca_algorithms}: asyncssh does not check a certificate's signature "
+                "algorithm"
             )
         known.drop_small(target.rsa_size)
         offered = await self._keys.offer(target, options)
@@ -181,7 +182,7 @@ class SshTransport:
                 elif met and isinstance(error, TimeoutError):
                     cause = SlowLogin(no_answer(target))
                 elif met and met.exchanged and str(error) == EXPIRED:
-                    cause = SlowLogin(f"port {target.port}: the login was not done within {self._login_timeout:g} s")
+                    cause = SlowLogin(f"port {target.port}: the login did not finish within {self._login_timeout:g} s")
                 elif _ends_at_one_key(error, offered):
                     cause = asyncssh.PermissionDenied(str(error))
                 raise _explained(cause, met, target, offered, options) from cause
@@ -202,7 +203,8 @@ class SshTransport:
             program = missing_program(target.proxy_command)
             if program:
                 reason = (
-                    f"there is no program `{program}` here, which ProxyCommand names; install it, or put it on the PATH"
+                    f"the ProxyCommand program `{program}` was not found on the controller; install it, or add its "
+                    "directory to PATH"
                 )
                 raise HostUnreachable(options.host, target.address, reason)
             more["sock"] = self._proxies.start(target.proxy_command)
@@ -362,7 +364,7 @@ def _explained(
     if met and isinstance(met.fault, _UnknownKey):
         return met.fault
     if isinstance(error, asyncssh.PermissionDenied) and offered.token:
-        return NeedsSsh(f"{offered.token} needs a security key, which asyncssh does not use here")
+        return NeedsSsh(f"{offered.token} needs a security key, which the built-in client does not support")
     reason = str(met.fault) if met and met.fault else explain_login(error, target, offered, options)
     return HostUnreachable(options.host, target.address, reason)
 
@@ -430,11 +432,11 @@ def _try_ssh(error: HostUnreachable, target: SshTarget) -> None:
         kind, _, offer = cause.reason.removeprefix(NO_COMMON).partition(" algorithm")
         offer = offer.rpartition("received ")[2]
         raise NeedsSsh(
-            f"asyncssh knows none of the algorithms for {kind.strip()} that the host offers: {offer}"
+            f"asyncssh supports none of the {kind.strip()} algorithms that the host offers: {offer}"
         ) from error
     if not isinstance(cause, asyncssh.PermissionDenied):
         return
     if target.gssapi and not has_gssapi() and may_have_tickets():
-        raise NeedsSsh(f"{error.reason}; GSSAPIAuthentication is on and python-gssapi is not installed") from error
+        raise NeedsSsh(f"{error.reason}; GSSAPIAuthentication is on, but python-gssapi is not installed") from error
     if target.control_path and is_socket(target.control_path):
         raise NeedsSsh(f"{error.reason}; there is an open connection at {target.control_path}") from error

@@ -68,10 +68,10 @@ def read_cli_config(path: Path) -> Block:
         raw = path.read_bytes()
         text = raw.decode("utf-8-sig")
     except (OSError, UnicodeError) as error:
-        why = error.strerror if isinstance(error, OSError) else "it is no UTF-8"
+        why = error.strerror if isinstance(error, OSError) else "it is not valid UTF-8"
         raise ContentError.of("cli-config", f"{path} cannot be read: {why}") from error
     if len(raw) > MAX_BYTES:
-        raise ContentError.of("cli-config", f"{path} has more than {MAX_BYTES >> 20} MB")
+        raise ContentError.of("cli-config", f"{path} is larger than {MAX_BYTES >> 20} MB")
     if text.lstrip().startswith("{"):
         return _of_json(text, path)
     return _Parser(list(_tokens(text, str(path))), str(path)).top()
@@ -83,9 +83,9 @@ def _of_json(text: str, path: Path) -> Block:
         data = json.loads(text)
     except json.JSONDecodeError as error:
         origin = Origin(str(path), error.lineno, error.colno)
-        raise ContentError.of("cli-config", f"this is no JSON: {error.msg}", origin) from error
+        raise ContentError.of("cli-config", f"invalid JSON: {error.msg}", origin) from error
     except (ValueError, RecursionError) as error:
-        raise ContentError.of("cli-config", f"{path} is no JSON that can be read") from error
+        raise ContentError.of("cli-config", f"{path} is not valid JSON") from error
     origin = Origin(str(path))
     blocks: list[Block] = []
     for type_, labelled in data.items() if is_map(data) else ():
@@ -101,7 +101,7 @@ def _tokens(text: str, path: str) -> Iterator[_Token]:
     while at < len(text):
         match = _TOKEN.match(text, at)
         if match is None:
-            message = f"{text[at]!r} cannot stand here"
+            message = f"{text[at]!r} is not allowed here"
             raise ContentError.of("cli-config", message, Origin(path, line, at - start + 1), help=_HELP)
         kind = match.lastgroup or ""
         kind = "text" if match["heredoc"] is not None else kind
@@ -212,7 +212,7 @@ class _Parser:
 
     def _fault(self, token: _Token | None) -> ContentError:
         if token is None:
-            return ContentError.of("cli-config", "the file ends within a block", Origin(self._path), help="close it: }")
+            return ContentError.of("cli-config", "the file ends inside a block", Origin(self._path), help="close it: }")
         what = "the end of the line" if token.kind == "line" else f"{token.value[:40]!r}"
         origin = Origin(self._path, token.line, token.column)
-        return ContentError.of("cli-config", f"{what} cannot stand here", origin, help=_HELP)
+        return ContentError.of("cli-config", f"{what} is not allowed here", origin, help=_HELP)

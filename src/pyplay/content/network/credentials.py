@@ -66,7 +66,7 @@ def _of_files(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str
                 continue
             key, token = _host(block.labels[0]), block.values.get("token")
             if not key:
-                message = f"'{block.labels[0]}' is no host name"
+                message = f"'{block.labels[0]}' is not a valid host name"
                 raise ContentError.of("credentials", message, block.origin, help="write HOST or HOST:PORT")
             if isinstance(token, str) and token:
                 yield key, _bearer(token, f"credentials of {key}", block.origin)
@@ -82,10 +82,10 @@ def _of_netrc(environ: Mapping[str, str], home: Path) -> Iterator[tuple[str, str
     except netrc.NetrcParseError as error:
         origin = Origin(str(path), error.lineno or 0)
         raise ContentError.of(
-            "netrc", f"this is no netrc: {error.msg}", origin, help="machine HOST login NAME password SECRET"
+            "netrc", f"invalid netrc file: {error.msg}", origin, help="machine HOST login NAME password SECRET"
         ) from error
     except (OSError, UnicodeError) as error:
-        raise ContentError.of("netrc", f"{path} cannot be read", help="see who may read it") from error
+        raise ContentError.of("netrc", f"{path} cannot be read", help="check its permissions") from error
     for name, (login, _, password) in hosts.items():
         key = "" if name == "default" else _host(name)
         if key and password:
@@ -108,6 +108,6 @@ def _host(text: str) -> str:
 
 def _bearer(token: str, name: str, origin: Origin | None) -> str:
     if not token.isascii() or not token.isprintable():
-        message = f"the token of {name} has characters that no token has"
+        message = f"the token for {name} contains invalid characters"
         raise ContentError.of("credentials", message, origin, help="copy it again, without a newline")
     return f"Bearer {token}"

@@ -101,7 +101,7 @@ class Download:
         match = _PART.fullmatch(answer.headers.get("Content-Range", ""))
         if match is None or int(match[1]) != self.size or int(match[2]) + 1 != int(match[3]):
             self.forget()
-            raise http.client.HTTPException("the server sends another part than it was asked for")
+            raise http.client.HTTPException("the server sent a different range than requested")
         return int(match[1]), int(match[3])
 
     def _note(self, answer: Any) -> None:
@@ -119,8 +119,8 @@ class Download:
             return ""
 
     def _too_large(self) -> ContentError:
-        message = f"{shown(self._url)} has more than {self._max_bytes >> 20} MB"
-        return ContentError.of("too-large", message, help="see whether this is what you want")
+        message = f"{shown(self._url)} is larger than {self._max_bytes >> 20} MB"
+        return ContentError.of("too-large", message, help="check that this is the right file")
 
 
 @contextmanager

@@ -65,8 +65,8 @@ class Patience:
     def _wait(self, url: str, wanted: float | None, failures: int) -> float:
         wait = 0.5 * 2**failures if wanted is None else wanted
         if wait > LONGEST_WAIT:
-            message = f"{host_key(url)} asks to come again in {wait:.0f} seconds"
-            raise ContentError.of("busy", message, help="try again then")
+            message = f"{host_key(url)} asks to retry in {wait:.0f} seconds"
+            raise ContentError.of("busy", message, help="try again later")
         return wait
 
     def _asked_wait(self, text: str | None) -> float | None:
@@ -104,35 +104,35 @@ def _unreachable(url: str, error: BaseException) -> ContentError:
     reason = _reason(error)
     if isinstance(reason, ssl.SSLCertVerificationError):
         message = f"the certificate of {host_key(url)} is not trusted: {reason.verify_message}"
-        return ContentError.of("tls", message, help="name its CA's file in SSL_CERT_FILE")
+        return ContentError.of("tls", message, help="set SSL_CERT_FILE to its CA certificate")
     if isinstance(reason, ssl.SSLError) and str(reason.reason) in _NO_TLS:
-        message = f"{host_key(url)} does not speak TLS there"
-        return ContentError.of("tls", message, help="see whether the port is right: https needs a server with TLS")
-    message = f"{shown(url)} cannot be had: {_words(reason)}"
-    return ContentError.of("unreachable", message, help="see whether the address is right and the server runs")
+        message = f"{host_key(url)} does not use TLS on that port"
+        return ContentError.of("tls", message, help="check the port: https needs a server with TLS")
+    message = f"cannot fetch {shown(url)}: {_words(reason)}"
+    return ContentError.of("unreachable", message, help="check the address, and that the server is running")
 
 
 def _words(reason: BaseException) -> str:
     if isinstance(reason, http.client.IncompleteRead):
-        return "the connection was cut before the end"
+        return "the connection was closed early"
     if isinstance(reason, ssl.SSLError):
         cut = isinstance(reason, ssl.SSLEOFError) or str(reason.reason) in _CUT
-        return "the connection was cut" if cut else f"TLS fails: {str(reason.reason).lower().replace('_', ' ')}"
+        return "the connection was lost" if cut else f"TLS error: {str(reason.reason).lower().replace('_', ' ')}"
     if isinstance(reason, SlowError):
         return str(reason)
     if isinstance(reason, TimeoutError):
-        return "there is no answer in time"
+        return "the request timed out"
     if isinstance(reason, (http.client.BadStatusLine, http.client.LineTooLong)) and not isinstance(
         reason, http.client.RemoteDisconnected
     ):
-        return "the answer is no HTTP"
+        return "the response is not HTTP"
     return getattr(reason, "strerror", None) or str(reason) or type(reason).__name__
 
 
 def _refused(url: str, code: int) -> ContentError:
-    message = f"{shown(url)} answers {code} {http.client.responses.get(code, '')}".rstrip()
+    message = f"{shown(url)} returned {code} {http.client.responses.get(code, '')}".rstrip()
     if code == 404:
-        return NotThereError.of("not-found", message, help="see whether name and server are right")
+        return NotThereError.of("not-found", message, help="check the name and the server")
     if code in {401, 403}:
-        return ContentError.of("refused", message, help=f"give a valid token for {host_key(url)}")
-    return ContentError.of("server", message, help="try again later, or ask who keeps the server")
+        return ContentError.of("refused", message, help=f"provide a valid token for {host_key(url)}")
+    return ContentError.of("server", message, help="try again later, or contact the server's maintainer")

@@ -48,8 +48,8 @@ class Transport:
                 url = self._next(url, location)
         raise ContentError.of(
             "redirects",
-            f"{shown(first)} leads to more than {MAX_REDIRECTS} redirects",
-            help="tell who keeps the server",
+            f"{shown(first)} redirects more than {MAX_REDIRECTS} times",
+            help="report this to the server's maintainer",
         )
 
     def post(self, url: str, headers: Mapping[str, str], body: bytes) -> Any:
@@ -64,8 +64,8 @@ class Transport:
         secret = any(name.lower() in _SECRETS for name in words)
         if secret and not _may_tell(url):
             raise ContentError.of(
-                "clear-token", f"the token for {shown(url)} would be sent in clear",
-                help="write https:// in the server's url",
+                "clear-token", f"the token for {shown(url)} would be sent unencrypted",
+                help="use https:// in the server's url",
             )  # fmt: skip
         return {"User-Agent": "pyplay", "Accept-Encoding": "identity", **words}
 
@@ -74,8 +74,8 @@ class Transport:
         following = resolved(url, location)
         if url.startswith("https:") and not following.startswith("https:"):
             raise ContentError.of(
-                "insecure-redirect", f"{shown(url)} leads from https to {shown(following)}",
-                help="tell who keeps the server",
+                "insecure-redirect", f"{shown(url)} redirects from https to {shown(following)}",
+                help="report this to the server's maintainer",
             )  # fmt: skip
         return checked_url(following, https_only=self._https_only)
 

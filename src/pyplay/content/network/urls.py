@@ -23,11 +23,11 @@ def checked_url(url: str, *, https_only: bool = False) -> str:
     parts = _split(url)
     if parts.scheme not in _PORTS or (https_only and parts.scheme != "https"):
         what = "is not https" if https_only else "is neither https nor http"
-        raise ContentError.of("bad-url", f"{shown(url)!r} {what}", help="write a URL with https://")
+        raise ContentError.of("bad-url", f"{shown(url)!r} {what}", help="use an https:// URL")
     if parts.username is not None or parts.password is not None:
         raise ContentError.of(
-            "bad-url", f"{shown(url)} holds a user's name or a password",
-            help="take it out of the URL; a .netrc is a place for it",
+            "bad-url", f"{shown(url)} contains a user name or a password",
+            help="move the credentials from the URL to a .netrc file",
         )  # fmt: skip
     host = parts.hostname or ""
     try:
@@ -98,4 +98,6 @@ def _ascii(text: str, url: str) -> str:
 
 
 def _no_url(url: str) -> ContentError:
-    return ContentError.of("bad-url", f"{shown(url)!r} is no URL", help="write a URL with https://, a host and a path")
+    return ContentError.of(
+        "bad-url", f"{shown(url)!r} is not a valid URL", help="write a URL with https://, a host and a path"
+    )

@@ -67,8 +67,8 @@ class HttpWeb:
         words = {"Accept": "application/json", **(headers or {})}
         body, where, kind = self._patience.ask(url, lambda: self._body(url, words, MAX_JSON, self._authorization))
         if self._json_type and kind != "application/json":
-            message = f"{shown(url)} is called {escape(kind)[:100]}, not application/json"
-            raise ContentError.of("bad-answer", message, help="set up the server to send .json as application/json")
+            message = f"{shown(url)} has the content type {escape(kind)[:100]}, not application/json"
+            raise ContentError.of("bad-answer", message, help="configure the server to send .json as application/json")
         return _parsed(body, url), where
 
     def content(self, url: str, max_bytes: int) -> bytes:
@@ -115,8 +115,8 @@ class HttpWeb:
                     if len(body) > max_bytes:
                         break
             if len(body) > max_bytes or (count or 0) > max_bytes:
-                message = f"{shown(url)} answers with more than {max_bytes >> 20} MB"
-                raise ContentError.of("bad-answer", message, help="see whether this is the right address")
+                message = f"the response from {shown(url)} is larger than {max_bytes >> 20} MB"
+                raise ContentError.of("bad-answer", message, help="check the address")
             if count is not None and count != len(body):
                 raise http.client.IncompleteRead(b"", abs(count - len(body)))
             return bytes(body), str(answer.url), str(answer.headers.get_content_type())
@@ -129,19 +129,21 @@ def _parsed(body: bytes, url: str) -> Any:
     try:
         return json.loads(body)
     except RecursionError as error:
-        message = f"{shown(url)} answers with JSON that is nested too deep"
-        raise ContentError.of("bad-answer", message, help="tell who keeps the server") from error
+        message = f"{shown(url)} returned JSON that is nested too deeply"
+        raise ContentError.of("bad-answer", message, help="report this to the server's maintainer") from error
     except ValueError as error:
         begin = body[:60].decode(errors="replace")
-        message = f"{shown(url)} answers with what is no JSON: {begin!r}"
-        raise ContentError.of("bad-answer", message, help="see whether this is the address of such a server") from error
+        message = f"{shown(url)} did not return JSON: {begin!r}"
+        raise ContentError.of(
+            "bad-answer", message, help="check that the address points to the right kind of server"
+        ) from error
 
 
 def _check_encoding(answer: Any, url: str) -> None:
     encoding = answer.headers.get("Content-Encoding", "identity")
     if encoding.lower() not in {"identity", ""}:
-        message = f"{shown(url)} is sent encoded as {escape(encoding)[:100]}, which was not asked for"
-        raise ContentError.of("bad-answer", message, help="tell who keeps the server")
+        message = f"{shown(url)} was sent with the unexpected encoding {escape(encoding)[:100]}"
+        raise ContentError.of("bad-answer", message, help="report this to the server's maintainer")
 
 
 def _nobody(_url: str) -> str:

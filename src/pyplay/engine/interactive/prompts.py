@@ -42,6 +42,6 @@ def _answer(options: Mapping[str, Any], terminal: Terminal) -> Any:
     while True:
         answer = terminal.ask(question, echo=echo)
         if options.get("confirm") and answer != terminal.ask(f"confirm {question}", echo=echo):
-            terminal.show("the two answers differ; please give both again")
+            terminal.show("the two entries do not match; please try again")
             continue
         return answer or default

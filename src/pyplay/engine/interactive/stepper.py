@@ -31,7 +31,7 @@ class Stepper:
             return True
         answer = self._terminal.ask(f"Perform task: {name} (N)o/(y)es/(c)ontinue/(q)uit: ", echo=True)
         if answer is None:
-            raise QuitRun("the end of its input: --step had no answer")
+            raise QuitRun("the end of input at the --step prompt")
         word = answer.strip().lower()
         if word in ("q", "quit"):
             raise QuitRun("the answer to --step")

@@ -130,8 +130,8 @@ class Bookkeeper(Follower):
         if report.key.kind == "path" and resource.before and "content" in report.claim.watched:
             overwritten[report.key] = resource.before.get("content"), report.claim.name
         elif (file := file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
-            message = f"'{overwritten[file][1]}' and '{report.claim.name}' undo each other's work in every run"
-            mend = "put the part into the content of the whole file"
+            message = f"'{overwritten[file][1]}' and '{report.claim.name}' undo each other's changes in every run"
+            mend = "move the edit into the task that writes the whole file"
             self._warn(Diagnostic("file-and-part", message, help=mend, severity=Severity.WARNING))
 
     def flush(self) -> None:
@@ -144,7 +144,7 @@ class Bookkeeper(Follower):
         self._writer.write(waiting)
         self._written = time.monotonic()
         if self._locks is not None and self._locks.lost:
-            message = "this apply has lost its locks, and stops: somebody unlocked them, or their lease ran out"
+            message = "the apply has lost its locks and is stopping: they were unlocked, or their lease expired"
             raise LockedError.of("ledger-lock-lost", message, help="make a new plan")
 
 

@@ -17,7 +17,7 @@ from pyplay.workers.contract.doubts import Doubt
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-FAILURE = Doubt("whether something above fails", contingent=True)
+FAILURE = Doubt("whether an earlier task fails", contingent=True)
 
 
 class Doubts:

@@ -153,7 +153,7 @@ class Free(Walk):
             names.append("max_fail_percentage")
         if names and not self._warned:
             self._warned = True
-            message = f"{' and '.join(names)} has no effect under a strategy without lock-step: each host is on its own"
+            message = f"{' and '.join(names)} has no effect under this strategy, because hosts run independently"
             self.context.reporter.warn(Diagnostic("no-lock-step", message, task.origin, severity=Severity.WARNING))
 
 

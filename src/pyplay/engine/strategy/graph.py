@@ -94,7 +94,7 @@ class Graph(Linear):
         fatal = any(default if task.any_errors_fatal is None else task.any_errors_fatal for task in tasks)
         if fatal or play.max_fail_percentage is not None:
             keyword = "any_errors_fatal" if fatal else "max_fail_percentage"
-            message = f"{keyword} needs all hosts in lock-step, so strategy graph runs one task at a time here"
+            message = f"{keyword} needs all hosts in lock-step, so the graph strategy runs one task at a time here"
             context.reporter.warn(Diagnostic("graph-in-line", message, play.origin, severity=Severity.WARNING))
             return True
         return any(task.debugger not in (None, "never") or context.observer.needs_planned_order(task) for task in tasks)

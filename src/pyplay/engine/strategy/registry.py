@@ -55,7 +55,7 @@ def find_strategy(
     short = short_name(name)
     if short.rpartition(".")[2].startswith(_FOREIGN):
         short = short.rpartition(".")[2].removeprefix(_FOREIGN)
-        message = f"strategy {name} is taken as {short}: connections are kept open here anyway"
+        message = f"strategy {name} is treated as {short}: pyplay already keeps connections open"
         warn(Diagnostic("foreign-strategy", message, origin, severity=Severity.WARNING))
     if short not in STRATEGIES and find_plugin is not None and (path := find_plugin(name)):
         text = outside.read_bytes(path).decode(errors="replace")
@@ -68,5 +68,5 @@ def find_strategy(
     if strategy is None:
         close = nearest(short, STRATEGIES)
         help_ = f"did you mean {close!r}?" if close else "one of " + ", ".join(sorted(STRATEGIES))
-        raise PlaybookError.of("unknown-strategy", f"strategy is not known: {name}", origin, help=help_)
+        raise PlaybookError.of("unknown-strategy", f"unknown strategy: {name}", origin, help=help_)
     return strategy

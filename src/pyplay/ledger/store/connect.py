@@ -14,11 +14,11 @@ def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
     if not is_url:
         return SqlLedger(Sqlite(location), workspace, Codec(key))
     if scheme not in ("postgresql", "postgres"):
-        mend = "set `ledger_url` to the path of a file, or to postgresql://USER@HOST/DATABASE"
-        raise LedgerError.of("ledger", f"a ledger cannot be kept at {scheme}://", help=mend)
+        mend = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
+        raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=mend)
     try:
         from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an extra
     except ImportError as error:
         mend = "pip install 'pyplay[postgres]'"
-        raise LedgerError.of("ledger", "a ledger in PostgreSQL needs the package psycopg", help=mend) from error
+        raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=mend) from error
     return SqlLedger(Postgres(location), workspace, Codec(key))

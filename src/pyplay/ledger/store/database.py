@@ -97,7 +97,7 @@ class Database(ABC):
             except self.ERRORS as error:
                 self._recover()
                 reason = str(error).strip().partition("\n")[0]
-                mend = "check the setting `ledger_url`; docs/ledger.md says how to restore a damaged ledger"
+                mend = "check the setting `ledger_url`; to restore a damaged ledger, see docs/ledger.md"
                 raise LedgerError.of("ledger", f"cannot use the ledger {self.shown}: {reason}", help=mend) from error
 
     def _open(self) -> Any:

@@ -76,18 +76,20 @@ def push(ledger: SqlLedger, lines: Iterable[bytes | str], *, force: bool = False
             for table, group in groupby(_checked(ledger, rows), lambda row: row["table"]):
                 _insert(ledger, table, group)
     except (ValueError, LookupError, TypeError, AttributeError, StopIteration) as error:
-        message = "this is not the whole output of `pyplay ledger pull`; nothing was written"
+        message = "this is not the complete output of `pyplay ledger pull`; nothing was written"
         raise LedgerError.of("bad-ledger-file", message, help="pull it again") from error
 
 
 def _check(ledger: SqlLedger, header: Any, *, force: bool) -> None:
     if header["pyplay_ledger"] != FORMAT:
-        raise LedgerError.of("bad-ledger-file", "the file has a format that this pyplay lacks", help="upgrade pyplay")
-    mend = "push into another --workspace, or overwrite this one with --force"
+        raise LedgerError.of(
+            "bad-ledger-file", "this version of pyplay does not support the file's format", help="upgrade pyplay"
+        )
+    mend = "push to another --workspace, or overwrite this one with --force"
     if not force and ledger.lineage() not in ("", header["lineage"]):
         raise LedgerError.of("ledger-lineage", "the file is from another ledger: their lineages differ", help=mend)
     if not force and header["serial"] < ledger.serial():
-        raise LedgerError.of("ledger-older", "the ledger was written after the file was pulled", help=mend)
+        raise LedgerError.of("ledger-older", "the ledger has changed since the file was pulled", help=mend)
 
 
 def _checked(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:

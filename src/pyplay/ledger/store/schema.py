@@ -38,7 +38,10 @@ def migrate(database: Any, migrations: Sequence[Sequence[str]] = MIGRATIONS) -> 
     with database.transaction():
         version = _version(database)
         if version > len(migrations):
-            message = f"the ledger {database.shown} has schema {version}; this pyplay knows up to {len(migrations)}"
+            message = (
+                f"the ledger {database.shown} has schema version {version}, but this pyplay supports only up to "
+                f"{len(migrations)}"
+            )
             raise LedgerError.of("ledger-newer", message, help="upgrade pyplay")
         for statement in (statement for step in migrations[version:] for statement in step):
             database.execute(statement.format(bytes=database.BYTES, clustered=database.CLUSTERED))

@@ -158,7 +158,7 @@ class SqlLedger:
 
     def _alter_each(self, statement: str, rows: Sequence[Sequence[Any]]) -> None:
         if self.database.execute_many(statement, rows) != len(rows):
-            message = "somebody else changed the ledger meanwhile; nothing was written"
+            message = "another process changed the ledger in the meantime; nothing was written"
             raise ConflictError.of("ledger-conflict", message, help="run the command again")
 
     def _stored_key(self, row: Entry | Document) -> tuple[Any, ...]:

@@ -65,7 +65,7 @@ def check_local(path: Path, mounts: str) -> None:
     types = {words[1].replace("\\040", " "): words[2] for words in map(str.split, mounts.splitlines())}
     kind = next((types[str(place)] for place in (path, *path.parents) if str(place) in types), "")
     if kind in _NETWORK:
-        message = f"the ledger {path} is on a network file system ({kind}), where SQLite's locks do not hold"
+        message = f"the ledger {path} is on a network file system ({kind}), where SQLite's locks are unreliable"
         raise LedgerError.of("ledger-network", message, help="set `ledger_url` to a local file or to postgresql://…")
 
 

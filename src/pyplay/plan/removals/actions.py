@@ -28,7 +28,7 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
     for claim in claims.values():
         actions, first, last = claim.lifecycle[ON_DESTROY], positions[claim.claimant][0], positions[claim.claimant][-1]
         if not is_map(actions):
-            result[first] = replace(result[first], fate=Fate.FAIL, reason="its actions are sealed under another key")
+            result[first] = replace(result[first], fate=Fate.FAIL, reason="its actions are encrypted with another key")
             continue
         before = [each for each in actions.get("before", ()) if each not in result[first].before]
         result[first] = replace(result[first], before=(*result[first].before, *before))

@@ -40,7 +40,7 @@ def keep_shared(
     kept: list[Entry] = []
     for removal in changing:
         if other := next((name for name in askers[removal.key.id] if name != removal.key.scope), None):
-            reason = f"{askers[removal.key.id][other]} asks for it on {other}, which is the same machine"
+            reason = f"{askers[removal.key.id][other]} manages it on {other}, which is the same machine"
             by_key[removal.key] = replace(removal, fate=Fate.KEEP, reason=reason)
             kept.append(removal.entry)
     keep_needed(by_key, kept)

@@ -40,7 +40,9 @@ def _is_shown(removal: Removal) -> bool:
 def shown_reason(removal: Removal, reason: str) -> str:
     """Return a reason that may come from a host, unless it may repeat the resource's secrets."""
     quotes = ":" in reason or removal.fate is Fate.FAIL
-    return "(hidden: it may hold a secret)" if quotes and (removal.entry.is_hidden or removal.claim.secret) else reason
+    return (
+        "(hidden: it may contain a secret)" if quotes and (removal.entry.is_hidden or removal.claim.secret) else reason
+    )
 
 
 def removal_document(removal: Removal, hide: Callable[[Any], Any]) -> dict[str, Any]:

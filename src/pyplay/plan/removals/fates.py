@@ -58,7 +58,7 @@ def own_fate(
     rule = rule if versions else replace(rule, roll_back={})
     removal = Removal(entry=entry, claims=ordered, fate=Fate.FORGET, rule=rule, with_data=with_data)
     if not entry.is_readable:
-        return replace(removal, fate=Fate.KEEP, reason="it is sealed under another key")
+        return replace(removal, fate=Fate.KEEP, reason="it is encrypted with another key")
     if not versions and (not removal.claim.present or entry.attributes is None):
         return replace(removal, fate=Fate.RELEASE)
     if reason := _why_forgotten(removal):
@@ -74,13 +74,13 @@ def _why_forgotten(removal: Removal) -> str:
     owned = entry.ownership is Ownership.OWNED
     restores = rule.roll_back or rule.restore is True or (rule.restore and entry.attributes is not None)
     reasons = {
-        "its task says `destroy: false`": _is_spared(removal),
+        "its task has `destroy: false`": _is_spared(removal),
         "pyplay never changed it": entry.ownership is Ownership.OBSERVED,
         "no task named it": all(each.implied and not each.along for each in removal.claims),
         f"cannot be undone: {claim.module} has no way to remove it": owned and not rule.remove,
         "cannot be undone: it may have existed before pyplay changed it": not owned
         and (not restores or entry.original is None),
-        "it holds data (--with-data removes it)": owned and rule.data and not removal.with_data,
+        "it contains data (use --with-data to remove it)": owned and rule.data and not removal.with_data,
     }
     return next((reason for reason, holds in reasons.items() if holds), "")
 
@@ -103,7 +103,7 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
         principals = [result.get(each) for claim in removal.claims for each in claim.along]
         stays = all(each is not None and each.fate is Fate.FORGET for each in principals)
         if removal.changes and stays and all(claim.along for claim in removal.claims):
-            result[name] = replace(removal, fate=Fate.FORGET, reason="what it came with stays")
+            result[name] = replace(removal, fate=Fate.FORGET, reason="the resource that it came with is kept")
     return list(result.values())
 
 

@@ -19,7 +19,7 @@ def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> 
     if outcome.status is Status.DONE:
         return replace(removal, reason=outcome.reason)
     if outcome.status is Status.GONE:
-        reason = "it is gone already" if removal.fate is Fate.REMOVE else "there is nothing to put back"
+        reason = "it is already gone" if removal.fate is Fate.REMOVE else "there is nothing to restore"
         return replace(removal, fate=Fate.FORGET, reason=reason, gone=True)
     for identity in outcome.needed_by:
         user = entries.get(removal.key._replace(identity=identity))

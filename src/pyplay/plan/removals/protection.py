@@ -52,9 +52,13 @@ class Protections:
         for protected, (shown, place) in self._rules.items():
             if protected == key or f"{protected.identity}/".startswith(inside):
                 message = (
-                    f"{shown.kind} {shown.identity} on {shown.scope} is under {RULE} (set at {place}), and {wish} it"
+                    f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
+                    f"{wish} it"
                 )
-                mend = f"to allow it, apply its task with `lifecycle: {{{RULE}: false}}`; or `pyplay ledger forget` it"
+                mend = (
+                    f"to allow this, apply its task with `lifecycle: {{{RULE}: false}}`, or drop it with `pyplay "
+                    "ledger forget`"
+                )
                 yield Diagnostic("prevent-destroy", message, help=mend)
 
 

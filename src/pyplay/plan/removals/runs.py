@@ -49,9 +49,9 @@ class RunUndo:
         removal = replace(removal, kept=tuple(each.kept for each in records if each.kept))
         stacks = {claim.stack for claim in now.claims if claim.present} - {first.entry.claims[0].stack}
         if now.run != self._run:
-            return replace(removal, fate=Fate.KEEP, reason=f"run {now.run} changed it later; undo that first")
+            return replace(removal, fate=Fate.KEEP, reason=f"run {now.run} changed it later; undo that run first")
         if stacks and first.before is None:
-            return replace(removal, fate=Fate.KEEP, reason=f"the stack {min(stacks)} asks for it, too")
+            return replace(removal, fate=Fate.KEEP, reason=f"the stack {min(stacks)} also manages it")
         if first.before is None and entry.attributes is None:
             return replace(removal, fate=Fate.RELEASE, gone=True)
         return removal

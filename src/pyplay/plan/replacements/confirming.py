@@ -39,7 +39,7 @@ def confirmed(replacement: Replacement, probed: Mapping[Key, Removal], *, runs_a
 
 
 def _why(removal: Removal) -> str:
-    return f"{describe(removal.entry)} stays: {shown_reason(removal, removal.reason)}"
+    return f"{describe(removal.entry)} is kept: {shown_reason(removal, removal.reason)}"
 
 
 def against_replacement(

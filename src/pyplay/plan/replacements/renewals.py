@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 def applied_again(replacement: Replacement, why: str) -> Replacement:
     """Return a forced replacement that removes nothing."""
-    notes = (*replacement.notes, f"it is applied again, and not removed first: {why}")
+    notes = (*replacement.notes, f"it is reapplied without being removed first: {why}")
     return replace(replacement, change=Change.UPDATE, removals=(), notes=notes)
 
 
@@ -45,12 +45,12 @@ class Renewals:
             return replace(wish, change=Change.REPLACE)
         if step.lifecycle.get(CREATE_FIRST):
             source = f" (from '{step.lifecycle[SPREAD_FROM]}')" if SPREAD_FROM in step.lifecycle else ""
-            return applied_again(wish, f"it is under {CREATE_FIRST}{source}, and cannot exist twice")
+            return applied_again(wish, f"it has {CREATE_FIRST}{source}, but cannot exist twice")
         if step.lifecycle.get("destroy") is False:
-            return applied_again(wish, "its task says `destroy: false`")
+            return applied_again(wish, "its task has `destroy: false`")
         roots = [key.id for key in keys if key in entries and self._is_maker(number, entries[key])]
         if not roots:
-            return applied_again(wish, "this task did not make it")
+            return applied_again(wish, "this task did not create it")
         present = [each for each in entries.values() if each.attributes is not None and each.key not in self._taken]
         extent = extent_of(roots, present)
         removals = [
@@ -83,13 +83,13 @@ class Renewals:
         """Return why a forced replacement must not remove this resource; empty if it may."""
         name, key = describe(removal.entry), removal.key
         if removal.fate is not Fate.REMOVE and not (removal.changes and key.kind in PARTS):
-            return f"{name} stays: {removal.reason or 'pyplay did not make it'}"
+            return f"{name} is kept: {removal.reason or 'pyplay did not create it'}"
         option = {"user": "uid", "group": "gid"}.get(key.kind)
         if option and (self._steps[number].arguments or {}).get(option) is None:
             return f"without `{option}`, {name} could get another number and lose its files"
         ending = [one for each in self._grounds.orphans.get(key.scope, ()) if each.key == key for one in each.claims]
         own = [claim for claim in removal.claims if not claim.implied]
         if any(claim not in ending and claim.claimant not in self._claimants[number:] for claim in own):
-            return f"a task that does not run after it asks for {name}"
+            return f"another task manages {name} and does not run after this one"
         comes_along = not own and any(each in extent for claim in removal.claims for each in claim.along)
-        return "" if comes_along or self._first_steps.get(key, -1) >= number else f"no later task makes {name} again"
+        return "" if comes_along or self._first_steps.get(key, -1) >= number else f"no later task recreates {name}"

@@ -57,7 +57,7 @@ class Successors:
         if stray := next((each for each in users if each.claim.claimant not in self._claimants), None):
             return Replacement(notes=(f"nothing is replaced: the orphan {describe(stray.entry)} needs the old one",))
         if why := self._why_last(number, removals, users):
-            notes.append(f"the old one goes last: {why}")
+            notes.append(f"the old one is removed last: {why}")
         change = change_for(
             exists=True, replaces=True, create_first=bool(create_first or why or not removed), differs=True
         )
@@ -73,7 +73,7 @@ class Successors:
         """Return why `removals` wait for all tasks although the step does not ask for it; empty if they need not."""
         step = self._steps[number]
         if SPREAD_FROM in step.lifecycle and removals:
-            return f"{CREATE_FIRST} has spread to it from '{step.lifecycle[SPREAD_FROM]}'"
+            return f"it inherits {CREATE_FIRST} from '{step.lifecycle[SPREAD_FROM]}'"
         if step.lifecycle.get(CREATE_FIRST):
             return ""
         paths = {each.key.identity for each in removals if each.key.kind == "path"}
@@ -81,10 +81,10 @@ class Successors:
             if isinstance(source := (later.arguments or {}).get("src"), str) and source.rstrip("/") in paths:
                 return f"'{later.name}' reads it"
         if any(each.key.kind == "user" for each in removals) and any(not each.changes for each in users):
-            return "the new user could get its number, and with that the files that it leaves"
+            return "the new user could get its uid, and so own the files that it leaves behind"
         for removal in () if CREATE_FIRST in step.lifecycle else removals:
             if any(claim.lifecycle.get(CREATE_FIRST) and claim.address != step.address for claim in removal.claims):
-                return f"{describe(removal.entry)} was applied under {CREATE_FIRST}"
+                return f"{describe(removal.entry)} was applied with {CREATE_FIRST}"
         return ""
 
     def _new_and_old(self, number: int, scope: str) -> tuple[list[Resource], list[Entry]]:
@@ -112,15 +112,15 @@ class Successors:
     def _why_it_stays(self, number: int, orphan: Removal | None) -> str:
         step = self._steps[number]
         if orphan is None:
-            return "this plan cannot tell that no task asks for it"
+            return "this plan cannot rule out that a task manages it"
         spared = any(claim.lifecycle.get("destroy") is False for claim in orphan.claims)
         reasons = {
-            "another task asks for it, or may": orphan.fate is Fate.RELEASE,
-            "the task needs an id, or a name that is unique": not self._grounds.is_named(step.address),
-            "no_log hides which item made it": step.private and self._grounds.loops(step.address),
-            "the loop's items need labels that differ": "[]" in step.address + step.key
+            "another task manages it, or might": orphan.fate is Fate.RELEASE,
+            "the task needs an id or a unique name": not self._grounds.is_named(step.address),
+            "no_log hides which item created it": step.private and self._grounds.loops(step.address),
+            "the loop's items need distinct labels": "[]" in step.address + step.key
             or self._claimants.count(self._claimants[number]) > 1,
-            "the task ignores changes of its name": _NAMING.intersection(step.lifecycle.get("ignore_changes", ())),
+            "the task ignores changes to its name": _NAMING.intersection(step.lifecycle.get("ignore_changes", ())),
             orphan.reason or "pyplay did not make it": orphan.fate is not Fate.REMOVE
             and not (spared and orphan.fate is Fate.FORGET),
         }
@@ -132,4 +132,4 @@ def _needs_one_of(orphan: Removal, resources: Collection[ResourceId]) -> bool:
 
 
 def _forgotten(removal: Removal) -> Removal:
-    return replace(removal, fate=Fate.FORGET, reason="its task says `destroy: false`")
+    return replace(removal, fate=Fate.FORGET, reason="its task has `destroy: false`")

@@ -122,4 +122,4 @@ def _completed(path: str, large: Large, *, whole: bool) -> bytes | Large:
         record = Path(path).read_bytes() if whole else Large(large.status, file_digest(path))
         if Status.of(Path(path).stat()) == large.status:
             return record
-    raise AuthorError.of("plan-source", f"{path} changed while the plan was made; make a new plan")
+    raise AuthorError.of("plan-source", f"{path} changed during planning; make a new plan")

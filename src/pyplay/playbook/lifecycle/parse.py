@@ -70,7 +70,7 @@ def rules_of(
     own_names = frozenset(name for name in written for raw in own if isinstance(raw, SourceMap) and name in raw)
     for name in () if traits_of(action).may_manage else _FOR_RESOURCES:
         if values.pop(name, None) and name in own_names:
-            mend = f"put it on the task that manages the resource, or on a task of {DATA}"
+            mend = f"put it on the task that manages the resource, or on a {DATA} task"
             space.fault(
                 "bad-lifecycle", f"'{name}' has no effect: {action} manages no resource", places[name], mend=mend
             )
@@ -125,11 +125,11 @@ class _Reader:
                 continue
             path = option_path(entry)
             if path is None:
-                mend = 'write an option or a part of one, such as mode, groups[0] or labels["a"]; or all'
-                self._fault(f"'ignore_changes' cannot read {describe(entry)}", entry, origin, mend)
+                mend = 'name an option or part of one, such as mode, groups[0] or labels["a"]; or write all'
+                self._fault(f"invalid entry in 'ignore_changes': {describe(entry)}", entry, origin, mend)
             elif path[0] in keywords_of(TASK) and path[0] not in self._args:
-                message = f"'{path[0]}' is a keyword of the task, and 'ignore_changes' takes options of the module"
-                self._fault(message, entry, origin, "leave it out")
+                message = f"'ignore_changes' takes module options, but '{path[0]}' is a task keyword"
+                self._fault(message, entry, origin, "remove it")
         return value
 
     def _triggers(self, value: Any, origin: Origin | None) -> Iterator[Trigger]:
@@ -160,8 +160,8 @@ class _Reader:
     def _actions(self, raw: Any, origin: Origin | None) -> Iterator[Task]:
         for item in self._parse_tasks(raw, origin):
             if isinstance(item, Block) or item.kind is not TaskKind.TASK or item.run_once or item.lifecycle:
-                message = "an action is a plain task: no block, include, import, meta, run_once or lifecycle"
-                self._fault(message, None, item.origin or origin, "let an action notify a handler that does it")
+                message = "an action must be a plain task, without block, include, import, meta, run_once or lifecycle"
+                self._fault(message, None, item.origin or origin, "have an action notify a handler instead")
             elif (row := traits_of(item.resolved_action)).ordered or row.name == "add_host":
                 self._fault(f"'{item.action}' cannot be an action", None, item.origin, "run it in a handler")
             else:
@@ -198,4 +198,4 @@ def _entries(value: Any) -> list[Any]:
 
 
 def _choose(word: Any, choices: Sequence[str]) -> str:
-    return did_you_mean(str(word), choices) or f"there are {', '.join(choices)}"
+    return did_you_mean(str(word), choices) or f"choose from {', '.join(choices)}"

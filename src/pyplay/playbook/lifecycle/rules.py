@@ -122,13 +122,13 @@ def check_recordable(action: Task) -> None:
     row = traits_of(action.resolved_action)
     used = [f"'{keyword.name}'" for keyword in TASK_FIELDS if keyword.needs_playbook and getattr(action, keyword.field)]
     if any(option in action.args for option in row.local_file) and not action.args.get("remote_src"):
-        used.append("a file of the controller")
+        used.append("a file on the controller")
     if (not row.talks and row.name != "fail") or is_template(action.action):
         used.append(action.action)
     if used:
-        message = f"an action on destroy runs without its playbook, so it cannot use {used[0]}"
+        message = f"a destroy action runs without its playbook, so it cannot use {used[0]}"
         raise PlaybookError.of(
-            "bad-lifecycle", message, action.origin, help="write plain calls, such as command or uri"
+            "bad-lifecycle", message, action.origin, help="use plain module calls, such as command or uri"
         )
 
 

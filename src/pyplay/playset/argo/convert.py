@@ -40,7 +40,7 @@ def convert(text: str, name: str) -> str:
     ]
     if not manifests:
         raise PlaysetError.of(
-            "playset-argo", f"{name} holds no ApplicationSet", help="export one with `kubectl get appset -o yaml`"
+            "playset-argo", f"{name} contains no ApplicationSet", help="export one with `kubectl get appset -o yaml`"
         )
     playsets: list[Any] = []
     notes: list[str] = []
@@ -61,7 +61,7 @@ def _playset(manifest: Node) -> dict[str, Any]:
         policy.note("removed applications keep their resources; for Argo CD's default, set preserve_on_deletion: false")
     template = _template(spec["template"])
     template.setdefault("playbook", {}).setdefault("path", "site.yml")
-    spec["template"].note("`playbook.path` must name a playbook, and `hosts` a pattern of the inventory")
+    spec["template"].note("`playbook.path` must name a playbook, and `hosts` must be an inventory pattern")
     retry = sync["retry"].renamed(limit="limit") | sync["retry"]["backoff"].renamed(
         delay="duration", factor="factor", max_delay="maxDuration"
     )

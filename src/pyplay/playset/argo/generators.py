@@ -37,7 +37,9 @@ def generator(node: Node) -> dict[str, Any]:
                 **compact(selector=selector(node["selector"])),
             }
     node.used.add(node.path)
-    node.note(f"this {'/'.join(map(str, node.members()))} has no counterpart, and became an empty list; use `plugin`")
+    node.note(
+        f"this {'/'.join(map(str, node.members()))} has no equivalent and was converted to an empty list; use `plugin`"
+    )
     return {"list": []}
 
 
@@ -60,7 +62,7 @@ def _git(node: Node) -> dict[str, Any]:
 
 def _clusters(node: Node) -> dict[str, Any]:
     node.note(
-        "each cluster must be a group of the inventory, with a variable `labels`; there is no `server` or `project`"
+        "each cluster must be an inventory group with a `labels` variable; `server` and `project` are not available"
     )
     return {"groups": "*", **compact(labels=selector(node["selector"])), **node.renamed(flat_list="flatList")}
 
@@ -82,7 +84,7 @@ def _forge(node: Node, provider: str) -> dict[str, Any]:
         options["api"] = api if "/api/v" in api or "//api." in api else api + _API_PATHS[provider]
     if node["tokenRef"].take():
         options["token_file"] = f"{provider}.token"
-        node["tokenRef"].note(f"put the token into the file {provider}.token")
+        node["tokenRef"].note(f"put the token in the file {provider}.token")
     return options
 
 
@@ -117,7 +119,7 @@ def _pull_request(node: Node) -> dict[str, Any] | None:
 
 def _plugin(node: Node) -> dict[str, Any]:
     name = node["configMapRef"]["name"].take()
-    node["configMapRef"].note(f"set `url` to the baseUrl of this ConfigMap, and put its token into {name}.token")
+    node["configMapRef"].note(f"set `url` to the baseUrl of this ConfigMap, and put its token in {name}.token")
     return {
         "url": f"https://{name}.invalid",
         "token_file": f"{name}.token",

@@ -58,7 +58,7 @@ class Node:
         if self.path in self.used or self.raw in (None, {}, []):
             return
         if not any(path.startswith((f"{self.path}.", f"{self.path}[")) for path in self.used):
-            self.note("not carried over")
+            self.note("not converted")
             return
         for child in (*self, *self.members().values()):
             child.note_unused()

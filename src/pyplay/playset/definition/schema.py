@@ -34,17 +34,17 @@ def _one_or_more(shape: Shape) -> Shape:
 
 
 _STRING = {"type": "string"}
-_TEXT = Scalar("text, in quotes if it looks like a number", lambda value: _is_text(value) and value, _STRING)
-_LITERAL = Scalar("text without templates", _is_literal, _STRING)
+_TEXT = Scalar("a string, in quotes if it looks like a number", lambda value: _is_text(value) and value, _STRING)
+_LITERAL = Scalar("a string without templates", _is_literal, _STRING)
 _REGEX = Scalar("a regular expression without templates", _is_regex, _STRING)
 _FLAG = Scalar("true or false", lambda value: isinstance(value, bool), {"type": "boolean"})
-_COUNT = matching("a whole number", r"\d{1,6}", numbers=True)
-_POSITIVE = matching("a whole number from 1 on", r"[1-9]\d{0,5}", numbers=True)
-_AMOUNT = matching("a whole number, or a percentage up to 100%", r"\d{1,6}|(100|\d\d?)%", numbers=True)
+_COUNT = matching("an integer", r"\d{1,6}", numbers=True)
+_POSITIVE = matching("a positive integer", r"[1-9]\d{0,5}", numbers=True)
+_AMOUNT = matching("an integer, or a percentage up to 100%", r"\d{1,6}|(100|\d\d?)%", numbers=True)
 _TIME = r"\d{1,7}(\.\d+)?s?|(\d{1,4}(\.\d+)?[dhms]){1,4}"
 _DURATION = matching("a duration such as 30s, 5m or 1h30m", _TIME, numbers=True)
-PERIOD = matching("a duration above zero, such as 30s or 5m", rf"(?=.*[1-9])({_TIME})", numbers=True)
-_LABEL = Scalar("text, a number or a boolean", lambda value: isinstance(value, str | int | float))
+PERIOD = matching("a positive duration, such as 30s or 5m", rf"(?=.*[1-9])({_TIME})", numbers=True)
+_LABEL = Scalar("a string, a number or a boolean", lambda value: isinstance(value, str | int | float))
 _MAPPING = Record({}, others=Scalar("any value", lambda _: True))
 _FIELD = matching(
     "a field of an application, such as labels.team or playbook.revision",
@@ -71,7 +71,7 @@ _TOKEN = {
     "timeout": PERIOD,
 }
 _ONE_TOKEN = ("token", "token_file")
-_URL = matching("a URL that begins with https://, without templates or credentials", r"https?://[^\s/@{]+(/[^\s{]*)?")
+_URL = matching("a URL that starts with https://, without templates or credentials", r"https?://[^\s/@{]+(/[^\s{]*)?")
 _ENDPOINT = {"command": ListOf(_LITERAL, 1), "url": _URL, **_TOKEN}
 _FORGE = {"provider": choice("github", "gitlab", "gitea"), "api": _URL, **_TOKEN}
 _PATHS = _one_or_more(Either(_TEXT, dict, Record({"path": _TEXT, "exclude": _FLAG}, ("path",))))
@@ -127,7 +127,7 @@ _RECEIVER = Record(
     {**_ENDPOINT, "events": ListOf(choice(*EventKind), 1)}, one_of=("command", "url"), exclusive=_ONE_TOKEN
 )
 _PLAYSET = Record({
-    "name": matching("a name of letters, digits and . _ -", NAME_PATTERN),
+    "name": matching("a name made of letters, digits and . _ -", NAME_PATTERN),
     "generators": ListOf(replace(_GENERATOR, fields={**_GENERATOR.fields, "template": _TEMPLATE}), 1),
     "template": _TEMPLATE,
     "strategy": Either(_ROLLING, str, choice("all_at_once")),

@@ -80,5 +80,5 @@ def _condition(written: Mapping[str, Any]) -> Condition:
     operator, values = written["operator"], frozenset(map(_word, as_list(written.get("values", []))))
     if operator not in OPERATORS or bool(values) != (operator in ("In", "NotIn")):
         mend = "In and NotIn take `values`; Exists and DoesNotExist take none"
-        raise PlaysetError.of("playset-value", "operator and values do not fit", origin_of(written), help=mend)
+        raise PlaysetError.of("playset-value", "the operator does not match the values", origin_of(written), help=mend)
     return Condition(str(written["key"]), str(operator), values)

@@ -29,7 +29,7 @@ class Shape(Protocol):
 
 
 def _wrong(value: Any, name: str, origin: Origin | None, wanted: str, hint: str = "") -> Diagnostic:
-    message = f"`{name}` has a wrong value"
+    message = f"invalid value for `{name}`"
     return Diagnostic("playset-value", message, origin_of(value) or origin, help=hint or f"write {wanted}")
 
 
@@ -108,7 +108,10 @@ class Record:
                 yield from shape.faults(member, key, place)
                 continue
             misspelt = True
-            mend = did_you_mean(str(key), self.fields) or f"the keys are {', '.join(self.fields) or 'text: quote it'}"
+            mend = (
+                did_you_mean(str(key), self.fields)
+                or f"the keys are {', '.join(self.fields) or 'strings: quote this one'}"
+            )
             yield Diagnostic("playset-key", f"`{name}` has no key `{key}`", place, len(str(key)), help=mend)
         if misspelt:
             return

@@ -96,7 +96,7 @@ class Forge:
         value = default if value is None else value
         if value is None or not isinstance(value, kind):
             raise self.unexpected(f"an item without a valid `{name}`")
-        self._limits.check(value, f"`{name}` in the forge's answer")
+        self._limits.check(value, f"`{name}` in the forge's response")
         return value
 
     def commit(self, item: Any, name: str) -> str:
@@ -115,7 +115,7 @@ class Forge:
 
     def unexpected(self, what: str) -> PlaysetError:
         """Return the error for an unexpected answer from the forge."""
-        return PlaysetError.of("playset-forge", f"the forge answered with {what}", help="check `provider` and `api`")
+        return PlaysetError.of("playset-forge", f"the forge returned {what}", help="check `provider` and `api`")
 
     def _listing(self, route: str, key: str) -> list[Any]:
         """Return the items of all pages. `key` is the field that identifies an item.
@@ -150,7 +150,7 @@ class Forge:
 
     def _escaped(self, name: str) -> str:
         if ".." in name.split("/") or not name.isprintable():
-            raise PlaysetError.of("playset-forge", f"{name!r} is not a name on a forge", help="correct it")
+            raise PlaysetError.of("playset-forge", f"{name!r} is not a valid name on a forge", help="correct it")
         return quote(name, safe=self._dialect.unescaped)
 
     def _optional(self, route: str) -> Any:

@@ -54,8 +54,8 @@ def describe(value: Any) -> str:
 
 def _check_count(kind: str, sets: Sequence[Parameters]) -> None:
     if len(sets) > MAX_SETS:
-        message = f"`{kind}` gives more than {MAX_SETS} parameter sets"
-        raise PlaysetError.of("playset-generator", message, help="narrow it, or split the playset")
+        message = f"`{kind}` produces more than {MAX_SETS} parameter sets"
+        raise PlaysetError.of("playset-generator", message, help="narrow it down, or split the playset")
 
 
 def _list(elements: Any, context: Context) -> list[Parameters]:
@@ -100,7 +100,7 @@ def _by_keys(generator: Mapping[str, Any], keys: Sequence[str], context: Context
         identity = json.dumps(shown(encode(values)), sort_keys=True)
         if None in values.values() or identity in sets:
             message = f"the merge keys {describe(values)} are {'not unique' if identity in sets else 'incomplete'}"
-            mend = "every set of a generator needs all merge keys, with values that no other set has"
+            mend = "each parameter set of a generator needs all merge keys, with a unique combination of values"
             raise PlaysetError.of("playset-collision", message, origin_of(generator), help=mend)
         sets[identity] = each
     return sets

@@ -32,7 +32,7 @@ def from_git(options: Mapping[str, Any], context: Context) -> Iterator[Parameter
         return
     files = _matching([entry for entry in entries if entry.mode in FILES], options["files"], context)
     if sum(file.size for file in files) > _MAX_BYTES:
-        message = f"the matching files of {repository.url} are larger than {_MAX_BYTES >> 20} MB"
+        message = f"the matching files in {repository.url} are larger than {_MAX_BYTES >> 20} MB"
         raise PlaysetError.of("playset-generator", message, help="narrow `files`")
     limits = Limits()
     for file, content in zip(files, repository.read(files), strict=True):

@@ -20,14 +20,16 @@ def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters
     arguments = {"input": {"parameters": context.templates.value(options.get("parameters", {}), context.outer)}}
     stored = encode(arguments)
     if '{"!vault":' in json.dumps(stored):
-        raise PlaysetError.of("playset-secret", "`parameters` cannot hold vault values", help="use `token`")
+        raise PlaysetError.of("playset-secret", "`parameters` cannot contain vault values", help="use `token`")
     request = {"applicationSetName": context.playset, **shown(stored)}
     answer = context.endpoint(options).send(request, "/api/v1/getparams.execute")
     try:
         document = json.loads(answer)
         json.dumps(document, allow_nan=False)  # Python reads NaN, which is not JSON
     except (ValueError, RecursionError) as error:
-        mend = 'it must answer {"output": {"parameters": [...]}}'
-        raise PlaysetError.of("playset-generator", "the plugin's answer is not JSON", help=mend) from error
-    sets = checked_sets(value_at(document, "output.parameters"), "`output.parameters` of the plugin's answer", Limits())
+        mend = 'it must return {"output": {"parameters": [...]}}'
+        raise PlaysetError.of("playset-generator", "the plugin's response is not valid JSON", help=mend) from error
+    sets = checked_sets(
+        value_at(document, "output.parameters"), "`output.parameters` in the plugin's response", Limits()
+    )
     return [{key: value for key, value in each.items() if key != "values"} | {"generator": arguments} for each in sets]

@@ -74,7 +74,9 @@ class _Surveyor:
             unpromoted = (
                 needed[index] and self.playset.steps[index].needs_promotion and index not in self.rollout.promoted
             )
-            self._admit(index, members, gate or (f"step {index + 1} waits for `pyplay rollout promote`" * unpromoted))
+            self._admit(
+                index, members, gate or (f"step {index + 1} is waiting for `pyplay rollout promote`" * unpromoted)
+            )
             if not gate and (gate := self._incomplete(index, members, is_gate=any(needed[index + 1 :]))):
                 self.result.current, self.result.unpromoted = index, unpromoted
         for member in self._staying(None):
@@ -102,7 +104,7 @@ class _Surveyor:
             leaving = [member for member in leaving if member.override is not Override.SKIPPED]
             self.leaving_hosts |= {host: each.name for each in leaving if each.live for host in each.live.hosts}
             if leaving and self.playset.reverse_deletion and not gate:
-                gate = f"waits for the removal of {names_of(leaving)}"
+                gate = f"waiting for the removal of {names_of(leaving)}"
 
     def _admit(self, index: int, members: Sequence[Member], gate: str) -> None:
         """Admit as many members of a step as `max_update` allows. A rollback passes every gate."""
@@ -119,7 +121,7 @@ class _Surveyor:
             if not wait and not member.is_rolled_back:
                 wait = gate or (f"held by {_described(holding)}" if holding and not member.is_broken else "")
             if not wait and len(busy) >= limit:
-                wait = f"max_update is {limit}: waits for {names_of(busy)}"
+                wait = f"max_update is {limit}: waiting for {names_of(busy)}"
             if not wait:
                 busy.append(member)
             self._decide(member, wait)
@@ -139,7 +141,7 @@ class _Surveyor:
             return "no host matches it; add one, or use `pyplay rollout skip`"
         is_new = not member.live and not member.removal  # it may be a renamed one that still has the resources
         if is_new and (shared := self.leaving_hosts.keys() & member.target.hosts):
-            return f"waits for the removal of {self.leaving_hosts[min(shared)]} from {min(shared)}"
+            return f"waiting for the removal of {self.leaving_hosts[min(shared)]} from {min(shared)}"
         windows = [(window, covers) for window, covers in self.windows if window.match.matches(member.desired.labels)]
         allowed = [covers for window, covers in windows if window.allows]
         denied = any(covers for window, covers in windows if not window.allows)
@@ -149,18 +151,18 @@ class _Surveyor:
         """Return why the steps after this one must wait, and note the health checks that would end the wait."""
         members = [member for member in members if member.override is not Override.SKIPPED]
         if behind := [member for member in members if member.phase is not Phase.HEALTHY or member.is_rolled_back]:
-            return f"waits for step {index + 1}: {_described([*filter(_holds_its_step, behind)] or behind)}"
+            return f"waiting for step {index + 1}: {_described([*filter(_holds_its_step, behind)] or behind)}"
         soak = 0 if index in self.rollout.soaked else self.playset.steps[index].soak
         if soak and members:
             end = max(member.since for member in members) + soak
             if soaking := [member for member in members if member.checked_at < end]:
                 self.result.checks |= {m.name: min(end, m.not_before) if self.playset.health else end for m in soaking}
                 self.result.soaking[index] = end
-                return f"waits for the soak of step {index + 1}"
+                return f"waiting for step {index + 1} to soak"
         stale = [member for member in members if member.checked_at < self.rollout.fresh_after]
         if stale and is_gate and self.playset.health:
             self.result.checks |= {member.name: 0.0 for member in stale}
-            return f"waits for a fresh health check of step {index + 1}"
+            return f"waiting for a new health check of step {index + 1}"
         return ""
 
 

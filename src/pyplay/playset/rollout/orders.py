@@ -31,7 +31,7 @@ class Order:
     def resume(self, rollout: Rollout) -> Rollout:
         """Go on after a pause."""
         if not rollout.paused:
-            raise self._refusal("it is not paused; a step that waits is started by `promote`")
+            raise self._refusal("it is not paused; use `promote` to start a waiting step")
         return replace(rollout, paused=False, fresh_after=self.now)
 
     def promote(self, rollout: Rollout) -> Rollout:
@@ -41,7 +41,7 @@ class Order:
             return replace(rollout, promoted=(*rollout.promoted, gates.current), fresh_after=self.now)
         if gates.current is not None and gates.current in gates.soaking:
             return replace(rollout, soaked=(*rollout.soaked, gates.current), fresh_after=self.now)
-        raise self._refusal("no step waits for approval or is in its soak")
+        raise self._refusal("no step is waiting for approval or soaking")
 
     def abort(self, rollout: Rollout) -> Rollout:
         """Give up the current revisions: applications that do not have them yet will not get them."""
@@ -52,7 +52,7 @@ class Order:
     def retry(self, rollout: Rollout) -> Rollout:
         """Sync failed applications again, and lift `abort`, `rollback` and `skip`."""
         members = [member for member in rollout.members.values() if member.stalled or member.override]
-        chosen = self._chosen(rollout, members, "nothing has failed, or was aborted, rolled back or skipped")
+        chosen = self._chosen(rollout, members, "nothing has failed or been aborted, rolled back or skipped")
         retried = (replace(each, override=None, synced_at=None if each.stalled else each.synced_at) for each in chosen)
         return rollout.updated((restarted(member, "retried", self.now) for member in retried), fresh_after=self.now)
 
@@ -84,7 +84,9 @@ class Order:
     def sync(self, rollout: Rollout) -> Rollout:
         """Sync the named applications even if they have their target revision."""
         members = (member for name, member in rollout.members.items() if name in self.names)
-        return rollout.updated(restarted(replace(each, synced_at=None), "named by --app", self.now) for each in members)
+        return rollout.updated(
+            restarted(replace(each, synced_at=None), "selected by --app", self.now) for each in members
+        )
 
     def _chosen(self, rollout: Rollout, default: Sequence[Member], otherwise: str) -> Sequence[Member]:
         chosen = [member for name, member in rollout.members.items() if name in self.names] if self.names else default
@@ -93,5 +95,5 @@ class Order:
         return chosen
 
     def _refusal(self, reason: str) -> PlaysetError:
-        mend = "`pyplay rollout status` shows where it stands"
+        mend = "run `pyplay rollout status` to see its state"
         return PlaysetError.of("rollout-order", f"{self.playset.name}: {reason}", help=mend)

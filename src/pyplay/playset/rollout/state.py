@@ -13,8 +13,8 @@ if TYPE_CHECKING:
 
     from pyplay.playset.application import Application
 
-QUEUED = "waits for a free process and its hosts"
-DRIFT_UNKNOWN = "cannot look for drift"
+QUEUED = "waiting for a free process and for its hosts"
+DRIFT_UNKNOWN = "cannot check for drift"
 NEW_APPLICATION, NEW_REVISION, LEAVING = "new application", "new revision", "to be removed"
 
 

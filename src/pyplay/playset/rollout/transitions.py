@@ -101,7 +101,7 @@ def recover(rollout: Rollout, now: float) -> Rollout:
     members = [
         replace(member, job=None)
         if member.job in (Job.CHECK, Job.DRIFT)
-        else replace(member, job=Job.RECOVER, reason="waits for the run that the last controller left behind")
+        else replace(member, job=Job.RECOVER, reason="waiting for a run started by the previous controller")
         for member in rollout.members.values()
         if member.job
     ]

@@ -42,9 +42,9 @@ def verdict(rollout: Rollout, gates: Survey, only: Collection[str] | None = None
     if stalled := [member for member in members if member.stalled]:
         return Verdict(Standing.FAILED, f"{names_of(stalled)}: {stalled[0].health}: {stalled[0].reason}")
     if active := [member for member in behind if member.name not in gates.waits]:
-        return Verdict(Standing.PROGRESSING, f"waits for {names_of(active)}")
+        return Verdict(Standing.PROGRESSING, f"waiting for {names_of(active)}")
     if gates.soaking and only is None:
-        return Verdict(Standing.PROGRESSING, f"waits for the soak of step {min(gates.soaking) + 1}")
+        return Verdict(Standing.PROGRESSING, f"waiting for step {min(gates.soaking) + 1} to soak")
     if alarms:
         return Verdict(Standing.FAILED, alarms[0] + f" (and {len(alarms) - 1} more)" * (len(alarms) > 1))
     if behind:

@@ -72,7 +72,7 @@ class Children:
         if self._cancelled.wait(0.1):
             raise InterruptedError("cancelled")
         if time.monotonic() > deadline:
-            raise TimeoutError("an earlier run of it has not ended within `timeout`")
+            raise TimeoutError("an earlier run did not finish within `timeout`")
 
     def cancel(self) -> None:
         """End all children, and start no more."""

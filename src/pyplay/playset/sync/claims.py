@@ -35,7 +35,7 @@ class Claims:
         with self._lock:
             for key, other in self._others(name, keys):
                 message = f"{name} and {other} both manage {key.kind}:{key.identity} on {key.scope}"
-                mend = "leave it to one of them, or list it in `shared_resources`"
+                mend = "manage it in only one of them, or list it in `shared_resources`"
                 raise PlaysetError.of(SHARED, message, help=mend)
             self._planned |= dict.fromkeys(keys, name)
 

@@ -15,7 +15,8 @@ _RECAP = re.compile(r"^(\S+) +: ok=\d+ +changed=(\d{1,9}) +unreachable=(\d{1,9})
 _FAILURE = re.compile(r"^(?:fatal|failed): \[([^\]\s]+).*(?:\n[ }].*)*", re.MULTILINE)
 _MESSAGE = re.compile(r'"msg": "((?:[^"\\]|\\.)*)"')
 _ERROR = re.compile(
-    r"^(?:error\[[\w-]+\]: (.*)|(\S+ is not as planned.*|In the ledger but not in .*)[:.])$", re.MULTILINE
+    "^(?:error\\[[\\w-]+\\]: (.*)|(\\S+ no longer matches the plan.*|Skipped because they are in the ledger .*)[:.])$",
+    re.MULTILINE,
 )
 
 

@@ -86,7 +86,7 @@ class Store:
 
         def give_up(rollout: Rollout) -> Rollout:
             if name in rollout.members and rollout.members[name].job:
-                raise PlaysetError.of("playset-state", f"{name} is being worked on", help="let its sync end first")
+                raise PlaysetError.of("playset-state", f"{name} is busy", help="wait for its sync to finish")
             return replace(rollout.without(name), released=rollout.released)
 
         if body := self._ledger.document(APPLICATION, name).body:

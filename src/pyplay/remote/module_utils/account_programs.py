@@ -60,7 +60,7 @@ class ShadowUtils:
         if rc == _USER_BUSY and _wait_for_logout(err):
             rc, out, err = self.module.run_command([path] + list(words), **how)
         if rc != 0:
-            reason = (err or out).strip() or "%s ended with status %d" % (path, rc)
+            reason = (err or out).strip() or "%s exited with status %d" % (path, rc)
             self.module.fail(reason, name=self.args["name"], **self._status(rc))
         self.out += out
         self.err += err
@@ -239,7 +239,7 @@ class BusyBox(ShadowUtils):
         fields = {"uid": 2, "group": 3, "comment": 4, "home": 5, "shell": 6}
         values = {number: str(change[key]) for key, number in fields.items() if key in change}
         if change.get("move_home") and "home" in change:
-            self.module.fail("busybox cannot move a home directory: install the package shadow")
+            self.module.fail("busybox cannot move a home directory: install the shadow package")
         if values:
             _edit("/etc/passwd", name, values)
         for group in sorted(change.get("add_groups", ())):
@@ -261,7 +261,7 @@ class BusyBox(ShadowUtils):
     def _refuse(self, *options: str) -> None:
         unsupported = [name for name in options if self.args[name] not in (None, False)]
         if unsupported:
-            self.module.fail("busybox cannot honour %s: install the package shadow" % ", ".join(unsupported))
+            self.module.fail("busybox does not support %s: install the shadow package" % ", ".join(unsupported))
 
 
 class Pw(ShadowUtils):

@@ -37,7 +37,7 @@ class Channel:
         while size:
             data = os.read(self.source, min(size, PIECE))
             if not data:
-                raise EOFError("the connection to the controller is gone")
+                raise EOFError("the connection to the controller was lost")
             pieces.append(data)
             size -= len(data)
         return b"".join(pieces)

@@ -86,7 +86,7 @@ def _execute(module: object, result: dict, words: object, executable: object) ->
     result.update(start=_clock(start), end=_clock(end), delta=_span(seconds))
     if rc != 0:
         result.pop("msg")
-        module.fail("the command ended with exit status %d (non-zero return code)" % rc, **result)
+        module.fail("the command exited with status %d (non-zero return code)" % rc, **result)
     return result
 
 

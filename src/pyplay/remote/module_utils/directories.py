@@ -98,7 +98,7 @@ class UserDirectory:
     def _check(self) -> None:
         for user, link in self._links.items():
             if os.geteuid() == 0 and user != os.fstat(self.descriptor).st_uid:
-                text = "user %s controls the link %s, which leads to a directory of another user"
+                text = "user %s controls the link %s, which points to another user's directory"
                 raise OSError(errno.EPERM, text % (files.user_name(user), link))
 
 

@@ -507,7 +507,7 @@ def backup(path: str) -> str:
     try:
         return _copied_beside(path)
     except OSError as error:
-        fail(path, "cannot keep a copy of %s: %s" % (path, error.strerror or error))
+        fail(path, "cannot back up %s: %s" % (path, error.strerror or error))
 
 
 def _copied_beside(path: str) -> str:
@@ -725,7 +725,7 @@ class Replacement:
             self._open(directory, prefix)
         except OSError as error:
             if not (self.wanted.unsafe and error.errno in _IN_PLACE):
-                fail(path, "cannot write into the directory %s: %s" % (directory, error.strerror or error))
+                fail(path, "cannot write to the directory %s: %s" % (directory, error.strerror or error))
             self.beside = False
             self._open(os.environ.get("TMPDIR") or "/tmp", prefix)  # content only passes through it
 
@@ -805,7 +805,7 @@ class Replacement:
         if not command:
             return None
         if "%s" not in command:
-            raise ModuleFailed("validate must contain %%s: %s has no place for the file's path" % command, {})
+            raise ModuleFailed("validate must contain %%s for the file's path: %s" % command, {})
         import shlex  # noqa: PLC0415  # most tasks have no validate
 
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # as above
@@ -824,7 +824,7 @@ class Replacement:
         if rc != 0:
             detail = (err or out).strip()
             raise ModuleFailed(
-                "failed to validate: rc:%d from the check of the new content of %s%s"
+                "failed to validate: rc:%d while checking the new content of %s%s"
                 % (rc, self.path, ": " + detail if detail else ""),
                 {"exit_status": rc, "stdout": out, "stderr": err},
             )

@@ -92,7 +92,7 @@ def wanted_flags(text: str, current: int) -> int:
     bits = 0
     for letter in text.lstrip("+-="):
         if letter not in _BIT:
-            raise ValueError("%r in %r is no file attribute" % (letter, text))
+            raise ValueError("%r in %r is not a file attribute" % (letter, text))
         bits |= _BIT[letter]
     if operator == "+":
         return current | bits
@@ -105,7 +105,7 @@ def write_flags(path: str, value: int) -> None:
     """Set the flags of a file. Raises OSError if the file system has none or this user may not."""
     descriptor = _open(path)
     if descriptor is None:
-        raise OSError(95, "%s cannot carry file attributes" % path)
+        raise OSError(95, "%s does not support file attributes" % path)
     try:
         fcntl.ioctl(descriptor, _number(False, "f", 2), struct.pack("L", value))
     finally:

@@ -49,7 +49,7 @@ def _part(name: str, field: object) -> bytes:
         head.append("Content-Transfer-Encoding: base64")
         data = base64.encodebytes(data).rstrip(b"\n")
     elif encoding != "7or8bit":
-        raise ValueError("%r is no multipart_encoding: base64 or 7or8bit" % encoding)
+        raise ValueError("%r is not a valid multipart_encoding: use base64 or 7or8bit" % encoding)
     return "\r\n".join(head).encode("utf-8") + b"\r\n\r\n" + data
 
 

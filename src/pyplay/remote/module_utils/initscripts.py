@@ -14,7 +14,7 @@ class InitScript:
         self.name = module.args["name"]
         self.script = "/etc/init.d/" + self.name
         if not os.path.exists(self.script):
-            text = "there is no service %s: %s is not there" % (self.name, self.script)
+            text = "there is no service %s: %s does not exist" % (self.name, self.script)
             module.fail(text, lacks=("unit", self.name))
 
     def _words(self) -> list:
@@ -95,7 +95,7 @@ class RcScript(InitScript):
         self.module = module
         self.name = module.args["name"]
         if not any(os.path.exists(folder + self.name) for folder in ("/etc/rc.d/", "/usr/local/etc/rc.d/")):
-            text = "there is no service %s: neither /etc/rc.d nor /usr/local/etc/rc.d has it" % self.name
+            text = "there is no service %s in /etc/rc.d or /usr/local/etc/rc.d" % self.name
             module.fail(text, lacks=("unit", self.name))
 
     def _variable(self) -> tuple:
@@ -103,7 +103,7 @@ class RcScript(InitScript):
         _, out, _ = super()._call("rcvar")
         match = re.search(r'^(\w+)="?(\w*)"?', out, re.MULTILINE)
         if not match:
-            self.module.fail("the service %s names no variable that would enable it" % self.name, stdout=out)
+            self.module.fail("the service %s has no rc variable to enable it with" % self.name, stdout=out)
         return match.groups()
 
     def enabled(self) -> bool:
@@ -140,7 +140,7 @@ def choose(module: object) -> InitScript:
         return OpenRc(module)
     name = module.args["name"]
     if os.path.exists("/run/runit") and not os.path.exists("/etc/init.d/" + name):
-        module.fail("this host's services are runit's: use community.general.runit")
+        module.fail("this host uses runit: use community.general.runit")
     if os.path.exists("/run/s6") and not os.path.exists("/etc/init.d/" + name):
-        module.fail("this host's services are those of s6, which pyplay has no module for: use command with s6-svc")
+        module.fail("this host uses s6, which pyplay has no module for: use command with s6-svc")
     return InitScript(module)

@@ -32,9 +32,9 @@ def parse_mode(value: object, current: int, directory: bool, umask: object = Non
     elif isinstance(value, str) and value:
         return _symbolic(value.strip(), stat.S_IMODE(current), directory, umask)
     else:
-        raise ModeError("%r is no file mode" % (value,))
+        raise ModeError("%r is not a valid file mode" % (value,))
     if not 0 <= mode <= 0o7777:
-        raise ModeError("mode %r is out of range, permissions end at 07777" % (value,))
+        raise ModeError("mode %r is out of range: the maximum is 07777" % (value,))
     return mode
 
 
@@ -50,7 +50,7 @@ def _symbolic(text: str, mode: int, directory: bool, umask: object) -> int:
     for clause in text.split(","):
         clause = clause.strip()  # noqa: PLW2901  # blanks after commas are harmless
         if not re.match(r"[ugoa]*(?:[-+=](?:[ugo]|[rwxXst]*))+$", clause):
-            raise ModeError("%r is no file mode: write octal digits ('0644') or symbols ('u=rw,g=r')" % text)
+            raise ModeError("%r is not a valid file mode: write octal digits ('0644') or symbols ('u=rw,g=r')" % text)
         classes = re.match(r"[ugoa]*", clause).group()
         for operator, permissions in re.findall(r"([-+=])([ugo]|[rwxXst]*)", clause[len(classes) :]):
             mode = _act(mode, classes, operator, permissions, directory, umask)

@@ -80,7 +80,7 @@ class Module:
             text = "; ".join([str(first)] + more)
             raise ModuleFailed(text.replace(options.UNKNOWN, "%s for (%s) module" % (options.UNKNOWN, self.name)), {})
         if self.check_mode and spec.get("check_mode", "full") == "none":
-            raise ModuleSkipped("%s cannot tell in check mode what it would do" % self.name, {})
+            raise ModuleSkipped("%s does not support check mode" % self.name, {})
 
     def but(self, **args: object) -> "Module":
         """Return a copy with arguments and notes of its own, and with `args` changed."""
@@ -133,7 +133,7 @@ class Module:
             reason = (err or out if isinstance(err, str) else "").strip().splitlines()
             text = ": " + reason[-1] if reason else ""
             raise ModuleFailed(
-                "%s ended with status %d%s" % (shown, rc, text), {"cmd": shown, "rc": rc, "stdout": out, "stderr": err}
+                "%s exited with status %d%s" % (shown, rc, text), {"cmd": shown, "rc": rc, "stdout": out, "stderr": err}
             )
         return rc, out, err
 
@@ -146,7 +146,7 @@ class Module:
 
         path = process.find(name, extra)
         if path is None and required:
-            raise ModuleFailed("the program %r is needed and not installed" % name, lacking(("program", name), {}))
+            raise ModuleFailed("the required program %r is not installed" % name, lacking(("program", name), {}))
         return path
 
 

@@ -26,16 +26,16 @@ FILE_OPTIONS = {
     "owner": {"type": "str", "doc": "The file's owner, by name or id."},
     "group": {"type": "str", "doc": "The file's group, by name or id."},
     "mode": {"type": "raw", "doc": "Permissions: octal digits in quotes ('0644') or symbolic (u=rw,g=r)."},
-    "attributes": {"type": "str", "aliases": ["attr"], "doc": "File flags as chattr takes them (+i, =A)."},
-    "seuser": {"type": "str", "doc": "User part of the SELinux context; _default asks the policy."},
-    "serole": {"type": "str", "doc": "Role part of the SELinux context; _default asks the policy."},
-    "setype": {"type": "str", "doc": "Type part of the SELinux context; _default asks the policy."},
-    "selevel": {"type": "str", "doc": "Level part of the SELinux context; _default asks the policy."},
+    "attributes": {"type": "str", "aliases": ["attr"], "doc": "File flags in chattr's syntax (+i, =A)."},
+    "seuser": {"type": "str", "doc": "User part of the SELinux context; _default uses the policy's value."},
+    "serole": {"type": "str", "doc": "Role part of the SELinux context; _default uses the policy's value."},
+    "setype": {"type": "str", "doc": "Type part of the SELinux context; _default uses the policy's value."},
+    "selevel": {"type": "str", "doc": "Level part of the SELinux context; _default uses the policy's value."},
     "unsafe_writes": {
         "type": "bool",
         "default": False,
         "env": "ANSIBLE_UNSAFE_WRITES",
-        "doc": "Write in place if the file cannot be replaced atomically (a bind mount in a container).",
+        "doc": "Write in place if the file cannot be replaced atomically, such as a bind mount in a container.",
     },
 }
 
@@ -83,7 +83,7 @@ def _is_number(text: str) -> bool:
 def to_int(value: object) -> int:
     """Read a whole number from a number or its text; 3.0 is whole, 3.5 and true are not."""
     if isinstance(value, bool):
-        raise ConversionError("%r is not a whole number" % (value,))
+        raise ConversionError("%r is not an integer" % (value,))
     if isinstance(value, int):
         return value
     try:
@@ -93,12 +93,12 @@ def to_int(value: object) -> int:
             return _whole(value, value)
     except (ValueError, OverflowError):
         pass
-    raise ConversionError("%r is not a whole number" % (value,))
+    raise ConversionError("%r is not an integer" % (value,))
 
 
 def _whole(number: float, value: object) -> int:
     if number != int(number):
-        raise ConversionError("%r is not a whole number" % (value,))
+        raise ConversionError("%r is not an integer" % (value,))
     return int(number)
 
 
@@ -158,7 +158,7 @@ def to_dict(value: object) -> dict:
                     continue
                 if isinstance(parsed, dict):
                     return parsed
-            raise ConversionError("the text is neither JSON nor a literal mapping")
+            raise ConversionError("the string is neither JSON nor a literal mapping")
         if "=" in text:
             return _pairs(text)
     raise ConversionError("%s is not a mapping" % _kind(value))
@@ -203,7 +203,7 @@ def _size(value: object, letter: str, word: str) -> int:
         rest = unit[len(prefix) :]
         if rest in ("", letter, "i" + letter) or rest.lower() in (word, word + "s"):
             return round(float(number) * _UNITS[prefix])
-    raise ConversionError("%r is not an amount such as 10, 5K or 1.5G%s" % (value, letter))
+    raise ConversionError("%r is not a size such as 10, 5K or 1.5G%s" % (value, letter))
 
 
 def to_bytes_count(value: object) -> int:
@@ -237,16 +237,16 @@ CONVERTERS = {
 
 _TYPE_NAMES = {
     "str": "text",
-    "bool": "a truth value (true or false)",
-    "int": "a whole number",
+    "bool": "a boolean (true or false)",
+    "int": "an integer",
     "float": "a number",
     "list": "a list",
     "dict": "a mapping",
     "path": "a path",
     "jsonarg": "JSON",
     "json": "JSON",
-    "bytes": "an amount of bytes",
-    "bits": "an amount of bits",
+    "bytes": "a size in bytes",
+    "bits": "a size in bits",
 }
 
 _TAKE_NULL = ("raw", "str", "path")
@@ -326,7 +326,7 @@ class _Check:
                 continue
             elif name in args:
                 self.warnings.append(
-                    "option %r is given twice, also as %r: the last one counts" % (where + name, where + key)
+                    "option %r is also set as %r: the last value is used" % (where + name, where + key)
                 )
                 args[name] = value
             else:
@@ -356,7 +356,7 @@ class _Check:
         if self.dynamic(value) or (value is None and not (option.get("null_counts") and kind not in _TAKE_NULL)):
             return value
         if kind not in CONVERTERS:
-            kinds = "type %r of option %r is none of: %s" % (kind, where, ", ".join(sorted(CONVERTERS)))
+            kinds = "type %r of option %r is not one of: %s" % (kind, where, ", ".join(sorted(CONVERTERS)))
             self.faults.append(Fault("unknown-type", where, kinds, ""))
             return value
         if isinstance(value, bool) and kind == "str":
@@ -429,7 +429,11 @@ class _Check:
         for _, clashing in rules.mutually_exclusive(spec.get("mutually_exclusive"), certain):
             add("exclusive-options", clashing, "parameters are mutually exclusive: %s" % spell(clashing, "|"))
         for group, missing in rules.required_together(spec.get("required_together"), values, certain):
-            add("missing-option", missing, "options belong together: %s; missing: %s" % (spell(group), spell(missing)))
+            add(
+                "missing-option",
+                missing,
+                "these options are required together: %s; missing: %s" % (spell(group), spell(missing)),
+            )
         for group in rules.required_one_of(spec.get("required_one_of"), values):
             add("missing-option", group, "one of the following is required: %s" % spell(group))
         for name, missing in rules.required_by(spec.get("required_by"), values, certain):

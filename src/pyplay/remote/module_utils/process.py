@@ -20,7 +20,7 @@ class Prompted(Exception):
 
     def __init__(self, output: bytes) -> None:
         """Store the output so far."""
-        Exception.__init__(self, "the program asks for input")
+        Exception.__init__(self, "the program is waiting for input")
         self.output = output
 
 

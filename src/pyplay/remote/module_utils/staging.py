@@ -117,7 +117,7 @@ class Stage:
                 part = parts.pop(0)
                 if part == "..":
                     if not trail:
-                        raise OSError(errno.EXDEV, "%s leads out of it" % path)
+                        raise OSError(errno.EXDEV, "%s points outside it" % path)
                     os.close(held.pop())
                     trail.pop()
                     continue
@@ -166,7 +166,7 @@ class Stage:
         text = os.path.normpath(text)  # `a/..` could lead anywhere once `a` has become a link, too
         if os.path.isabs(text) or not self.tree.stays(text, depth):
             if passed:
-                raise OSError(errno.EXDEV, "the link %s in it leads out of it" % inner)
+                raise OSError(errno.EXDEV, "its link %s points outside it" % inner)
             return None
         try:
             os.symlink(text, inner, dir_fd=self.descriptor)
@@ -270,7 +270,7 @@ class Stage:
         held = os.open(name, _ENTER, dir_fd=target)
         try:
             if os.listdir(held):
-                raise OSError(errno.EISDIR, "%s is a directory that is not empty" % inner)
+                raise OSError(errno.EISDIR, "%s is a non-empty directory" % inner)
         finally:
             os.close(held)
 

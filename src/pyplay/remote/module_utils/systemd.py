@@ -158,7 +158,7 @@ def run(module):
     result = {"name": args["name"], "changed": False, "status": {}}
     wanted = {name: args[name] for name in ("state", "enabled", "masked") if args[name] is not None}
     if any(letter in systemd.unit for letter in "*?["):
-        module.fail("%s is a pattern: this module works on one unit" % systemd.unit)
+        module.fail("%s is a pattern, but this module manages a single unit" % systemd.unit)
     status = module.notes.get("status") or systemd.show()
     result["status"] = status
     exists = status.get("LoadState") != "not-found" or bool(status.get("UnitFileState"))

@@ -33,7 +33,7 @@ def finish(
         try:
             files.make_directories(os.path.dirname(os.path.realpath(path)))
         except OSError as error:
-            module.fail("cannot make the directory of %s: %s" % (path, error.strerror or error))
+            module.fail("cannot create the directory of %s: %s" % (path, error.strerror or error))
         attributes = files.replace_content(path, after, wanted, args["validate"], original)
     elif before is None:
         status = os.stat_result((_new_mode(), 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))

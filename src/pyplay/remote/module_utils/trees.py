@@ -78,7 +78,7 @@ class Tree:
                 part = parts.pop(0)
                 if part == "..":
                     if len(held) == 1:
-                        raise OSError(errno.EXDEV, "%s leads out of it" % path)
+                        raise OSError(errno.EXDEV, "%s points outside it" % path)
                     os.close(held.pop())
                     continue
                 try:
@@ -124,7 +124,7 @@ class Tree:
     def _outside(self, name: str, place: int) -> int:
         with files.Held(name, place) as link:
             if self.strict or link.status.st_uid not in (0, os.geteuid()):
-                raise OSError(errno.EXDEV, "the link %s in it leads out of it and is not ours" % name)
+                raise OSError(errno.EXDEV, "its link %s points outside it and belongs to another user" % name)
             this = ("", link.descriptor) if link.descriptor >= 0 else (name, place)
             return os.open(os.readlink(this[0], dir_fd=this[1]), os.O_RDONLY | os.O_DIRECTORY, dir_fd=place)
 
@@ -151,7 +151,7 @@ def _read_link(name: str, place: int) -> str:
         return os.readlink(name, dir_fd=place)
     except OSError as error:
         if error.errno == errno.EINVAL:
-            raise NotADirectoryError(errno.ENOTDIR, "%s is no directory" % name) from None
+            raise NotADirectoryError(errno.ENOTDIR, "%s is not a directory" % name) from None
         raise
 
 

@@ -194,7 +194,7 @@ def open_url(request: Request) -> object:
         if request.url.startswith("https"):
             handlers.append(urllib.request.HTTPSHandler(context=request.context or _context(request)))
     except (OSError, ValueError) as error:
-        raise RequestFailed("cannot prepare TLS: %s" % error) from error
+        raise RequestFailed("cannot set up TLS: %s" % error) from error
     if request.unix_socket:
         handlers.append(_unix_handler(request.unix_socket))
     headers = {"User-Agent": request.agent}

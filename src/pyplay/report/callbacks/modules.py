@@ -92,6 +92,6 @@ def _callback(plugins: UserPlugins, ours: Mapping[str, type], name: str, *, clas
         loaded.cls._load_name = file.name  # noqa: SLF001  # wrappers read it
         return loaded.cls if class_only else loaded.create()
     if cls is None:
-        plugins.world().display.warning(f"there is no callback plugin '{name}' to derive from: `default` is used")
+        plugins.world().display.warning(f"the parent callback plugin '{name}' was not found: using `default`")
         cls = ours["default"]
     return cls if class_only else cls()

@@ -133,8 +133,8 @@ class JunitReporter(Reporter):
             os.makedirs(directory, exist_ok=True)  # noqa: PTH103  # str paths
             write_whole(path, (self._output.mask(line) for line in self._document()))
         except OSError as error:
-            text = f"no test report is written to {path}: {error.strerror or error}"
-            help_ = "name a directory that can be written with JUNIT_OUTPUT_DIR"
+            text = f"cannot write the test report to {path}: {error.strerror or error}"
+            help_ = "set JUNIT_OUTPUT_DIR to a writable directory"
             self._warn(Diagnostic("junit", text, severity=Severity.WARNING, help=help_))
 
     def _document(self) -> Sequence[str]:

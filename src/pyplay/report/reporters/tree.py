@@ -41,5 +41,5 @@ class TreeReporter(Reporter):
             for host, text in self._last.items():
                 write_whole(self._directory / host.replace("/", "_"), [self._output.mask(text)])
         except OSError as error:
-            text = f"results are not written into {self._directory}: {error.strerror or error}"
-            self._warn(Diagnostic("tree", text, severity=Severity.WARNING, help="name a directory that can be written"))
+            text = f"cannot write results to {self._directory}: {error.strerror or error}"
+            self._warn(Diagnostic("tree", text, severity=Severity.WARNING, help="choose a writable directory"))

@@ -35,7 +35,7 @@ BASE: tuple[Setting, ...] = tuple(
 """The settings that are not specific to a plugin, by Ansible's names."""
 
 _SERVER_OPTIONS = {
-    "url": (Kind.TEXT, "Where the server is."),
+    "url": (Kind.TEXT, "URL of the server."),
     "username": (Kind.TEXT, "User to log in as."),
     "password": (Kind.TEXT, "Password of that user."),
     "token": (Kind.TEXT, "Token to log in with."),
@@ -43,7 +43,7 @@ _SERVER_OPTIONS = {
     "validate_certs": (Kind.BOOL, "Check the server's certificate."),
     "client_id": (Kind.TEXT, "Client id for requesting a token."),
     "client_secret": (Kind.TEXT, "Client secret for requesting a token."),
-    "timeout": (Kind.INT, "Seconds that the server may take to answer."),
+    "timeout": (Kind.INT, "Server timeout in seconds."),
 }
 
 

@@ -38,7 +38,7 @@ class PluginOption:
 
 _MEMORY = "modules run from memory, nothing is copied to the host"
 _INSIDE_SSH = "files are transferred over the existing connection"
-_PASSWORDS = "pyplay answers the prompts of SSH itself"
+_PASSWORDS = "pyplay answers SSH prompts itself"
 _ROWS = {row.name: row for row in SETTINGS}
 
 
@@ -166,7 +166,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         for name, default, doc in (
             ("scp_executable", "scp", "The scp program."),
             ("scp_extra_args", "", "Options for scp."),
-            ("sftp_batch_mode", True, "Run sftp without questions."),
+            ("sftp_batch_mode", True, "Run sftp in batch mode."),
             ("sftp_executable", "sftp", "The sftp program."),
             ("sftp_extra_args", "", "Options for sftp."),
         )
@@ -216,13 +216,13 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         ),
     ),
     _option("inventory.yaml.yaml_extensions", "inventory_yaml_extensions"),
-    _url("ca_path", Kind.TEXT, None, "File of certificates that are trusted."),
+    _url("ca_path", Kind.TEXT, None, "File of trusted CA certificates."),
     _url("ciphers", Kind.LIST, None, "Ciphers to offer."),
     _url("follow_redirects", Kind.TEXT, "urllib2", "Which redirects are followed."),
     _url("force", Kind.BOOL, False, "Bypass HTTP caches."),
     _url("force_basic_auth", Kind.BOOL, False, "Send user and password with the first request."),
     _url("http_agent", Kind.TEXT, "ansible-httpget", "The User-Agent header.", word="agent"),
-    _url("timeout", Kind.FLOAT, 10, "Seconds that the server may take to answer."),
+    _url("timeout", Kind.FLOAT, 10, "Server timeout in seconds."),
     _url("unix_socket", Kind.TEXT, None, "Socket to connect to."),
     _url("unredirected_headers", Kind.LIST, None, "Headers to drop when following a redirect.", word="unredir_headers"),
     _url("use_gssapi", Kind.BOOL, False, "Authenticate with GSSAPI."),
@@ -238,7 +238,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
                 "admin_users",
                 Kind.LIST,
                 ("root", "toor"),
-                "Users who may read everybody's files.",
+                "Users who can read all files.",
                 "ANSIBLE_ADMIN_USERS",
                 "admin_users",
                 "admin_users",
@@ -247,7 +247,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
                 "common_remote_group",
                 Kind.TEXT,
                 None,
-                "Group that login and become user share.",
+                "Group shared by the login user and the become user.",
                 "ANSIBLE_COMMON_REMOTE_GROUP",
                 "common_remote_group",
                 "common_remote_group",
@@ -256,7 +256,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
                 "system_tmpdirs",
                 Kind.LIST,
                 ("/var/tmp", "/tmp"),  # noqa: S108  # names only
-                "Directories for temporary files of all users.",
+                "System-wide temporary directories.",
                 "ANSIBLE_SYSTEM_TMPDIRS",
                 "system_tmpdirs",
                 "system_tmpdirs",
@@ -265,7 +265,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
                 "world_readable_temp",
                 Kind.BOOL,
                 False,
-                "Let anybody read temporary files.",
+                "Make temporary files world-readable.",
                 "ANSIBLE_SHELL_ALLOW_WORLD_READABLE_TEMP",
                 "allow_world_readable_tmpfiles",
                 "shell_allow_world_readable_temp",

@@ -122,9 +122,9 @@ def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[
 def _of_another(path: str, owner: str) -> Diagnostic:
     return Diagnostic(
         "foreign-config",
-        f"{path} is in the hands of another user, {owner}, who decides with it what runs here",
+        f"{path} is controlled by another user, {owner}, who could use it to run commands as you",
         Origin(path),
-        help=f"name the file if that is meant: ANSIBLE_CONFIG={path}",
+        help=f"if you trust the file, name it explicitly: ANSIBLE_CONFIG={path}",
         severity=Severity.WARNING,
     )
 
@@ -132,9 +132,9 @@ def _of_another(path: str, owner: str) -> Diagnostic:
 def _passed_over(path: str, directory: str) -> Diagnostic:
     return Diagnostic(
         "unsafe-config",
-        f"{path} is not used: anybody may write to {'it' if path == directory else directory}",
+        f"{path} is ignored: {'it' if path == directory else directory} is world-writable",
         Origin(path),
-        help=f"take the write permission of others away (chmod o-w {directory}), or name the file in ANSIBLE_CONFIG",
+        help=f"remove the write permission (chmod o-w {directory}), or name the file in ANSIBLE_CONFIG",
         severity=Severity.WARNING,
     )
 
@@ -143,7 +143,7 @@ def _without_effect(row: Setting, source: str, path: str | None) -> Diagnostic:
     place, length = _place(source, path)
     return Diagnostic(
         "setting-without-effect",
-        f"{source} changes nothing: {row.idle}",
+        f"{source} has no effect: {row.idle}",
         place,
         length=length,
         severity=Severity.WARNING,
@@ -167,7 +167,7 @@ def _invalid(row: Setting, error: InvalidValueError, path: str | None) -> Diagno
     from pyplay.source.config.setting_names import ansible_name  # noqa: PLC0415  # only needed for errors
 
     place, length = _place(error.source, path)
-    remark = "within a line ';' begins a comment, '#' does not" if place and " #" in error.text else ""
+    remark = "inline comments start with ';', not '#'" if place and " #" in error.text else ""
     return Diagnostic(
         "bad-setting",
         f"the setting {ansible_name(row)} has an invalid value: {error}",
@@ -203,7 +203,9 @@ def read_config(path: str) -> dict[str, dict[str, str]]:
         elif isinstance(error, configparser.DuplicateSectionError):
             twice = f"[{error.section}]"
         message = (
-            f"{twice} is given twice in this configuration file" if twice else "this configuration file is no ini file"
+            f"{twice} appears twice in this configuration file"
+            if twice
+            else "this configuration file is not a valid INI file"
         )
         raise OptionsError.of(
             "bad-config", message, Origin(path, line), label="" if twice else reason, help="keep one" if twice else ""
@@ -303,7 +305,7 @@ class _Reader:
     @staticmethod
     def _version(row: Setting, text: str, source: str) -> str:
         if text and not _VERSION.fullmatch(text):
-            raise InvalidValueError(source, "a version of three numbers, such as 2.21.5", text)
+            raise InvalidValueError(source, "a three-part version, such as 2.21.5", text)
         return text or row.default
 
     @staticmethod
@@ -317,7 +319,7 @@ class _Reader:
         if row.kind is Kind.FLOAT:
             return value
         if value != int(value):
-            raise InvalidValueError(source, "a whole number", text)
+            raise InvalidValueError(source, "an integer", text)
         return int(value)
 
     @staticmethod

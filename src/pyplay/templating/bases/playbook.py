@@ -42,7 +42,7 @@ class View:
 
     def __getattr__(self, name: str) -> Any:
         if name.startswith("_") or name == "source":
-            raise AttributeError(f"pyplay gives plugins no {type(self).__name__}.{name}")
+            raise AttributeError(f"{type(self).__name__}.{name} is not available to plugins in pyplay")
         value = vars(self)[name] = self._shown(self._keyword(name))
         return value
 

@@ -19,7 +19,7 @@ def check_extensions(names: Iterable[str]) -> None:
         reason = _fault(name)
         if reason:
             message = f"jinja2_extensions names {name}, which cannot be loaded: {reason}"
-            mend = "install it for the Python of pyplay, or take it out"
+            mend = "install it in pyplay's Python environment, or remove it from the setting"
             raise OptionsError.of("jinja-extension", message, help=mend)
 
 
@@ -28,4 +28,4 @@ def _fault(name: str) -> str:
         extension: object = import_string(name)
     except Exception as error:  # noqa: BLE001  # third-party code
         return f"{type(error).__name__}: {error}"
-    return "" if isinstance(extension, type) and issubclass(extension, Extension) else "it is no extension of Jinja"
+    return "" if isinstance(extension, type) and issubclass(extension, Extension) else "it is not a Jinja extension"

@@ -29,7 +29,7 @@ def check_aliases(data: object, text: str | bytes) -> None:
             continue
         if not seen:
             if key in under_way:
-                raise FilterError("an alias in the text stands for what it is part of")
+                raise FilterError("the text contains a recursive alias")
             under_way.add(key)
             stack.append((value, True))
             stack += [(member, False) for member in members]
@@ -37,7 +37,7 @@ def check_aliases(data: object, text: str | bytes) -> None:
         under_way.discard(key)
         sizes[key] = 1 + sum(sizes.get(id(member), 1) for member in members)
         if sizes[key] > limit:
-            raise FilterError(f"the text stands for more than {limit} members, by its aliases")
+            raise FilterError(f"the text's aliases expand to more than {limit} items")
 
 
 def _members(value: object) -> list[object] | None:

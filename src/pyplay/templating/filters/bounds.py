@@ -24,7 +24,7 @@ def check_bounds(data: object) -> None:
             elif isinstance(value, (list, tuple, set)):
                 deeper += cast("list[Any]", value)
             elif isinstance(value, int) and value.bit_length() > BITS:
-                raise FilterError(f"the text holds a number of more than {BITS} bits")
+                raise FilterError(f"the text contains a number of more than {BITS} bits")
         if not deeper:
             return
         level = deeper

@@ -32,11 +32,11 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
     result: dict[Any, Any] = {}
     for item in value:
         if not is_mapping(item):
-            raise FilterError(f"requires a list of dictionaries, an item is {type_name(item)}: {shown(item)}")
+            raise FilterError(f"requires a list of dictionaries, but an item is {type_name(item)}: {shown(item)}")
         if key_name not in item or value_name not in item:
             raise FilterError(
-                f"an item has no {key_name!r} or no {value_name!r}: {shown(item)}",
-                help="name them with key_name and value_name",
+                f"an item is missing {key_name!r} or {value_name!r}: {shown(item)}",
+                help="set their names with key_name and value_name",
             )
         key: Any = item[key_name]
         if isinstance(key, (list, dict)):
@@ -90,7 +90,7 @@ def _children(item: Any, path: list[Any], *, skip_missing: bool) -> list[Any]:
             if skip_missing:
                 return []
             raise FilterError(
-                f"could not find {key!r} in {shown(item)}", help="skip_missing=true leaves such items out"
+                f"could not find {key!r} in {shown(item)}", help="use skip_missing=true to skip such items"
             )
         member: Any = member[key]
     if not isinstance(member, list):
@@ -118,13 +118,13 @@ def split(value: Any, sep: str | None = None, maxsplit: int = -1) -> list[str]:
     """Split a string on `sep` (default: any white space), at most `maxsplit` times."""
     if not isinstance(value, str):
         raise FilterError(
-            f"needs a text, not {type_name(value)}",
-            help="for every item of a list: map('split')" if is_listlike(value) else "",
+            f"needs a string, not {type_name(value)}",
+            help="to apply it to every item of a list, use map('split')" if is_listlike(value) else "",
         )
     try:
         return value.split(sep, maxsplit)
     except ValueError as error:
-        raise FilterError("the separator is empty", help="text | list gives the characters") from error
+        raise FilterError("the separator is empty", help="use `text | list` to get the characters") from error
 
 
 def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
@@ -132,7 +132,9 @@ def zip_lists(*lists: Any, strict: Any = False) -> list[tuple[Any, ...]]:
     try:
         return list(zip(*(as_list(each) for each in lists), strict=bool(strict)))
     except ValueError as error:
-        raise FilterError(f"the lists are not equally long ({', '.join(str(len(each)) for each in lists)})") from error
+        raise FilterError(
+            f"the lists have different lengths ({', '.join(str(len(each)) for each in lists)})"
+        ) from error
 
 
 def zip_longest(*lists: Any, fillvalue: Any = None) -> list[tuple[Any, ...]]:

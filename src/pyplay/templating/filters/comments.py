@@ -45,7 +45,7 @@ def comment(  # noqa: PLR0917  # the documented options may be given by position
     above and below the text, `prefix_count` and `postfix_count` times; `newline` ends lines.
     """
     if not isinstance(text, str):
-        raise FilterError(f"needs a text, not {type_name(text)}", help="value | string | comment")
+        raise FilterError(f"needs a string, not {type_name(text)}", help="value | string | comment")
     if style not in _STYLES:
         raise FilterError(f"Invalid style {shown(style)}", help=f"one of {', '.join(_STYLES)}")
     look = _STYLES[style]

@@ -27,7 +27,7 @@ def _written(string_format: str, second: Any, utc: Any) -> str:
         moment = datetime.fromtimestamp(time.time() if seconds is None else seconds, UTC if utc else None)
     except (TypeError, ValueError, OverflowError, OSError) as error:
         raise FilterError(
-            f"Invalid value for epoch value: {shown(second)} is no number of seconds since 1970"
+            f"Invalid value for epoch value: {shown(second)} is not a number of seconds since 1970"
         ) from error
     return moment.strftime(re.sub(r"(%%)|%:z", lambda match: match[1] or _offset(moment), string_format))
 
@@ -41,8 +41,8 @@ def _offset(moment: datetime) -> str:
 def to_datetime(value: Any, format: str = "%Y-%m-%d %H:%M:%S") -> datetime:  # noqa: A002  # the documented name
     """Parse a string with `format` into a datetime, whose parts can be read and which can be subtracted."""
     if not isinstance(value, str):
-        raise FilterError(f"needs a text, not {type_name(value)}")
+        raise FilterError(f"needs a string, not {type_name(value)}")
     try:
         return datetime.strptime(value, format)  # noqa: DTZ007  # as documented: no zone unless the format has one
     except ValueError as error:
-        raise FilterError(f"{shown(value)} is not written as {format!r}", help="give the format") from error
+        raise FilterError(f"{shown(value)} does not match the format {format!r}", help="specify the format") from error

@@ -34,7 +34,7 @@ def b64decode(value: Any, encoding: str = "utf-8", urlsafe: bool = False) -> str
     try:
         return data.decode(_known_encoding(encoding), "surrogateescape")
     except UnicodeDecodeError as error:
-        raise FilterError(f"the bytes are no {encoding} text: {error.reason}", help="name the encoding") from error
+        raise FilterError(f"the bytes are not valid {encoding}: {error.reason}", help="specify the encoding") from error
 
 
 def _known_encoding(encoding: str) -> str:
@@ -56,7 +56,7 @@ def split_url(value: Any, query: str = "") -> Any:
     if not query:
         return {name: _url_part(parts, name) for name in _URL_PARTS}
     if query not in _URL_PARTS:
-        raise FilterError(f"a URL has no part {query!r}", help=f"one of {', '.join(_URL_PARTS)}")
+        raise FilterError(f"unknown URL component {query!r}", help=f"one of {', '.join(_URL_PARTS)}")
     return _url_part(parts, query)
 
 
@@ -77,5 +77,5 @@ def to_uuid(value: Any, namespace: Any = UUID_NAMESPACE) -> str:
     try:
         space = namespace if isinstance(namespace, uuid.UUID) else uuid.UUID(str(namespace))
     except ValueError as error:
-        raise FilterError(f"Invalid value for namespace: {shown(namespace)} is no UUID") from error
+        raise FilterError(f"Invalid value for namespace: {shown(namespace)} is not a UUID") from error
     return str(uuid.uuid5(space, str(value)))

@@ -17,7 +17,7 @@ def digest(value: Any, hashtype: str = "sha1") -> str:
         raise FilterError(f"unsupported hash type {hashtype!r}", help=f"known: {known}") from error
     state.update(str(value).encode("utf-8", "surrogateescape"))
     if state.digest_size == 0:
-        raise FilterError(f"{hashtype} has no fixed length", help="take sha3_256 or blake2b")
+        raise FilterError(f"{hashtype} has no fixed length", help="use sha3_256 or blake2b")
     return state.hexdigest()
 
 

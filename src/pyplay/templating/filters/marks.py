@@ -34,7 +34,7 @@ def python_literal_eval(value: Any) -> Any:
     try:
         return ast.literal_eval(value)
     except (ValueError, SyntaxError, MemoryError, RecursionError) as error:
-        raise FilterError(f"{shown(value)} is no Python literal") from error
+        raise FilterError(f"{shown(value)} is not a Python literal") from error
 
 
 @lazy

@@ -62,7 +62,7 @@ def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **
     if len(every) == 1:
         return every[0]  # whatever it is: observed in core
     if list_merge not in LIST_MERGES:
-        raise FilterError(f"there is no list_merge {list_merge!r}", help=f"one of {', '.join(LIST_MERGES)}")
+        raise FilterError(f"unknown list_merge {list_merge!r}", help=f"one of {', '.join(LIST_MERGES)}")
     result: dict[str, Any] = {}
     for term in every:
         if not is_mapping(term):

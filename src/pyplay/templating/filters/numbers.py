@@ -34,6 +34,6 @@ def root(value: Any, base: Any = 2) -> float:
 
 def _fault(error: Exception, value: Any) -> FilterError:
     if isinstance(error, TypeError):
-        advice = "make the text a number first: value | float" if isinstance(value, str) else ""
+        advice = "convert the string to a number first: value | float" if isinstance(value, str) else ""
         return FilterError(f"can only be used on numbers: {error}", help=advice)
     return FilterError(f"{error}")

@@ -55,7 +55,7 @@ def password_hash(  # noqa: PLR0917  # options may be given by position, as in c
     `rounds` is how often it is hashed (for bcrypt: the power of two); `ident` is bcrypt's variant, 2b.
     """
     if is_mapping(value) or is_listlike(value):
-        raise FilterError(f"needs a text, not {type_name(value)}")
+        raise FilterError(f"needs a string, not {type_name(value)}")
     scheme = _scheme(hashtype)
     return hash_password(
         str(value), scheme, checked_salt(scheme, salt, salt_size), _checked_rounds(scheme, rounds), ident
@@ -89,9 +89,9 @@ def checked_salt(scheme: Scheme, salt: Any, size: Any = None) -> str:
     if not salt:
         return _new_salt(scheme, _checked_size(scheme, size))
     if not isinstance(salt, str):
-        raise FilterError(f"the salt must be a text, not {type_name(salt)}", help="quote it")
+        raise FilterError(f"the salt must be a string, not {type_name(salt)}", help="quote it")
     if not _SALT_CHARACTERS.fullmatch(salt):
-        raise FilterError("invalid characters in salt: it has letters, digits, dots and slashes only")
+        raise FilterError("invalid characters in salt: only letters, digits, dots and slashes are allowed")
     if scheme.exact_salt and len(salt) != scheme.salt_length:
         raise FilterError(f"invalid salt size supplied ({len(salt)}), expected {scheme.salt_length}")
     if len(salt) > scheme.salt_length:
@@ -143,7 +143,7 @@ def hash_password(
     """Return the hash by the system's crypt(3) where it knows the scheme, else by our own code (not bcrypt)."""
     data = password.encode("utf-8", "surrogateescape")
     if b"\0" in data:
-        raise FilterError("a password has no NUL character")
+        raise FilterError("a password cannot contain a NUL character")
     if scheme.name == "bcrypt":
         return _bcrypt(data, scheme, salt, rounds or 12, ident, libcrypt=libcrypt)
     setting = f"${scheme.idents[0]}${'' if rounds in {None, crypt.SHA_DEFAULT_ROUNDS} else f'rounds={rounds}$'}{salt}"
@@ -162,5 +162,7 @@ def _bcrypt(data: bytes, scheme: Scheme, salt: str, rounds: int, ident: str | No
         raise FilterError(f"unknown ident {variant!r}", help=f"one of {', '.join(scheme.idents)}")
     native = libcrypt(data, f"${variant}${rounds:02}${salt}")
     if native is None:
-        raise FilterError("this system's crypt(3) has no bcrypt", help="take sha512, or a controller with libxcrypt")
+        raise FilterError(
+            "this system's crypt(3) does not support bcrypt", help="use sha512, or install libxcrypt on the controller"
+        )
     return native

@@ -22,7 +22,7 @@ def _text(value: Any, name: str) -> str:
 
 
 def _list_help(value: Any, name: str) -> str:
-    return f"for every item of a list: map('{name}')" if is_listlike(value) else ""
+    return f"to apply it to every item of a list, use map('{name}')" if is_listlike(value) else ""
 
 
 def basename(value: Any) -> str:

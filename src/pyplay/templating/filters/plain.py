@@ -48,7 +48,7 @@ def as_list(value: Any) -> list[Any]:
 
 
 def _list_hint(value: object) -> str:
-    return "make it one: [value]" if isinstance(value, (int, float)) else ""
+    return "wrap it in a list: [value]" if isinstance(value, (int, float)) else ""
 
 
 def is_lazy_sequence(value: object) -> bool:

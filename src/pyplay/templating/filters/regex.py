@@ -16,7 +16,7 @@ _GROUP_BY_NAME = re.compile(r"\\g<(\S+)>")
 def compile_pattern(pattern: Any, *, ignorecase: Any = False, multiline: Any = False) -> re.Pattern[str]:
     """Return the compiled pattern (Python keeps compiled patterns in a cache). Raises FilterError if invalid."""
     if not isinstance(pattern, str):
-        raise FilterError(f"a regular expression must be a text, not {type_name(pattern)}: {shown(pattern)}")
+        raise FilterError(f"a regular expression must be a string, not {type_name(pattern)}: {shown(pattern)}")
     flags = (re.IGNORECASE if ignorecase else 0) | (re.MULTILINE if multiline else 0)
     try:
         return re.compile(pattern, flags)
@@ -66,7 +66,7 @@ def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, i
     try:
         return [match.group(group) for group in wanted]
     except IndexError as error:
-        raise FilterError(f"{shown(regex)} has not all of the groups {', '.join(map(str, groups))}") from error
+        raise FilterError(f"{shown(regex)} does not have all of the groups {', '.join(map(str, groups))}") from error
 
 
 def _group(argument: Any) -> int | str:
@@ -76,7 +76,7 @@ def _group(argument: Any) -> int | str:
     by_name = _GROUP_BY_NAME.match(str(argument))
     if by_name:
         return by_name[1]
-    raise FilterError(f"{shown(argument)} is no group", help=r"write '\1' or '\g<name>'")
+    raise FilterError(f"{shown(argument)} is not a group reference", help=r"write '\1' or '\g<name>'")
 
 
 def regex_escape(value: Any, re_type: str = "python") -> str:

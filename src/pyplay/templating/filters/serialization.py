@@ -45,7 +45,7 @@ def _json_default(value: Any) -> Any:
         return list(value)
     if isinstance(value, bytes):
         return value.decode("utf-8", "surrogateescape")
-    raise FilterError(f"JSON has nothing for a value of type {type_name(value)}: {shown(value)}")
+    raise FilterError(f"cannot convert a value of type {type_name(value)} to JSON: {shown(value)}")
 
 
 def to_json(
@@ -118,14 +118,14 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
     profile.
     """
     if not isinstance(value, (str, bytes)):
-        raise FilterError(f"needs a text, not {type_name(value)}", help=_decoded_help(value))
+        raise FilterError(f"needs a string, not {type_name(value)}", help=_decoded_help(value))
     if profile not in (None, _TAGLESS, *_MARKED):
         raise FilterError(f"Unknown profile name {shown(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}")
     try:
         parsed = json.loads(value, **options)
     except json.JSONDecodeError as error:
         raise FilterError(
-            f"{shown(value)} is no JSON: {_lower(error.msg)} at line {error.lineno}, column {error.colno}"
+            f"{shown(value)} is not valid JSON: {_lower(error.msg)} at line {error.lineno}, column {error.colno}"
         ) from error
     check_bounds(parsed)
     if _may_hold_surrogates(value):
@@ -154,12 +154,13 @@ def _refuse_surrogates(value: Any) -> None:
     except UnicodeEncodeError as error:
         half = error.object[error.start]
         raise FilterError(
-            f"it holds half a character, \\u{ord(half):04x}, which is no UTF-8", help="write both halves, or neither"
+            f"it contains a lone surrogate, \\u{ord(half):04x}, which is not valid UTF-8",
+            help="write both halves of the surrogate pair, or remove it",
         ) from error
 
 
 def _decoded_help(value: Any) -> str:
-    return "it is data already, leave the filter away" if isinstance(value, (dict, list)) else ""
+    return "the value is already parsed: remove the filter" if isinstance(value, (dict, list)) else ""
 
 
 def _lower(text: str) -> str:
@@ -184,7 +185,9 @@ def to_yaml(
     """
     unknown = options.keys() - _YAML_OPTIONS
     if unknown:
-        raise FilterError(f"there is no option {min(unknown)!r}", help=f"it has {', '.join(sorted(_YAML_OPTIONS))}")
+        raise FilterError(
+            f"unknown option {min(unknown)!r}", help=f"the options are {', '.join(sorted(_YAML_OPTIONS))}"
+        )
     encoding = options.pop("encoding", None)
     dumper = Dumper.for_vaults(vault_behavior)
     try:

@@ -39,7 +39,7 @@ def unique(environment: Environment, value: Any, case_sensitive: Any = None, att
         key = get(item)
         if strict and isinstance(key, Mapping):
             raise FilterError(
-                "cannot fall back to comparing mappings by attribute or without case", help="value | unique"
+                "cannot fall back to comparing mappings by attribute or case-insensitively", help="value | unique"
             )
         kept.setdefault(key.lower() if isinstance(key, str) and not case_sensitive else freeze(key), item)
     return list(kept.values())
@@ -87,7 +87,8 @@ def rekey_on_member(value: Any, key: str, duplicates: str = "error") -> dict[Any
         name = item[key]
         if name in result and duplicates == "error":
             raise FilterError(
-                f"Key {name!r} is not unique, cannot convert to dict", help="duplicates='overwrite' takes the last one"
+                f"Key {name!r} is not unique, cannot convert to dict",
+                help="use duplicates='overwrite' to keep the last one",
             )
         result[name] = item
     return result

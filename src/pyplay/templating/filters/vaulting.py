@@ -23,7 +23,7 @@ def vault(value: Any, secret: Any, salt: Any = None, vault_id: str = _LABEL, wra
     to_yaml can write as `!vault`, instead of text.
     """
     if not isinstance(value, (str, bytes)):
-        raise FilterError(f"needs a text, not {type_name(value)}", help="value | to_json | vault(…)")
+        raise FilterError(f"needs a string, not {type_name(value)}", help="value | to_json | vault(…)")
     password = _password(secret)
     label = str(vault_id)
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
@@ -48,7 +48,7 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
     if isinstance(value, VaultText):
         value = str.__str__(value)
     if not isinstance(value, str):
-        raise FilterError(f"needs a text, not {type_name(value)}")
+        raise FilterError(f"needs a string, not {type_name(value)}")
     if isinstance(value, Secret) or not is_vault_text(value):
         return str(value)
     try:
@@ -56,7 +56,7 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
     except ValueError as error:
         raise FilterError(f"{error}") from error
     if data is None:
-        raise FilterError("the password does not open it")
+        raise FilterError("the password is wrong")
     text = data.decode("utf-8", "surrogateescape")
     owner = getattr(environment, "owner", None)  # a third-party environment has none
     if owner is not None:
@@ -66,5 +66,5 @@ def unvault(environment: Any, value: Any, secret: Any, vault_id: str = _LABEL) -
 
 def _password(secret: Any) -> bytes:
     if not isinstance(secret, (str, bytes)):
-        raise FilterError(f"needs a password that is text, not {type_name(secret)}")
+        raise FilterError(f"the password must be a string, not {type_name(secret)}")
     return secret.encode() if isinstance(secret, str) else secret

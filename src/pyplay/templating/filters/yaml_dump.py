@@ -47,7 +47,9 @@ def _text(dumper: Any, value: str) -> Any:
 
 def _secret(dumper: Any, value: Secret) -> Any:
     if dumper.vaults == "fail":
-        raise FilterError("refusing to dump a vaulted value", help="vault_behavior says what becomes of it")
+        raise FilterError(
+            "refusing to dump a vaulted value", help="set vault_behavior to choose how such values are dumped"
+        )
     return dumper.represent_str("<redacted>" if dumper.vaults == "redact" else str(value))
 
 
@@ -80,7 +82,7 @@ def _other(dumper: Any, value: Any) -> Any:
         return _sequence(dumper, value)
     if isinstance(value, SECRET_SCALARS):  # a key in an encrypted file
         return dumper.represent_data(as_plain(value))
-    raise FilterError(f"YAML has nothing for a value of type {type_name(value)}: {shown(value)}")
+    raise FilterError(f"cannot convert a value of type {type_name(value)} to YAML: {shown(value)}")
 
 
 for _kind, _representer in (

@@ -74,7 +74,7 @@ class TemplarLike(Protocol):
 
 
 def _no_inventory(pattern: str) -> list[str]:
-    raise LookupFailed(f"host pattern {pattern!r}: there is no inventory here")
+    raise LookupFailed(f"host pattern {pattern!r}: no inventory is available here")
 
 
 def _silent(_: Diagnostic) -> None:
@@ -133,6 +133,7 @@ class LookupCall:
         if path is None:
             places = ", ".join(dict.fromkeys([*self.templar.search_path, self.templar.basedir or os.curdir]))
             raise LookupFailed(
-                f"lookup {lookup}: there is no file {name}", help=f"searched, each with {subdir}/: {places}"
+                f"lookup {lookup}: file {name} not found",
+                help=f"searched these directories and their {subdir}/: {places}",
             )
         return path

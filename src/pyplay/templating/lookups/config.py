@@ -38,12 +38,12 @@ def config(
     warn_unknown(unknown, "config", call)
     if on_missing not in ("error", "warn", "skip"):
         raise LookupFailed(
-            f"lookup 'config': Invalid value {on_missing!r} of on_missing", help="it is error, warn or skip"
+            f"lookup 'config': Invalid value {on_missing!r} of on_missing", help="use error, warn or skip"
         )
     if (plugin_type is None) != (plugin_name is None):
-        raise LookupFailed("lookup 'config': Both plugin_type and plugin_name are needed, or none of them")
+        raise LookupFailed("lookup 'config': Both plugin_type and plugin_name are needed, or neither")
     if call.settings is None:
-        raise LookupFailed("lookup 'config': there are no settings here")
+        raise LookupFailed("lookup 'config': settings are not available here")
     from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few playbooks ask for
 
     catalogue = Catalogue(cast("Settings", call.settings), os.environ, outside.getcwd())
@@ -51,7 +51,9 @@ def config(
     values: list[Any] = []
     for term in as_terms(terms):
         if not isinstance(term, str):
-            raise LookupFailed(f"lookup 'config': Invalid setting identifier {term!r}", help="a name is text")
+            raise LookupFailed(
+                f"lookup 'config': Invalid setting identifier {term!r}", help="a setting name must be a string"
+            )
         known = _value(str(term), plugin_type, plugin_name, catalogue, call)
         if known is None:
             _missing(str(term), plugin_name, on_missing, call)
@@ -103,7 +105,7 @@ def _option(name: str, definitions: Mapping[str, Any], call: LookupCall) -> tupl
     )
     value, origin = options.get(name)
     if value is None and definitions[name].get("required"):
-        raise LookupFailed(f"lookup 'config': the option {name} is required, and nothing sets it")
+        raise LookupFailed(f"lookup 'config': the required option {name} is not set")
     return value, origin
 
 
@@ -115,8 +117,8 @@ def _check_plugin(type_: str, plugin: str) -> None:
     if "." in plugin and not plugin.startswith(CORE_PREFIXES):
         known = sorted({option.plugin for option in PLUGIN_OPTIONS if option.type == type_})
         raise LookupFailed(
-            f"lookup 'config': Unable to load {type_} plugin {plugin!r}: settings of other plugins are not known",
-            help=f"known are those of {', '.join(known)}" if known else "",
+            f"lookup 'config': Unable to load {type_} plugin {plugin!r}: its settings are unknown",
+            help=f"settings are known for {', '.join(known)}" if known else "",
         )
 
 

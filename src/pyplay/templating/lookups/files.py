@@ -106,7 +106,7 @@ def first_found(
         return []
     tried = ", ".join(wanted.names[:8]) or "no name was given"
     raise LookupFailed(
-        f"lookup 'first_found': none of these files is there: {tried}", help="skip=true makes it no failure"
+        f"lookup 'first_found': none of these files was found: {tried}", help="use skip=true to ignore missing files"
     )
 
 

@@ -54,7 +54,7 @@ def fetch(url: str, how: Request) -> bytes:
             return answer.read()
     except urllib.error.HTTPError as error:
         with error:
-            raise LookupFailed(f"lookup 'url': {bare} answered {error.code} {error.reason}") from error
+            raise LookupFailed(f"lookup 'url': {bare} returned {error.code} {error.reason}") from error
     except urllib.error.URLError as error:
         raise LookupFailed(f"lookup 'url': {bare}: {error.reason}", help=_certificate_help(error.reason)) from error
     except (OSError, http.client.HTTPException, ValueError) as error:
@@ -62,7 +62,7 @@ def fetch(url: str, how: Request) -> bytes:
 
 
 def _certificate_help(reason: object) -> str:
-    return "ca_path= names the authority to trust" if isinstance(reason, ssl.SSLCertVerificationError) else ""
+    return "set ca_path to the CA certificate to trust" if isinstance(reason, ssl.SSLCertVerificationError) else ""
 
 
 def _credentials(url: str, how: Request) -> tuple[str, str | None, str]:
@@ -71,9 +71,9 @@ def _credentials(url: str, how: Request) -> tuple[str, str | None, str]:
         parts = urlsplit(url)
         host = parts.hostname or ""
     except ValueError as error:
-        raise LookupFailed(f"lookup 'url': {url!r} is no URL: {error}") from error
+        raise LookupFailed(f"lookup 'url': {url!r} is not a valid URL: {error}") from error
     if not parts.scheme:
-        raise LookupFailed(f"lookup 'url': {url!r} is no URL", help="it starts with https://")
+        raise LookupFailed(f"lookup 'url': {url!r} is not a valid URL", help="start it with https://")
     bare = urlunsplit(parts._replace(netloc=parts.netloc.rpartition("@")[2]))
     if how.username:
         return bare, how.username, how.password or ""
@@ -125,9 +125,7 @@ def _context(how: Request) -> ssl.SSLContext:
         if how.ciphers:
             context.set_ciphers(":".join(how.ciphers))
     except (OSError, ssl.SSLError) as error:
-        raise LookupFailed(
-            f"lookup 'url': TLS cannot be set up: {error}", help="look at ca_path and ciphers"
-        ) from error
+        raise LookupFailed(f"lookup 'url': cannot set up TLS: {error}", help="check ca_path and ciphers") from error
     if not how.validate_certs:
         context.check_hostname = False
         context.verify_mode = ssl.CERT_NONE

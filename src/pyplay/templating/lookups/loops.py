@@ -83,11 +83,11 @@ def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[A
     warn_unknown(unknown, "subelements", call)
     arguments = as_terms(terms)
     if len(arguments) not in {2, 3}:
-        raise LookupFailed("lookup 'subelements' needs a list and the path of the lists inside, and may have options")
+        raise LookupFailed("lookup 'subelements' takes a list, the path to the nested lists, and optional flags")
     source, path = arguments[0], arguments[1]
     flags: Any = arguments[2] if len(arguments) == 3 else {}
     if not isinstance(path, str) or not is_mapping(flags):
-        raise LookupFailed("lookup 'subelements': the path must be a text, the options a mapping")
+        raise LookupFailed("lookup 'subelements': the path must be a string, and the options a mapping")
     skip = boolean(flags.get("skip_missing", False), "subelements", "skip_missing")
     if is_mapping(source):
         if _was_skipped(source):
@@ -139,9 +139,9 @@ def _missing(item: Mapping[str, Any], path: list[str], holder: Any, *, skip: boo
     dotted = ".".join(path)
     if holder is not None:
         raise LookupFailed(
-            f"lookup 'subelements': the way to {dotted} should point to a dictionary, not {shown(holder)}"
+            f"lookup 'subelements': the path to {dotted} should point to a dictionary, not {shown(holder)}"
         )
     raise LookupFailed(
         f"lookup 'subelements' could not find '{dotted}' key in {shown(item)}",
-        help="{skip_missing: true} leaves such items out",
+        help="use {skip_missing: true} to skip such items",
     )

@@ -42,9 +42,9 @@ def text(value: Any, lookup: str, what: str = "a term") -> str:
     if isinstance(value, Undefined):
         value.fail()
     if not isinstance(value, str):
-        hint = "give its items as terms: query('name', *list)" if is_listlike(value) else ""
+        hint = "pass its items as separate terms: query('name', *list)" if is_listlike(value) else ""
         raise LookupFailed(
-            f"lookup '{lookup}': {what} must be a text, not {type_name(value)}: {shown(value)}", help=hint
+            f"lookup '{lookup}': {what} must be a string, not {type_name(value)}: {shown(value)}", help=hint
         )
     return str(value)
 
@@ -58,7 +58,7 @@ def integer(value: Any, lookup: str, option: str) -> int:
             return int(value)
     except ValueError:
         pass
-    raise LookupFailed(f"lookup '{lookup}': {option} must be a whole number, not {shown(value)}")
+    raise LookupFailed(f"lookup '{lookup}': {option} must be an integer, not {shown(value)}")
 
 
 def number(value: Any, lookup: str, option: str) -> float:
@@ -108,7 +108,7 @@ def check_known(options: Mapping[str, Any], lookup: str, known: Mapping[str, Any
     unknown = [name for name in options if name not in known]
     if unknown:
         message = f"lookup '{lookup}' has no option {shown(unknown[0])}"
-        raise LookupFailed(message, help=f"it has {', '.join(known)}" if known else "it has no options")
+        raise LookupFailed(message, help=f"the options are {', '.join(known)}" if known else "it has no options")
 
 
 def warn_unknown(unknown: Iterable[str], lookup: str, call: LookupCall) -> None:

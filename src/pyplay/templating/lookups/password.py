@@ -176,7 +176,7 @@ def _parse(term: str) -> tuple[str, dict[str, Any]]:
     for word in words[first:]:
         key, equals, value = word.partition("=")
         if not equals:
-            raise LookupFailed(f"lookup 'password': {shown(word)} is no key=value")
+            raise LookupFailed(f"lookup 'password': expected key=value, not {shown(word)}")
         options[key] = unquote(value)
     name = " ".join(words[:first])
     stray = next((word for word in words[:first] if "=" in word and "/" not in word), None)

@@ -57,6 +57,6 @@ def _output(command: str, call: LookupCall, lookup: str) -> str:
         raise LookupFailed(f"lookup '{lookup}': cannot run {shown(command)}: {error}") from error
     if done.returncode:
         stderr = done.stderr.decode("utf-8", "replace").strip()
-        message = f"lookup '{lookup}': {shown(command)} ended with {done.returncode}"
+        message = f"lookup '{lookup}': {shown(command)} exited with status {done.returncode}"
         raise LookupFailed(f"{message}: {stderr}" if stderr else message)
     return done.stdout.decode("utf-8", "surrogateescape")

@@ -58,7 +58,7 @@ def _parse(term: Any, base: Counting) -> Counting:
     rest, options = split_term(line, "sequence", _OPTIONS)
     if rest:
         raise LookupFailed(
-            f"lookup 'sequence' does not understand {rest!r}: unrecognized arguments",
+            f"lookup 'sequence': unrecognized arguments in {rest!r}",
             help="write 5, 2-10/4 or start=2 end=10",
         )
     return _with(base, options)
@@ -80,7 +80,7 @@ def _numbers(counting: Counting) -> list[str]:
             raise LookupFailed("lookup 'sequence': count is negative")
         end = start + counting.count * stride - 1  # as core counts: one too far downwards, with a stride of -1 two
     if end is None:
-        raise LookupFailed("lookup 'sequence' must specify count or end", help="for example end=10")
+        raise LookupFailed("lookup 'sequence' must specify count or end", help="for example, end=10")
     if stride == 0:
         return []
     if (end < start) is not (stride < 0) and end != start:
@@ -88,12 +88,12 @@ def _numbers(counting: Counting) -> list[str]:
         raise LookupFailed(f"lookup 'sequence': {start} to {end} counts {way}")
     if counting.format.count("%") != 1:
         raise LookupFailed(
-            f"lookup 'sequence': format {counting.format!r} must have exactly one %", help="such as web%02d"
+            f"lookup 'sequence': format {counting.format!r} must have exactly one %", help="for example, web%02d"
         )
     numbers = range(start, end + (1 if stride > 0 else -1), stride)
     if abs(end - start) // abs(stride) >= _MOST:
         raise LookupFailed(
-            f"lookup 'sequence': {start} to {end} makes more than {_MOST:,} numbers", help="correct count or end"
+            f"lookup 'sequence': {start} to {end} produces more than {_MOST:,} numbers", help="correct count or end"
         )
     try:
         return [counting.format % number for number in numbers]

@@ -63,8 +63,8 @@ def _cell(key: str, options: dict[str, Any], call: LookupCall) -> Any:
 def _column(row: list[str], number: int) -> str:
     """Return a column of a row. Raises LookupFailed if it has none of that number."""
     if not -len(row) <= number < len(row):
-        words = f"lookup 'csvfile': the row {shown(row)} has no column {number}, it has {len(row)}"
-        raise LookupFailed(words, help="columns count from 0; keycol is that of the keys, col that of the values")
+        words = f"lookup 'csvfile': the row {shown(row)} has no column {number}, only {len(row)} columns"
+        raise LookupFailed(words, help="columns count from 0; keycol selects the key column, and col the value column")
     return row[number]
 
 
@@ -74,7 +74,7 @@ def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
         return data.decode(encoding)
     except (LookupError, UnicodeDecodeError) as error:
         raise LookupFailed(
-            f"lookup '{lookup}': {name}: {error}", help="name its encoding with the option encoding"
+            f"lookup '{lookup}': {name}: {error}", help="specify its encoding with the encoding option"
         ) from error
 
 

@@ -70,7 +70,7 @@ def _request(options: dict[str, Any], call: LookupCall) -> Request:
             values[name] = _KINDS[name](value, "url", name) if name in _KINDS else value
     if values.pop("use_gssapi", False):
         raise LookupFailed(
-            "lookup 'url': use_gssapi is not available here", help="take username and password, or a netrc file"
+            "lookup 'url': use_gssapi is not supported", help="use username and password, or a netrc file"
         )
     if str(values.get("follow_redirects")) in _OLD_FOLLOWS:
         old = str(values["follow_redirects"])

@@ -60,7 +60,7 @@ class PluginCache:
                 return self._process.call(method, "use", method, args, seconds=seconds)
             except AuthorError as error:
                 self._failed = True
-                self._on_warning(as_warning(error, "the run goes on without the cache"))
+                self._on_warning(as_warning(error, "the run continues without the cache"))
                 return None
 
 

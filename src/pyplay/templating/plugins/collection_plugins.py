@@ -62,7 +62,7 @@ class CollectionPlugins:
             raise TemplateError.of(
                 f"ambiguous-{self._kind}",
                 f"several collections have a {self._kind} '{name}'",
-                help=f"write which one is meant: {', '.join(holders)}",
+                help=f"use its full name: {', '.join(holders)}",
             )
         return self.find(holders[0]) if holders else None
 

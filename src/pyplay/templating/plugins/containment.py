@@ -64,7 +64,7 @@ def contained(file: PluginFile, step: str, seconds: float) -> Generator[None]:
 def too_slow(file: PluginFile, step: str, seconds: float, origin: Origin) -> PluginLostError:
     """Return the error of a step that has reached its time limit."""
     message = f"the {file.kind} plugin '{file.name}' was stopped after {seconds:g} s in {step}"
-    return PluginLostError.of("plugin-timeout", message, origin, help="if it needs longer, raise plugin_timeout")
+    return PluginLostError.of("plugin-timeout", message, origin, help="if it needs more time, raise plugin_timeout")
 
 
 def as_warning(error: AuthorError, consequence: str = "") -> Diagnostic:

@@ -50,7 +50,7 @@ class Parent:
     def call(self, method: str, /, *args: Any, **kwargs: Any) -> Any:
         """Return what the method of the served object returns, or raise what it raises."""
         if os.getpid() != self._process:
-            raise AnsibleError("a process that a plugin has forked cannot reach the host")
+            raise AnsibleError("a process forked by a plugin cannot reach the host")
         return unwrapped(self._courier.submit(self._exchange, (_ASK, method, args, kwargs)).result())
 
     def tell(self, method: str, /, *args: Any) -> None:
@@ -116,7 +116,7 @@ class Child:
         """End the child, which has closed its channel, and its programs. Return the error that says how it ended."""
         self.kill()
         code = self.close()
-        return ChildEndedError(f"was killed: {signal.strsignal(-code)}" if code < 0 else f"ended with status {code}")
+        return ChildEndedError(f"was killed: {signal.strsignal(-code)}" if code < 0 else f"exited with status {code}")
 
     def kill(self) -> None:
         """Kill the child, and the programs that it has started if it has a session. Any thread may call this."""

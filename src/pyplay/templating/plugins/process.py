@@ -73,7 +73,7 @@ class PluginProcess:
         """
         child, deadline = self._child, time.monotonic() + seconds + _GRACE_SECONDS if seconds > 0 else None
         if not self._alive:
-            raise self._lost(f"has ended before {step}")
+            raise self._lost(f"exited before {step}")
         try:
             with suppress(ConnectionError):  # the end of its channel is read next
                 child.channel.send((method, args), deadline=deadline)

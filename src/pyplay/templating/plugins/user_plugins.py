@@ -118,7 +118,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
             module = self._world().load(path, name, name.rpartition(".")[0])
             cls: Any = getattr(module, f"{self.kind.title()}Module", None)
             if cls is None:
-                self._warn(path, f"there is no class {self.kind.title()}Module in it")
+                self._warn(path, f"it has no class {self.kind.title()}Module")
                 return {}
             return getattr(cls(), f"{self.kind}s")()
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
@@ -150,7 +150,7 @@ class LateLookup:
     def __init__(self, name: str, path: str, load: Callable[[], Callable[..., list[Any]]]) -> None:
         self.__name__ = name
         self.__module__ = path
-        self.__doc__ = f"The lookup of {path}."
+        self.__doc__ = f"The lookup in {path}."
         self._load = load
 
     def __call__(self, terms: Any, call: Any, /, **options: Any) -> list[Any]:

@@ -215,8 +215,8 @@ class VarsPlugins:
             elif file := local.get(name) or self._classes.find("vars", name):
                 yield self._start(file, enabled=True)
             else:
-                message = f"there is no vars plugin '{name}', so its variables are missing"
-                mend = home_hint("vars", name) or "put it into vars_plugins/, or remove it from vars_plugins_enabled"
+                message = f"vars plugin '{name}' not found, so its variables are missing"
+                mend = home_hint("vars", name) or "put it in vars_plugins/, or remove it from vars_plugins_enabled"
                 on_warning(Diagnostic("vars-plugin", message, help=mend, severity=Severity.WARNING))
 
     def _start(self, file: PluginFile, *, enabled: bool) -> _Plugin | None:

@@ -89,8 +89,8 @@ class PluginConfig:
         from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few plugins ask for
 
         if self._settings is None:
-            raise AnsibleError("there are no settings here")
+            raise AnsibleError("settings are not available here")
         entry = Catalogue(self._settings, os.environ, outside.getcwd()).find(name)
         if entry is None:
-            raise AnsibleUndefinedConfigEntry(f"there is no setting {name}")
+            raise AnsibleUndefinedConfigEntry(f"unknown setting {name}")
         return plain(entry.value), entry.origin

@@ -185,8 +185,8 @@ class Importer:
         if name in self._packages or name in ROOTS or directory is not None:
             return
         known = ", ".join(sorted(each for each in self.provided if each.startswith(name.rpartition(".")[0] + ".")))
-        message = f"pyplay gives plugins no module {name}"
-        raise ModuleNotFoundError(f"{message}; there are {known}" if known else message, name=name)
+        message = f"the module {name} is not available to plugins in pyplay"
+        raise ModuleNotFoundError(f"{message}; available: {known}" if known else message, name=name)
 
     def _shipped_members(self, name: str) -> Callable[[str], Any] | None:
         """Return a function that finds further members of an `ansible.module_utils` module in our host-side code."""

@@ -129,7 +129,7 @@ class InventoryData:
     def add_host(self, host: str, group: str | None = None, port: int | None = None) -> str:
         """Add a host, optionally to an existing group."""
         if group is not None and group not in self.groups and group not in ("all", "ungrouped"):
-            raise AnsibleError(f"there is no group {group} to add {host} to")
+            raise AnsibleError(f"cannot add {host} to the unknown group {group}")
         part = self._fragment.group(str(group)) if group else None
         self._fragment.add_host(str(host), part, port)
         return str(host)
@@ -142,7 +142,7 @@ class InventoryData:
         elif self.get_host(child) is not None:
             self._fragment.add_host(str(child), part)
         else:
-            raise AnsibleError(f"{child} is no known host or group")
+            raise AnsibleError(f"{child} is not a known host or group")
         return True
 
     def set_variable(self, entity: str, varname: str, value: Any) -> None:
@@ -154,7 +154,7 @@ class InventoryData:
         elif entity in self._context.inventory.groups or entity == "all":
             self._fragment.group(str(entity)).vars[str(varname)] = value
         else:
-            raise AnsibleError(f"{entity} is no known host or group")
+            raise AnsibleError(f"{entity} is not a known host or group")
 
     def get_host(self, hostname: str) -> PluginHost | None:
         """Return a host, or None if there is none of that name."""
@@ -197,7 +197,7 @@ class InventoryTemplar:
     def evaluate_expression(self, expression: str, **_: Any) -> Any:
         """Return the value of an expression that a user wrote. Raises AnsibleError for other text."""
         if not isinstance(expression, Trusted):
-            raise AnsibleError("the expression is data; only what a user wrote is evaluated")
+            raise AnsibleError("the expression comes from untrusted data, so it is not evaluated")
         return self.template(Trusted(f"{{{{ {expression} }}}}", expression.origin))
 
     def evaluate_conditional(self, conditional: Any) -> bool:
@@ -243,9 +243,9 @@ class BaseInventoryPlugin(AnsiblePlugin):
         if not data:
             raise AnsibleParserError(f"{path} is empty")
         if not isinstance(data, dict):
-            raise AnsibleParserError(f"the configuration in {path} is no mapping")
+            raise AnsibleParserError(f"the configuration in {path} is not a mapping")
         if not self._names_me(str(data.get("plugin", ""))):  # pyright: ignore[reportUnknownMemberType, reportUnknownArgumentType]  # YAML
-            raise AnsibleParserError(f"{path} is no configuration for {self.NAME}")
+            raise AnsibleParserError(f"{path} is not a configuration for {self.NAME}")
         self.set_options(direct=data, var_options=self._context.extra_vars)  # pyright: ignore[reportUnknownArgumentType]  # YAML
         return data  # pyright: ignore[reportUnknownVariableType]  # YAML
 
@@ -324,14 +324,16 @@ class Cacheable:
             }
             if self._find_cache is not None and (cache := self._find_cache(str(get("cache_plugin")), cache_options)):
                 return cache
-            message = f"what the inventory plugin found is not kept: there is no cache_plugin '{kind}'"
+            message = f"the inventory plugin's results are not cached: unknown cache_plugin '{kind}'"
             help_ = "set cache_plugin to jsonfile, and cache_connection to a directory"
             warning = Diagnostic("inventory-cache", message, help=help_, severity=Severity.WARNING)
             getattr(self, "_context").on_warning(warning)  # noqa: B009  # of BaseInventoryPlugin, the other base
             return None
         directory = get("cache_connection")
         if not directory:
-            raise AnsibleError("cache_plugin jsonfile needs a directory", help_text="set cache_connection to one")
+            raise AnsibleError(
+                "cache_plugin jsonfile needs a directory", help_text="set cache_connection to a directory"
+            )
         return JsonCache(str(directory), timeout=get("cache_timeout") or 0, prefix=get("cache_prefix") or "")
 
     def get_cache_key(self, path: str) -> str:
@@ -367,7 +369,7 @@ class Constructable:
         except KeyError:
             leading = True
         if self._context.render is None:
-            raise AnsibleError("this inventory plugin needs templating, which is not at hand here")
+            raise AnsibleError("this inventory plugin needs templating, which is not available here")
         options = {"strict": strict, "leading_separator": leading is not False, **config}
         return Constructor(options, self._fragment_source(), self._context.render, self._fragment)
 

@@ -73,7 +73,7 @@ class KeptAnswers(MutableMapping[str, Any]):
                     self._files.save(key, self._values[key])
                 except OSError as error:
                     raise AnsibleError(
-                        f"what was found cannot be kept in {error.filename or 'the cache'}: {error.strerror}",
-                        help_text="let cache_connection name a directory that you may write to",
+                        f"cannot cache the results in {error.filename or 'the cache'}: {error.strerror}",
+                        help_text="set cache_connection to a writable directory",
                     ) from error
         self._new.clear()

@@ -64,7 +64,7 @@ class DataLoader:
         del is_role
         path = find_file(paths, self.get_basedir(), dirname, source)
         if path is None:
-            raise AnsibleFileNotFound(f"there is no file {source}")
+            raise AnsibleFileNotFound(f"file {source} not found")
         return path
 
     def path_exists(self, path: str) -> bool:
@@ -125,8 +125,8 @@ class DataLoader:
         _, shown = self._get_file_contents(path)
         if decrypt and not shown:
             raise AnsibleError(
-                f"{path} is encrypted; secrets are not written to disk here",
-                help_text="read it with the lookup unvault",
+                f"{path} is encrypted, and pyplay does not write secrets to disk",
+                help_text="read it with the unvault lookup",
             )
         return path
 
@@ -230,7 +230,7 @@ class PluginTemplar:
         if self._templar is None:
             raise AnsibleError("this templar has no variables")
         if not isinstance(expression, Trusted):
-            raise AnsibleError("the expression is data; only what a user wrote is evaluated")
+            raise AnsibleError("the expression comes from untrusted data, so it is not evaluated")
         return self._templar.evaluate(expression)
 
     def is_template(self, data: Any) -> bool:
@@ -305,7 +305,7 @@ class LookupBase(AnsiblePlugin):
 
     def run(self, terms: Any, variables: Any = None, **kwargs: Any) -> list[Any]:
         """Return the results. Plugins define it."""
-        raise NotImplementedError(f"{type(self).__name__} has no run")
+        raise NotImplementedError(f"{type(self).__name__} has no run method")
 
     def get_basedir(self, variables: Mapping[str, Any]) -> str:
         """Return the directory that relative names start from: the role's, else the playbook's."""
@@ -326,7 +326,7 @@ class LookupBase(AnsiblePlugin):
             paths = myvars.get("ansible_search_path") or [self.get_basedir(myvars)]
             path = find_file(paths, self.get_basedir(myvars), subdir, name)
         if path is None and not ignore_missing and self._call is not None:
-            message = f"there is no file {name} in {subdir}/ of the search path"
+            message = f"file {name} not found in {subdir}/ on the search path"
             self._call.on_warning(Diagnostic("file-not-found", message, severity=Severity.WARNING))
         return path
 
@@ -375,7 +375,7 @@ class PluginLookup:
         plugin.__init__(loader=loader, templar=PluginTemplar(loader, call.variables, templar=call.templar))
         results: Any = plugin.run(as_terms(terms), variables=call.variables, **options)
         if not is_listlike(results):
-            raise LookupFailed(f"lookup '{self.__name__}' must give a list, not {type_name(results)}")
+            raise LookupFailed(f"lookup '{self.__name__}' must return a list, not {type_name(results)}")
         return list(results)
 
 

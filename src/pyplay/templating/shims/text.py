@@ -45,7 +45,7 @@ def _nonstring(obj: Any, nonstring: str) -> Any:
         return obj
     if nonstring == "empty":
         return ""
-    raise TypeError(f"a text is needed, not {type(obj).__name__}")
+    raise TypeError(f"expected a string, not {type(obj).__name__}")
 
 
 def jsonify(data: Any, **options: Any) -> str:

@@ -59,7 +59,7 @@ def open_url(  # noqa: PLR0917  # Ansible's signature
         name for name, value in {**wanted, **options}.items() if value and name not in {"use_netrc", "decompress"}
     ]
     if refused:
-        raise ValueError(f"open_url: {refused[0]} is not available to plugins here")
+        raise ValueError(f"open_url: {refused[0]} is not available to plugins in pyplay")
     body = data.encode() if isinstance(data, str) else data
     request = urllib.request.Request(url, body, headers or {}, method=method)  # noqa: S310  # any scheme, as there
     if http_agent:

@@ -34,7 +34,7 @@ def boolean(value: Any, strict: bool = True) -> bool:  # noqa: FBT001, FBT002  #
             return False
     elif not strict:
         return False
-    raise TypeError(f"{value!r} is no boolean")
+    raise TypeError(f"{value!r} is not a boolean")
 
 
 def is_string(seq: object) -> bool:
@@ -153,7 +153,7 @@ def get_bin_path(arg: str, opt_dirs: Sequence[str] | None = None, required: Any 
     path = os.pathsep.join([*(opt_dirs or ()), os.environ.get("PATH", ""), "/sbin", "/usr/sbin", "/usr/local/sbin"])
     program = shutil.which(arg, path=path)
     if program is None:
-        raise ValueError(f"there is no program {arg} in {path}")
+        raise ValueError(f"program {arg} not found in {path}")
     return program
 
 

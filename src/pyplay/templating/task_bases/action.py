@@ -204,7 +204,7 @@ class ActionBase(AnsiblePlugin):
             return path
         home = self.__shell_output(f"echo {user}", become=sudoable)
         if ".." in home.split("/"):  # plugins make local paths of it
-            raise AnsibleError(f"the host says that {user} is {home!r}, which leads upwards")
+            raise AnsibleError(f"the host expands {user} to {home!r}, which contains '..'")
         return home + slash + rest
 
     def __shell_output(self, line: str, *, become: bool = True) -> str:

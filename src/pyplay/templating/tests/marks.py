@@ -31,7 +31,7 @@ def tagged_with(value: Any, name: str) -> bool:
         raise_undefined(value)
     kinds = KINDS.get(str(name))
     if kinds is None:
-        raise FilterError(f"there is no mark {name!r}", help=f"one of {', '.join(KINDS)}")
+        raise FilterError(f"unknown mark {name!r}", help=f"one of {', '.join(KINDS)}")
     return isinstance(value, kinds)
 
 

@@ -27,7 +27,7 @@ def _as_set(value: Any) -> set[Any]:
 def contains(value: Any, item: Any) -> bool:
     """Whether a list, mapping or text has `item`: for use with select and reject."""
     if not hasattr(value, "__contains__"):
-        raise FilterError(f"needs a list, mapping or text, not {type_name(value)}")
+        raise FilterError(f"needs a list, mapping or string, not {type_name(value)}")
     try:
         return item in value
     except TypeError as error:

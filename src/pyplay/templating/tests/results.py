@@ -14,7 +14,8 @@ if TYPE_CHECKING:
 def _result(value: Any) -> Mapping[str, Any]:
     if not is_mapping(value):
         raise FilterError(
-            f"needs what a task registered, not {type_name(value)}", help="register: name, then: name is …"
+            f"needs a registered result, not {type_name(value)}",
+            help="add `register: result` to the task, then test `result is …`",
         )
     return value
 

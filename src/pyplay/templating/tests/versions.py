@@ -33,7 +33,7 @@ def version(
     semver.org), pep440 (Python's). `strict` is the older word for version_type='strict'.
     """
     if strict is not None and version_type is not None:
-        raise FilterError("strict and version_type cannot both be given", help="version_type alone says it")
+        raise FilterError("strict and version_type are mutually exclusive", help="use only version_type")
     kind = version_type or ("strict" if strict else "loose")
     if kind not in PARSERS:
         raise FilterError(f"unknown version_type {kind!r}", help=f"one of {', '.join(PARSERS)}")
@@ -48,8 +48,8 @@ def version(
         _ = left == right or left < right  # incomparable versions must raise TypeError, not be unequal
         return OPERATORS[operator](left, right)
     except TypeError as error:
-        message = f"{shown(value)} and {shown(version)} cannot be compared: one has a word where the other has a number"
-        raise FilterError(message, help="another version_type may understand them") from error
+        message = f"cannot compare {shown(value)} and {shown(version)}: one has a word where the other has a number"
+        raise FilterError(message, help="try another version_type") from error
 
 
 _LOOSE_PART = re.compile(r"\d+|[a-z]+|[^\da-z.]+")
@@ -68,7 +68,8 @@ def parse_strict(text: str) -> tuple[Any, ...]:
     match = _STRICT.fullmatch(text)
     if match is None:
         raise FilterError(
-            f"{shown(text)} is no strict version", help="it has two or three numbers, and a or b with a number"
+            f"{shown(text)} is not a strict version",
+            help="write two or three numbers and an optional suffix, such as 1.2.3 or 1.2b1",
         )
     major, minor, patch, stage, number = match.groups()
     return (int(major), int(minor), int(patch or 0), (stage, int(number)) if stage else ("z", 0))
@@ -86,7 +87,9 @@ def parse_semver(text: str) -> tuple[Any, ...]:
     """Return a semantic version in comparable form; build data does not count. Source: semver.org 2.0.0, §9 to §11."""
     match = _SEMVER.fullmatch(text)
     if match is None:
-        raise FilterError(f"{shown(text)} is no semantic version", help="it looks like 1.2.3 or 1.2.3-rc.1")
+        raise FilterError(
+            f"{shown(text)} is not a semantic version", help="write a version such as 1.2.3 or 1.2.3-rc.1"
+        )
     release = tuple(int(part) for part in match.groups()[:3])
     if match[4] is None:
         return (*release, 1, ())
@@ -130,7 +133,7 @@ def parse_pep440(text: str) -> tuple[Any, ...]:
     match = _PEP440.fullmatch(text.strip().lower())
     if match is None:
         raise FilterError(
-            f"{shown(text)} is no version of PEP 440", help="it looks like 1.2, 1.2rc1, 1.2.post1 or 1.2.dev3"
+            f"{shown(text)} is not a PEP 440 version", help="write a version such as 1.2, 1.2rc1, 1.2.post1 or 1.2.dev3"
         )
     release = [int(part) for part in match["release"].split(".")]
     while len(release) > 1 and release[-1] == 0:

@@ -42,7 +42,7 @@ def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]
     if user == "root":
         return
     who = f"as '{user}', " if user else ""
-    result[HINT] = f"the task ran {who}without become: if it needs root, put `become: true` on it (-b for all tasks)"
+    result[HINT] = f"the task ran {who}without become: if it needs root, add `become: true` (or use -b for all tasks)"
 
 
 def _is_denied(result: Mapping[str, Any]) -> bool:

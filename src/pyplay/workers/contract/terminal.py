@@ -98,7 +98,7 @@ class ControllerTerminal:
 
     def _choice(self, end: float | None) -> bool:
         """After Ctrl+C, return whether the user chose to continue. Keys other than C and A are ignored."""
-        self.show("C: go on with the play; A: abort it")
+        self.show("C: continue the play; A: abort it")
         choice = (_key(end) or _CONTINUE).lower()
         if choice == _ABORT:
             raise Aborted

@@ -216,7 +216,7 @@ class OptionReader:
         programs = texts(value)
         wrong = next((name for name in programs if not is_candidate(name)), None)
         if wrong is not None:
-            message = f"{self._host}: ansible_interpreter_python_fallback names no program: {wrong!r}"
+            message = f"{self._host}: ansible_interpreter_python_fallback is not a valid program: {wrong!r}"
             raise OptionsError.of("interpreter-fallback", message)
         return programs
 

@@ -39,7 +39,10 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
     fault = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
     known = sorted((*OTHERS, *(engine.name for engine in ALL)))
     mend = (
-        mend_for(kind) or home_hint("connection", kind) or did_you_mean(kind, known) or f"there are {', '.join(known)}"
+        mend_for(kind)
+        or home_hint("connection", kind)
+        or did_you_mean(kind, known)
+        or f"choose from {', '.join(known)}"
     )
     raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {fault}", origin, help=mend)
 

@@ -108,13 +108,13 @@ def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> N
 
     if kind == "local" and host not in LOCALHOST_NAMES:
         raise OptionsError.of(
-            "data-as-option", f"{name} names a program of the controller, and its value came from a result",
-            help=f"write {name} into the inventory or the 'vars' of the task",
+            "data-as-option", f"{name} names a program on the controller, but its value came from a result",
+            help=f"set {name} in the inventory or in the task's 'vars'",
         )  # fmt: skip
     if not is_candidate(str(value)):
         raise OptionsError.of(
-            "data-as-option", f"{name} names no program: {value!r}, and its value came from a result",
-            help=f"write arguments for it into the inventory or the 'vars' of the task, as {name}",
+            "data-as-option", f"{name} is not a plain program name: {value!r}, and its value came from a result",
+            help=f"to pass arguments, set {name} in the inventory or in the task's 'vars'",
         )  # fmt: skip
 
 

@@ -20,7 +20,7 @@ def passphrase_asker(prompter: Prompter) -> Callable[[str, int], Awaitable[str |
         return None
 
     async def ask(path: str, times: int) -> str | None:
-        again = f"That was not it ({times} of 3). " if times else ""
+        again = f"Wrong passphrase (attempt {times} of 3). " if times else ""
         return await prompter.ask(f"{again}Passphrase for the key {path}: ", echo=False, keep=True)
 
     return ask

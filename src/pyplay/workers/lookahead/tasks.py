@@ -382,7 +382,7 @@ class TaskLookAhead:
         try:
             return await self._mode.task_run(self._context, task, self._host, turn).run()
         except NotAhead:  # a part of it may have run, so it cannot be run anew
-            result = outcome.failure("Task failed: the host held back a call whose turn had come")
+            result = outcome.failure("Task failed: the host did not start a queued call when it was due")
             return TaskResult(host=self._host, task_id=task.id, result=result, failed=True)
 
     def _launch(self, last: TaskTurn, ahead: Sequence[Task]) -> None:

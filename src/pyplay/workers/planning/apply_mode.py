@@ -124,7 +124,9 @@ class _HaltError(Exception):
 
 
 def _contradiction(lines: Sequence[str]) -> _HaltError:
-    message = "The host is not as planned; this task and the rest are not applied. Make a new plan."
+    message = (
+        "The host no longer matches the plan, so this task and the remaining ones are not applied. Make a new plan."
+    )
     return _HaltError(outcome.failure(message, **{CONTRADICTION: list(lines)}))
 
 
@@ -190,7 +192,7 @@ class AppliedItem(RecordedItem):
         """Re-probe an action that calls no module on the host, such as synchronize. Raises _HaltError."""
         answer = await action_of(call.task.resolved_action)(replace(call, check_mode=True))
         if answer.get("changed"):
-            raise _contradiction([f"{call.task.action}: the plan has no change, the host needs a change"])
+            raise _contradiction([f"{call.task.action}: the plan has no change, but the host needs one"])
         return answer
 
     def _approved(self, args: Mapping[str, Any]) -> Step | None:
@@ -199,16 +201,16 @@ class AppliedItem(RecordedItem):
         status = self._approvals.host(self._host).status
         if status is not HostStatus.PLANNED and not (steps and steps[0].verdict is Verdict.READ):
             ended = outcome.unreachable if status is HostStatus.UNREACHABLE else outcome.failure
-            raise _HaltError(ended(f"The host is left alone: in the plan it is {status}."))
+            raise _HaltError(ended(f"The host is skipped because it is {status} in the plan."))
         actual = stored(args)
         fitting = [step for step in steps if step.arguments is None or not differences(step.arguments, actual)]
         if self._leeway.granted or (not steps and self._approvals.allows_unplanned(self._host, self._play.address)):
             return None
         if not steps:
-            raise _contradiction(["the plan does not have this task for this host"])
+            raise _contradiction(["the plan does not include this task for this host"])
         if not fitting:
             raise _contradiction(
-                [f"the option {name} is not as planned" for name in differences(steps[0].arguments, actual)]
+                [f"the option {name} differs from the plan" for name in differences(steps[0].arguments, actual)]
             )
         step = fitting[0]
         if step.handler and len(fitting) > 1:  # it may run at several flushes, and nobody knows at which
@@ -242,7 +244,7 @@ class AppliedItem(RecordedItem):
 
     def _both_sides(self, planned: Call | None, finding: Finding) -> list[str]:
         if planned is None:
-            return ["the job did not find what was planned, and did nothing"]
+            return ["the job did nothing, because the host no longer matches the plan"]
         lines, step = both_sides(planned, finding.resources, settled=self._settled), self._held_to
         shows_diffs = self._task.diff in (None, True) and not self._outcome.private
         if shows_diffs and step and step.settled and len(step.calls) == 1 and (step.diffs or not planned.changed):

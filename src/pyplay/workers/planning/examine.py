@@ -170,7 +170,7 @@ class _Examiner:
             resources = self._checked(resources_of(result.pop(_RESOURCES, [])), result)
         except BadEntryError as error:
             resources = ()
-            result.update(failed=True, msg=f"the resources that the module reports are not valid: {error}")
+            result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         return Finding(
             result, resources, contradicted, self._secret_options(), bool(result.pop(_UNSURE, False)), self._checked
         )

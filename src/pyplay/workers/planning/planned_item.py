@@ -215,7 +215,7 @@ class PlannedItem(ProbedItem):
             if (unknown := unknown_behind(error)) is not None:
                 unknown.refuse()
             if cause := self._journal.forecast(variables_of(self._host)).marked(OPEN_ENDED):
-                Unknown(f"what '{cause}' brings").refuse()
+                Unknown(f"what '{cause}' installs or creates").refuse()
             raise
         return answer
 
@@ -226,7 +226,7 @@ class PlannedItem(ProbedItem):
         refuse_ahead()  # as in `_undecided`
         verdict, cause = judgement.verdict, judgement.cause
         if verdict is Verdict.UNDECIDED:
-            Unknown(f"what '{cause}' does; for now: {answer.get('msg')}").refuse()
+            Unknown(f"what '{cause}' does; currently: {answer.get('msg')}").refuse()
         if verdict is Verdict.FAILURE:
             failure = {**answer, "failed": True, "changed": False, "msg": judgement.problem}
             self._planned = self._step(verdict, reason=judgement.problem, answer=stored(failure))
@@ -238,7 +238,10 @@ class PlannedItem(ProbedItem):
         if self._unsure and cause == self._task.label:
             reason = "what the task itself does first, such as refreshing package lists"
         if rival := rewriter((each for made in self._calls for each in made.resources), self._forecast):
-            reason = f"what '{rival}' does: it writes the whole file, so the two may undo each other in every run"
+            reason = (
+                f"what '{rival}' does: it writes the whole file, so the two tasks may undo each other's changes in "
+                "every run"
+            )
         if self._content is not None:
             self._calls = [without_content(made) for made in self._calls]
             reason = self._content.reason
@@ -328,4 +331,4 @@ def doubt_behind(error: AuthorError, forecast: Forecast) -> Doubt | None:
     if unknown is not None:
         return Doubt(unknown.reason, unknown.decided_by)
     cause = forecast.marked(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""
-    return Doubt(f"the variables that '{cause}' sets; for now: {error}") if cause else None
+    return Doubt(f"the variables that '{cause}' sets; currently: {error}") if cause else None

@@ -177,7 +177,7 @@ class ProbedItem(RecordedItem):
             if cause:
                 self._journal.add(self._machine(), Effect(task=cause, marks=(ABSENT, OPAQUE)))
         if cause:
-            Unknown(f"what '{cause}' does; for now: {error}").refuse()
+            Unknown(f"what '{cause}' does; currently: {error}").refuse()
 
     def _stale_source(self) -> Unknown | None:
         """Return the unknown content of a file on the controller that an earlier task may write."""

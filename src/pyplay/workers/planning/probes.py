@@ -56,7 +56,7 @@ def judge(
         otherwise = Verdict.ACTION if answer.get("changed") else Verdict.UNDECIDED
         return Judgement(Verdict.CHANGE if changes else otherwise, cause)
     if (needed := _unmet_need(managed, forecast)) is not None:
-        problem = f"it needs the {needed.kind} {needed.identity}, which will not exist: no earlier task makes it"
+        problem = f"it needs the {needed.kind} {needed.identity}, which will not exist: no earlier task creates it"
         return Judgement(Verdict.FAILURE, problem=problem)
     if changes:
         return Judgement(Verdict.CHANGE, cause)

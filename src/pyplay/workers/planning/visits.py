@@ -98,7 +98,7 @@ class _TimeLimit(Gate):
             async with asyncio.timeout(self._seconds):
                 return await runner.run(call)
         except TimeoutError:
-            reason = f"no answer within {self._seconds:g} s; the setting task_timeout changes that limit"
+            reason = f"no answer within {self._seconds:g} s; set task_timeout to change this limit"
             raise HostUnreachable(self._host, self._host, reason) from None
 
 

@@ -114,7 +114,9 @@ class TaskHost:
         self._sent.clear()
         result = self._step(task, name, lambda: _act(call))
         if ASKS in result and self.extras:
-            raise AnsibleError("an action plugin can call add_host, group_by or set_stats once; use a loop on the task")
+            raise AnsibleError(
+                "an action plugin can call add_host, group_by or set_stats only once; use a loop on the task"
+            )
         if ASKS in result:
             self.extras = as_data({key: result[key] for key in result.keys() - {"changed", "failed"}})
         if row.layer is not None and row.layer not in ("facts", traits_of(outer.task.resolved_action).layer):
@@ -133,7 +135,7 @@ class TaskHost:
         if result.get("skipped") and traits_of(name).talks:
             self.stop_plan(f"it calls {name}, which does not support check mode")
         if result["failed"] and self._changed:
-            self.stop_plan(f"its call of {name} may need the changes before it")
+            self.stop_plan(f"its call to {name} may depend on earlier changes")
         self._changed |= result["changed"]
         self.started_job |= bool(task.async_val) and "ansible_job_id" in result
         if is_map(facts := result.get("ansible_facts")) and _DISCOVERED in facts:

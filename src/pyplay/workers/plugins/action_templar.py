@@ -141,7 +141,7 @@ class ActionTemplar(PluginTemplar):
     def evaluate_expression(self, expression: str, **how: Any) -> Any:
         """Return the value of a trusted expression, which also sees `local_variables`."""
         if not isinstance(expression, Trusted):
-            raise AnsibleTemplateError("the expression is data; only what a user wrote is evaluated")
+            raise AnsibleTemplateError("the expression comes from untrusted data, so it is not evaluated")
         return self._rendered(lambda templar: templar.with_vars(how.get("local_variables") or {}).evaluate(expression))
 
     def evaluate_conditional(self, conditional: Any) -> bool:

@@ -47,7 +47,7 @@ def with_become_plugin(
     values = {f"become_{name}": value for name, value in general.items()} | values  # for those it does not document
     user = str(values.get("become_user") or become.user)
     if not _PLAIN_USER.fullmatch(user):  # plugins put it into a shell line as it is
-        message = f"{words.host}: become_user is not the name of a user: {user!r}"
+        message = f"{words.host}: become_user is not a valid user name: {user!r}"
         raise OptionsError.of("plugin-option", message, task.origin)
     configured = _ConfiguredBecome(plugin.file.path, values, plugin, threads, words.settings.plugin_timeout)
     exe, password = text(values.get("become_exe")), text(values["become_pass"])

@@ -126,7 +126,7 @@ class PluginConnection:
         """Start `argv`, and return it with its streams."""
         if pty:
             raise RunnerError(
-                f"become needs a terminal, which the connection plugin {self._options.kind} does not have"
+                f"become needs a terminal, which the connection plugin {self._options.kind} does not provide"
             )
         pid, (*ends, status) = await self._call("start", shlex.join(argv))
         process = LocalProcess(cast("Any", _Program(pid, status)))

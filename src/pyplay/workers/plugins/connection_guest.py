@@ -155,5 +155,6 @@ def summary(done: Completed, password: str | None = None) -> str:
     """Say how a command ended, without the `password`."""
     text = (done.out + done.errors).decode("utf-8", "replace").strip()
     return (
-        f"the command ended with status {done.status}: {(text.replace(password, MASK) if password else text)[-_SHOWN:]}"
+        f"the command exited with status {done.status}: "
+        f"{(text.replace(password, MASK) if password else text)[-_SHOWN:]}"
     )

@@ -43,11 +43,11 @@ def read_options(plugin: PluginCode, words: OptionWords, keywords: Mapping[str, 
     except AnsibleError as error:
         file = plugin.file
         message = f"{words.host}: the {file.kind} plugin '{file.name}': {error}"
-        mend = f"`pyplay doc -t {file.kind} {file.name}` lists its options"
+        mend = f"run `pyplay doc -t {file.kind} {file.name}` to list its options"
         raise OptionsError.of("plugin-option", message, words.task.origin, help=mend) from error
     values = {name: words.host if value == "inventory_hostname" else value for name, value in values.items()}
     if _SHELL_SYNTAX.search(words.host) and words.host in values.values():  # add_host may take a name from a result
-        message = f"the host name {words.host!r} holds shell syntax, and a plugin may put it into a command"
+        message = f"the host name {words.host!r} contains shell syntax, and a plugin may use it in a command"
         raise OptionsError.of("data-as-option", message, words.task.origin, help="give the host a plain name")
     return values
 
@@ -65,8 +65,8 @@ def _variable(words: OptionWords, name: str, option: str) -> Any:
         return None
     is_name = not strict and not option.endswith(("pass", "password"))
     if from_data and is_name and value and not _PLAIN_WORD.fullmatch(str(value)):
-        message = f"{words.host}: {name} came from a result and is not a plain name; a plugin may put it into a command"
-        raise OptionsError.of("data-as-option", message, words.task.origin, help=f"write {name} into the inventory")
+        message = f"{words.host}: {name} came from a result and is not a plain name; a plugin may use it in a command"
+        raise OptionsError.of("data-as-option", message, words.task.origin, help=f"set {name} in the inventory")
     return value
 
 

@@ -144,7 +144,7 @@ def _action_file(plugin: Found, call: ActionCall) -> PluginFile:
     if fault := refused("action", plugin.name, call.task.origin):
         raise PlaybookError([fault])
     if not plugin.path:
-        message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which is not there"
+        message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which was not found"
         raise PlaybookError.of("unknown-module", message, call.task.origin, help=install_hint(plugin.name))
     return PluginFile("action", plugin.name, plugin.path)
 
@@ -154,6 +154,6 @@ def _check_choice(file: PluginFile, words: OptionWords, keyword: str) -> None:
     name = f"ansible_{keyword}"
     raw = words.templar.scope.get(name) if name in words.defined else getattr(words.task, keyword)
     if resolve_tracking_data(raw, words.templar)[1]:
-        message = f"the {file.kind} plugin '{file.name}' runs on the controller, and its name came from a result"
-        mend = f"write the name itself as {name} or `{keyword}`, with 'when' for the hosts that need it"
+        message = f"the {file.kind} plugin '{file.name}' runs on the controller, but its name came from a result"
+        mend = f"write the name literally in {name} or `{keyword}`, and use 'when' to select the hosts that need it"
         raise OptionsError.of("data-as-option", message, words.task.origin, help=mend)

@@ -75,7 +75,9 @@ class Outbox:
         try:
             self._codec.encode(message)
         except Exception as error:
-            failed = outcome.failure(f"Task failed: the result holds what cannot be kept as a variable: {error}")
+            failed = outcome.failure(
+                f"Task failed: the result contains a value that cannot be stored in a variable: {error}"
+            )
             if isinstance(message, TaskResult):
                 return TaskResult(host=message.host, task_id=message.task_id, result=failed, failed=True)
             if isinstance(message, ItemResult):

@@ -115,7 +115,7 @@ class Zygote:
 
     def _gone(self) -> WorkerError:
         end = self._wait()
-        message = f"the process that forks pyplay's workers is gone: {end}"
+        message = f"the process that forks pyplay's workers has exited: {end}"
         return WorkerError(message, is_bug=end == _ended(BUG_STATUS))
 
     def reap(self, pid: int) -> str:
@@ -124,7 +124,7 @@ class Zygote:
             self._socket.send(f"reap {pid}".encode())
             return self._answer()[1]
         except OSError:
-            return "its parent process is gone"
+            return "its parent process has exited"
 
     def close(self) -> None:
         """Stop the zygote; safe to call twice. Workers exit at end-of-file on their own sockets."""
@@ -147,7 +147,7 @@ class Zygote:
         """Return the kind of an answer (`pid`, `errno`, `end`) and its text."""
         data = self._socket.recv(_MOST)
         if not data:
-            raise ConnectionResetError("the process that forks workers is gone")
+            raise ConnectionResetError("the process that forks workers has exited")
         kind, _, text = data.decode().partition(" ")
         return kind, text
 
@@ -167,7 +167,7 @@ def _pair(kind: socket.SocketKind) -> tuple[socket.socket, socket.socket]:
 
 
 def _refusal(error: OSError) -> WorkerError:
-    message, help_ = refused(f"a process for its workers ({error.strerror})")
+    message, help_ = refused(f"cannot start a worker process ({error.strerror})")
     return WorkerError(f"{message}\n  = help: {help_}")
 
 

@@ -26,19 +26,19 @@ def resolved(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bo
     value, untrusted = resolve_tracking_data(task.action, templar)
     origin = origin_of(task.action) or task.origin
     if not isinstance(value, str) or not value.strip():
-        raise PlaybookError.of("action-name", f"action names no module: {value!r}", origin)
+        raise PlaybookError.of("action-name", f"action is not a module name: {value!r}", origin)
     name = value.strip()
     full = resolve_action(name)
     traits = traits_of(full)
     if traits.statement:
         raise PlaybookError.of(
             "action-name", f"'{name}' cannot be named by a template", origin,
-            help=f"write '{name}:' as the task's key, and templates in its arguments",
+            help=f"use '{name}:' as the task's key, and put templates in its arguments",
         )  # fmt: skip
     named = replace(task, action=name, resolved_action=full)
     if untrusted and ((traits.file and not traits.harmless) or names.action_plugin(named)):
         raise PlaybookError.of(
-            "action-name", f"'{name}' works on the controller, and its name came from a result", origin,
-            help=f"write '{name}:' as the task's key, with 'when' for the hosts that need it",
+            "action-name", f"'{name}' runs on the controller, but its name came from a result", origin,
+            help=f"use '{name}:' as the task's key, and 'when' to select the hosts that need it",
         )  # fmt: skip
     return named, untrusted

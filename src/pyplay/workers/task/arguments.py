@@ -68,7 +68,7 @@ def _mapping(raw: Any, templar: Templar, task: Task) -> Mapping[str, Any]:
     if isinstance(value, Mapping):
         return value  # pyright: ignore[reportUnknownVariableType]  # checked by the module
     raise PlaybookError.of(
-        "args-not-mapping", f"args gives a {type(value).__name__}, it needs a mapping", origin_of(raw) or task.origin
+        "args-not-mapping", f"args must be a mapping, not a {type(value).__name__}", origin_of(raw) or task.origin
     )
 
 
@@ -89,7 +89,9 @@ def _spread_raw(args: dict[str, Any], task: Task) -> None:
         parsed = parse_kv(Trusted(raw, origin))
         args.update({name: str(value) for name, value in parsed.items() if name not in args})
     if RAW in args and is_builtin(task.resolved_action):
-        raise PlaybookError.of("free-form", f"{task.action} takes no free text: '{raw}' is no option", task.origin)
+        raise PlaybookError.of(
+            "free-form", f"{task.action} takes no free-form arguments: '{raw}' is not an option", task.origin
+        )
 
 
 def module_defaults(task: Task, templar: Templar, names: ModuleNames, name: str) -> dict[str, Any]:

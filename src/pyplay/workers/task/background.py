@@ -79,7 +79,7 @@ async def wait_for_job(
     `patience` seconds. Raises HostUnreachable if the host is still unreachable when the time is up.
     """
     if "ansible_job_id" not in started:
-        return {**started, "failed": True, "msg": "the host did not name the async job that it was to start"}
+        return {**started, "failed": True, "msg": "the host did not return an id for the async job"}
     args = {"jid": started["ansible_job_id"], "_async_dir": background.directory}
     clock = asyncio.get_running_loop().time
     end, slept = clock() + background.seconds, 0.0
@@ -124,7 +124,7 @@ async def start_job(start: Awaitable[dict[str, Any]], seconds: float) -> dict[st
 async def _silent(remote: Remote, seconds: int) -> HostUnreachable:
     """Return the error for a host that did not answer before the job's time was over."""
     where, _ = await remote.route()
-    return HostUnreachable(where.host, where.address, f"no answer when the job's {seconds} s were over")
+    return HostUnreachable(where.host, where.address, f"no answer after the job's time limit of {seconds} s")
 
 
 def _went_well(status: Mapping[str, Any]) -> bool:

@@ -500,7 +500,7 @@ class ItemRun:
 
     def _check_background(self, background: Background | None) -> None:
         if background is not None and not traits_of(self._task.resolved_action).may_run_in_background:
-            raise ActionFailed(f"{self._task.action} does not support async: a part of it runs on the controller")
+            raise ActionFailed(f"{self._task.action} does not support async, because part of it runs on the controller")
 
     async def _take_facts(self, call: ActionCall, result: dict[str, Any]) -> None:
         task, store = self._task, self._loop_state.store
@@ -540,4 +540,4 @@ def _keeps_invocation(templar: Templar, settings: Settings) -> bool:
 def _unmet(until: Sequence[Any], attempts: int) -> str:
     """Return the message that `until` was never met, quoting its string conditions."""
     times = "1 attempt" if attempts == 1 else f"{attempts} attempts"
-    return f"until did not hold after {times}: {' and '.join(map(str, until))}"
+    return f"until was still false after {times}: {' and '.join(map(str, until))}"

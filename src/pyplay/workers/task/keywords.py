@@ -167,7 +167,7 @@ def delegate_of(templar: Templar, task: Task) -> str | None:
     if raw is None or value is OMIT:  # a template that gives null is an error, as in ansible-core
         return None
     if not isinstance(value, str) or not value.strip() or not is_scope_name(value):
-        raise PlaybookError.of("delegate", f"delegate_to names no host: {value!r}", origin_of(task.delegate_to))
+        raise PlaybookError.of("delegate", f"delegate_to is not a host name: {value!r}", origin_of(task.delegate_to))
     return str(value)
 
 
@@ -224,7 +224,7 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
             if entry is None or entry is OMIT:
                 continue
             if not isinstance(entry, Mapping):
-                message = f"environment needs a mapping, {entry!r} is passed over"
+                message = f"environment must be a mapping; {entry!r} is ignored"
                 origin = origin_of(level) or task.origin
                 templar.notices.append(Diagnostic("environment", message, origin, severity=Severity.WARNING))
                 continue

@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 _SPELLED = (
-    "{}: the template gives text that spells a list; it is taken as that list. "
-    "One expression that gives a list, without text around it, says the same"
+    "{}: the template returns a string that looks like a list, and is treated as that list. Write a single "
+    "expression that returns a list, without text around it"
 )
 
 
@@ -133,9 +133,7 @@ def _name(control: LoopControl, templar: Templar, raw: Any, keyword: str) -> str
 def _shadowing(loop_var: str, templar: Templar) -> list[str]:
     """Return a warning if `loop_var` shadows an outer loop's variable."""
     if templar.scope.get(loop_var) is not MISSING:
-        return [
-            f"the loop variable {loop_var!r} hides a variable of the same name; loop_control.loop_var names another"
-        ]
+        return [f"the loop variable {loop_var!r} hides an existing variable; rename it with loop_control.loop_var"]
     return []
 
 
@@ -179,9 +177,9 @@ def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     if isinstance(spelled, list):
         warnings.append(_SPELLED.format("loop"))
         return spelled
-    listed = "write a list, or one template that gives a list"
-    mend = "its items are `… | dict2items`" if isinstance(items, dict) else listed
-    message = f"loop needs a list, this is a {_kind(items)}"
+    listed = "write a list, or a single template that returns a list"
+    mend = "to loop over a mapping, use `… | dict2items`" if isinstance(items, dict) else listed
+    message = f"loop needs a list, not a {_kind(items)}"
     raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=mend)
 
 

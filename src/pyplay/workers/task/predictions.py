@@ -110,7 +110,7 @@ class Predictions:
 
 def unsure(kind: str, name: str) -> str:
     """Explain why check mode could not predict a task's outcome."""
-    return f"The {kind} {name} is not there, but may be once earlier tasks have run; check mode cannot tell more."
+    return f"The {kind} {name} does not exist yet, but earlier tasks may create it; check mode cannot tell."
 
 
 def _is_pair(lacks: Any) -> bool:

@@ -222,7 +222,7 @@ class TaskRemote:
             await self._access.connections.runner(destination, self._request.owner)
         except (PyplayError, OSError):
             return error
-        return RunnerError(f"{error.reason}; it was ended on the host while the module ran")
+        return RunnerError(f"{error.reason}; it was killed on the host while the module was running")
 
     async def raw(self, command: str, *, executable: str | None = None, stdin: bytes = b"") -> dict[str, Any]:
         """Run a shell line without Python on the host; return rc, stdout, stderr.
@@ -360,7 +360,7 @@ class TaskRemote:
         if interpreter.last_resort and not destination.silent:
             tried = ", ".join(destination.candidates)
             warning = (
-                f"No python interpreters found for host '{request.target}' among {tried}: {interpreter.path} is taken"
+                f"No python interpreters found for host '{request.target}' among {tried}: using {interpreter.path}"
             )
             result["warnings"] = [*(result.get("warnings") or ()), warning]
 

@@ -29,15 +29,15 @@ def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
     apply(pyplay, [copy("shared")], "--stack=other")
     pyplay.write({"t/edited": "by hand"})
     tasks = [copy("renamed") | {"name": "new"}, copy("when", when=False), line | {"loop": ["c"]}]
-    assert "does not go with --tags" in apply(pyplay, tasks, "--prune", "--tags=a").err
+    assert "cannot be used with --tags" in apply(pyplay, tasks, "--prune", "--tags=a").err
     assert "max_prune is 1" in apply(pyplay, tasks, "--prune", "--max-prune=1").err
-    assert "Pruned: 2 removed, 1 put back, 1 forgotten." in apply(pyplay, tasks, "--prune").out
+    assert "Pruned: 2 removed, 1 restored, 1 forgotten." in apply(pyplay, tasks, "--prune").out
     others = {"adopted": "theirs", "edited": "by hand", "shared": "ours"}
     pruned = others | {"renamed": "ours", "lines": "a\nc\n"}
     assert tree(pyplay) == pruned
 
     apply(pyplay, [copy("renamed", "newer"), copy("added"), {"file": {"path": "t/edited", "state": "absent"}}])
-    assert "Done: 1 removed, 2 put back." in pyplay("undo", "last", "--auto-approve").out
+    assert "Done: 1 removed, 2 restored." in pyplay("undo", "last", "--auto-approve").out
     assert tree(pyplay) == pruned
 
     (pyplay.root / "site.yml").unlink()
@@ -114,7 +114,7 @@ def test_what_a_host_of_another_inventory_delegated_stays(pyplay: CommandLine) -
     pyplay.write({"t/pool": ""})
     tasks = [{"lineinfile": {"path": "t/pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "lb"}]
     apply(pyplay, tasks, "-clocal", "-iweb1,lb", hosts="web*")
-    assert "left alone: web1." in apply(pyplay, tasks, "-clocal", "-iweb2,lb", "--prune", hosts="web*").out
+    assert "not in the inventory: web1." in apply(pyplay, tasks, "-clocal", "-iweb2,lb", "--prune", hosts="web*").out
     assert tree(pyplay) == {"pool": "web1\nweb2\n"}
     pyplay("destroy", "site.yml", "--auto-approve", "-iweb2,lb", "-iweb1,", "--limit=web1")
     assert tree(pyplay) == {"pool": "web2\n"}

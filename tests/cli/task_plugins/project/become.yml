@@ -17,4 +17,4 @@
         that:
           - "'Incorrect ask password' in wrong.msg and 'Incorrect ask password' in piped.msg"
           - "'Missing ask password' in missing.msg"
-          - "'program is required' in unset.msg and 'not the name of a user' in user.msg"
+          - "'program is required' in unset.msg and 'not a valid user name' in user.msg"

@@ -19,4 +19,4 @@
     - assert:
         that:
           - "[a.msg, b.msg, c.msg] | select('search', 'its name came from a result') | length == 3"
-          - "'its value is data' in d.msg and 'evil' not in groups and down is unreachable"
+          - "'its value is untrusted' in d.msg and 'evil' not in groups and down is unreachable"

@@ -113,7 +113,7 @@ def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Genera
             settle_intents(session, ledger)
         if reasons := list(staleness(plan, ledger, trusts_unchanged=bool(session.words.no_refresh))):
             more = f", and {len(reasons) - 1} more" if len(reasons) > 1 else ""
-            message = printable(f"the plan is stale, and nothing was applied: {reasons[0]}{more}")
+            message = printable(f"the plan is stale, so nothing was applied: {reasons[0]}{more}")
             raise StaleError.of("stale-plan", message, help="make a new plan")
         recording = Applying(session, ledger, stack, own)
         recording.announce(plan)

@@ -38,8 +38,8 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
     settle_intents(session, ledger, hosts)
     scopes, left_out = _scopes_by_machine(ledger, stack, hosts, session.inventory.hosts)
     if not scopes:
-        message = f"the workspace {ledger.workspace} of the ledger holds nothing for these hosts"
-        mend = "apply a playbook first; or check -i, --limit, --stack, --workspace and the current directory"
+        message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
+        mend = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
         raise LedgerError.of("empty-ledger", message, help=mend)
     known, machines = known_machines(ledger), dict[str, dict[str, Any]]()
 
@@ -51,7 +51,7 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
         if accepts:
             locks.take(names)
         elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
-            mend = "what it changes meanwhile may look like drift"
+            mend = "its changes may show up as drift"
             session.warn(Diagnostic("ledger-locked", describe(busy), help=mend, severity=Severity.WARNING))
         visits = {machine: Survey(ledger, machine, each, stack) for machine, each in scopes.items()}
         words = {machine: known.get(machine, {}).get("words", {}) for machine in scopes}
@@ -86,7 +86,10 @@ def _machine(
     if isinstance(answer, Missed):
         return part | {"status": "unreachable" if answer.unreachable else "failed", "reason": answer.reason}
     if is_unproven(known, answer.marks):
-        part |= {"status": "replaced", "reason": "another machine has this name now; its entries are void"}
+        part |= {
+            "status": "replaced",
+            "reason": "this name now belongs to another machine, so its entries no longer apply",
+        }
         scopes = [scope for scope in scopes if scope != answer.machine]
     batch = Batch(durable=True)
     entries = (entry for scope in scopes for entry in ledger.entries(scope).values() if entry.key in answer.versions)
@@ -113,7 +116,7 @@ def _unprobed(entry: Entry, answer: Surveyed) -> str:
     if entry.key in answer.unprobed:
         return answer.unprobed[entry.key]
     if entry.version != answer.versions[entry.key]:
-        return "it was recorded anew meanwhile"
+        return "it has been recorded again in the meantime"
     applied, observed = entry.attributes or {}, answer.observed[entry.key] or {}
     watched = {name for claim in entry.claims for name in claim.watched if name in applied}
     if any(isinstance(applied[name], Unreadable) for name in watched):

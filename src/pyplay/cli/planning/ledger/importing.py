@@ -58,7 +58,7 @@ def left_out(plan: Plan) -> str:
     )
     counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "undecided task": undecided}
     listed = ", ".join(counted(count, noun) for noun, count in counts.items() if count)
-    return listed and f" Left out: {listed}; `pyplay plan` says why."
+    return listed and f" Skipped: {listed}; run `pyplay plan` to see why."
 
 
 def _existing(ledger: Ledger, plan: Plan, stack: str) -> Iterator[Report]:

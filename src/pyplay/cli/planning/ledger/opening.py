@@ -43,7 +43,7 @@ def open_ledger(session: Session) -> SqlLedger:
     """Return the session's workspace; close it after use. Reading creates no file. Raises AuthorError."""
     if not uses_ledger(session):
         mend = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
-        raise OptionsError.of("no-ledger", "this needs the ledger, and the setting `ledger` is `never`", help=mend)
+        raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=mend)
     ledger = connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
     moves = _moves(session) if session.words.playbooks else ()
     return MovedLedger(ledger, moves) if moves else ledger
@@ -96,7 +96,7 @@ def _location(session: Session) -> str:
     project = project_directory()
     if owner := _foreign_owner(project):  # a ledger says what to run on hosts
         message = f"the ledger {project / DEFAULT} belongs to another user, {owner}"
-        raise LedgerError.of("ledger", message, help="if you trust it, name it in the setting `ledger_url`")
+        raise LedgerError.of("ledger", message, help="if you trust it, set `ledger_url` to its path")
     return str(project / DEFAULT)
 
 

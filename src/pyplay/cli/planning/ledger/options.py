@@ -3,6 +3,6 @@
 from pyplay.cli.options import Seconds, option
 
 WORKSPACE = (option("--workspace", metavar="NAME", help="Use this workspace of the ledger."),)
-STACK = (option("--stack", metavar="NAME", help="The stack in the ledger; by default the playbook's path."),)
+STACK = (option("--stack", metavar="NAME", help="The stack name in the ledger (default: the playbook's path)."),)
 OF_STACK = (option("--stack", metavar="NAME", help="Only the resources of this stack."),)
 LOCK = (option("--lock-timeout", type=Seconds(), metavar="SECONDS", help="Wait this long for the ledger's locks."),)

@@ -48,7 +48,7 @@ def destroy(params: Mapping[str, Any]) -> int:
             stacks = sorted({str(each.body.get("stack")) for each in ledger.documents(RUN)} - {stack})
             hint = did_you_mean(stack, stacks)
             remover.say(
-                f"Nothing to destroy: the ledger has no resources of the stack {stack}{f'; {hint}' if hint else '.'}"
+                f"Nothing to destroy: the ledger has no resources for the stack {stack}{f'; {hint}' if hint else '.'}"
             )
             return 0
 
@@ -75,7 +75,7 @@ def destroy(params: Mapping[str, Any]) -> int:
 def _with_absence_shown(removal: Removal) -> Removal:
     entry = removal.entry
     if removal.fate is Fate.RELEASE and entry.attributes is None and entry.original is not None:
-        return replace(removal, fate=Fate.FORGET, reason="what a task has removed is not brought back")
+        return replace(removal, fate=Fate.FORGET, reason="resources that a task removed are not restored")
     return removal
 
 
@@ -109,24 +109,26 @@ def _find_run(ledger: Ledger, name: str) -> Document:
     if len(named) != 1:
         newest = ", ".join(each.name for each in reversed((named or applies)[-5:]))
         mend = (
-            f"the newest are {newest}" if newest else "`pyplay apply` records its runs; is this the right --workspace?"
+            f"the most recent runs are {newest}"
+            if newest
+            else "only `pyplay apply` records runs by default; check --workspace"
         )
         raise OptionsError.of(
             "unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=mend
         )
     if (operation := named[0].body["operation"]) in _TAKING_BACK:
         message = f"the {operation} of run {named[0].name} cannot be undone"
-        raise OptionsError.of("unknown-run", message, help="apply a playbook that asks for those resources")
+        raise OptionsError.of("unknown-run", message, help="apply a playbook that declares those resources")
     if named[0].body.get("replaced"):
         message = f"run {named[0].name} cannot be undone: the resources that it replaced are gone"
-        raise OptionsError.of("unknown-run", message, help="apply the playbook as it was before")
+        raise OptionsError.of("unknown-run", message, help="apply the previous version of the playbook")
     return named[0]
 
 
 @contextmanager
 def _opened(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]]:
     if not params["check"]:
-        flow.check_can_ask(params, "add --auto-approve; --check shows what would be done")
+        flow.check_can_ask(params, "add --auto-approve, or use --check to preview the changes")
     session = Session(params, choose_reporters=lambda _: Choice("null"))
     with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
         session.check_limit()

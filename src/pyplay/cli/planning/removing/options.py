@@ -5,7 +5,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.planning.ledger.options import LOCK, WORKSPACE
 
-_WITH_DATA = o.option("--with-data", is_flag=True, help="Also remove homes, databases and the data of packages.")
+_WITH_DATA = o.option("--with-data", is_flag=True, help="Also remove home directories, databases and package data.")
 PRUNE = (
     o.option("--prune", is_flag=True, help="Remove or restore resources that no task manages any more."),
     o.option(

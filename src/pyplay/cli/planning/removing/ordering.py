@@ -23,8 +23,8 @@ def edges_of(session: Session) -> list[tuple[str, str]]:
         return list(_edges(session)) if session.words.playbooks else []
     except AuthorError as error:
         fault = error.diagnostics[0]
-        message = f"the ledger alone orders the removals: {fault.message}"
-        mend = "that matters only if the playbook has depends_on"
+        message = f"removals are ordered by the ledger alone: {fault.message}"
+        mend = "this matters only if the playbook uses depends_on"
         session.warn(Diagnostic("destroy-order", message, fault.origin, help=mend, severity=Severity.WARNING))
         return []
 

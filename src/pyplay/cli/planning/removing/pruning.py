@@ -48,10 +48,10 @@ def check_options(session: Session) -> None:
     """Raise OptionsError for options of pruning that could not be honoured."""
     words = session.words
     if words.prune and (option := partial_because(session)):
-        message = f"--prune does not go with {option}: only a plan of the whole playbook knows what has left it"
-        raise OptionsError.of("prune-option", message, help=f"leave out {option}; --limit may choose hosts")
+        message = f"--prune cannot be used with {option}: finding orphans needs a plan of the whole playbook"
+        raise OptionsError.of("prune-option", message, help=f"remove {option}; you can still select hosts with --limit")
     if not words.prune and (words.with_data or words.max_prune is not None):
-        raise OptionsError.of("prune-option", "--with-data and --max-prune are options of --prune", help="add --prune")
+        raise OptionsError.of("prune-option", "--with-data and --max-prune need --prune", help="add --prune")
 
 
 def with_removals(session: Session, ledger: Ledger, plan: Plan, basis: Basis) -> Plan:
@@ -87,7 +87,7 @@ def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
     session, ledger = remover.session, remover.ledger
     prunes = bool(session.words.prune)
     if partial_because(session) or plan.undecided_plays or not plan.is_complete:
-        why = "a play is undecided" if plan.is_complete else "a host was not planned; --limit can leave it out"
+        why = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
         return Orphans(notes=(f"Nothing is pruned: {why}.",) if prunes else ())
     removals, undecided = list[Removal](), set[str]()
     coverage, users = _coverage(remover, plan, basis.stack), hosts_by_scope(plan)
@@ -102,7 +102,10 @@ def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
     removals = remover.unless_shared(removals, plan, basis.machines)
     if not prunes:
         return Orphans(removals=tuple(removals), notes=remover.notes())
-    notes = [f"What the undecided or skipped task '{name}' may ask for is not pruned." for name in sorted(undecided)]
+    notes = [
+        f"Resources that the undecided or skipped task '{name}' may manage are not pruned."
+        for name in sorted(undecided)
+    ]
     return Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes))
 
 
@@ -137,8 +140,8 @@ def _check_number(session: Session, removals: Sequence[Removal]) -> None:
     named = Counter(each.key.scope for each in removals if each.changes and not all(one.implied for one in each.claims))
     for scope, count in named.most_common(1):
         if 0 < most < count:
-            message = f"--prune would take back {count} resources on {scope}, and max_prune is {most}"
-            mend = f"look at them in a plan without --prune; if they are to go, add --max-prune {count}"
+            message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {most}"
+            mend = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
             raise LedgerError.of("max-prune", message, help=mend)
 
 
@@ -168,7 +171,7 @@ def still_orphans(remover: Remover, removals: Sequence[Removal], run: str) -> It
             moved = now is None or (now.claims, now.ownership) != (then.claims, then.ownership)
             if moved or (removal.fate is Fate.REMOVE and removal.key.id in needed):
                 remover.contradict(
-                    f"{scope} is not as planned, and was not pruned: {describe(then)} is no orphan any more"
+                    f"{scope} no longer matches the plan, and was not pruned: {describe(then)} is no longer an orphan"
                 )
                 break
         else:

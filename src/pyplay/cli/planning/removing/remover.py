@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 FAILED = 2
 """The exit code for a failed removal; the same as for a failed task."""
 
-_DONE = {Fate.REMOVE: "removed", Fate.RESTORE: "put back", Fate.FORGET: "forgotten"}
+_DONE = {Fate.REMOVE: "removed", Fate.RESTORE: "restored", Fate.FORGET: "forgotten"}
 
 
 def grouped(removals: Iterable[Removal], name_of: Callable[[Removal], str]) -> dict[str, list[Removal]]:
@@ -86,8 +86,8 @@ class Remover:
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped."""
         names = ", ".join(sorted(self.unknown)[:5]) + (" …" if len(self.unknown) > 5 else "")
-        mend = "To take back what such a host did, run `pyplay destroy` with `-i NAME, --limit NAME` added."
-        return (f"In the ledger but not in the inventory, and left alone: {names}.", mend) if names else ()
+        mend = "To revert the changes on such a host, run `pyplay destroy` with `-i NAME, --limit NAME`."
+        return (f"Skipped because they are in the ledger but not in the inventory: {names}.", mend) if names else ()
 
     @cached_property
     def machines(self) -> dict[str, Any]:
@@ -106,7 +106,7 @@ class Remover:
         """Return `removal`, deferred if the original content is sealed under another key."""
         contents = map(self.ledger.content, removal.kept if removal.fate is Fate.RESTORE else ())
         if any(each is None or has_lost_original(json.loads(each)) for each in contents):
-            return replace(removal, fate=Fate.KEEP, reason="its former content is sealed under another key")
+            return replace(removal, fate=Fate.KEEP, reason="its previous content is encrypted with another key")
         return removal
 
     def probe(self, removals: Sequence[Removal]) -> tuple[Removal, ...]:
@@ -182,7 +182,7 @@ class Remover:
             outcome = outcomes.get(stop.key, Outcome(Status.FAILED, "it was not reached"))
             left = outcome.status is Status.LEFT
             self._code = max(self._code, StaleError.exit_code if left else FAILED)
-            how = "is not as planned, and stopped" if left else "failed"
+            how = "no longer matches the plan, and stopped" if left else "failed"
             reason = shown_reason(stop if left else replace(stop, fate=Fate.FAIL), outcome.reason)
             self.say(f"{stop.machine} {how} at {describe(stop.entry)}: {reason}")
 

@@ -112,10 +112,10 @@ def as_probed(plan: Plan, stack: str, removals: Sequence[Removal]) -> Plan:
             replacement = confirmed(step.replacement, probed, runs_actions=not step.lifecycle.get(CREATE_FIRST))
             inside_another = replacement.forced and replacement.removes_first and not replacement.removals
             if inside_another and not going.issuperset(replacement.resources):
-                replacement = applied_again(replacement, "it goes only if what it lies in goes")
+                replacement = applied_again(replacement, "it is removed only together with its parent")
             against = list(against_replacement(step, replacement, rules))
             if against and not replacement.sure:
-                replacement, against = applied_again(replacement, f"it is under {RULE}"), []
+                replacement, against = applied_again(replacement, f"it is protected by {RULE}"), []
             faults += against
             going.update(each.key.id for each in replacement.removals if replacement.sure)
             steps[number] = replace(step, replacement=replacement)

@@ -38,7 +38,9 @@ def retire(remover: Remover, applier: Applier, stack: str, run: str, *, code: in
             else:
                 due += replacement.removals
     if kept:
-        remover.say(f"The old resources on {', '.join(sorted(kept))} stay until an apply in which no task fails.")
+        remover.say(
+            f"The old resources on {', '.join(sorted(kept))} are kept until an apply finishes without failures."
+        )
     if any(each.removes_first for each in replacing.begun.values()) or any(each.changes for each in due):
         update(remover.ledger, partial(_marked, remover.ledger, run))
     if not due:

@@ -189,7 +189,7 @@ class FileAttributes:
         if not os.path.exists(filename):
             return None
         if os.path.isdir(filename):
-            self.fail_json(msg="a directory has no digest: %s" % filename)
+            self.fail_json(msg="cannot compute the digest of a directory: %s" % filename)
         if hasattr(algorithm, "update"):
             with open(filename, "rb") as stream:
                 for block in iter(lambda: stream.read(files.CHUNK), b""):
@@ -198,7 +198,7 @@ class FileAttributes:
         try:
             return files.checksum(filename, algorithm)
         except ValueError:
-            return self.fail_json(msg="there is no digest %r on this host, for %s" % (algorithm, filename))
+            return self.fail_json(msg="the digest %r is not available on this host, for %s" % (algorithm, filename))
 
     def md5(self, filename):
         """Return a file's MD5."""

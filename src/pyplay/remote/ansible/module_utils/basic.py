@@ -167,7 +167,7 @@ def missing_required_lib(library, reason=None, url=None):
     words = [where % (library, platform.node(), sys.executable)]
     words.append(" It is needed %s." % reason if reason else "")
     words.append(" See %s." % url if url else "")
-    return "".join(words) + " Install it, or have ansible_python_interpreter name a Python that has it"
+    return "".join(words) + " Install it, or set ansible_python_interpreter to a Python that has it"
 
 
 def get_platform():
@@ -285,7 +285,7 @@ class AnsibleModule(FileAttributes):
             kind = option.get("type", "str")
             secret = PASSWORD_MATCH.search(name) and not NO_SECRETS.search(name)
             if secret and option.get("no_log") is None and kind != "bool" and not option.get("choices"):
-                self.warn("the module does not say whether its option %r is secret (no_log)" % name)
+                self.warn("the module does not declare whether its option %r is secret (no_log)" % name)
             if option.get("removed_in_version") and self._was_given(name):
                 version = option["removed_in_version"]
                 self.deprecate(
@@ -380,7 +380,7 @@ class AnsibleModule(FileAttributes):
     def deprecate(self, msg, version=None, date=None, collection_name=None, **about):
         """Add a deprecation notice to the result."""
         if version is not None and date is not None:
-            raise AssertionError("what goes away does so in a version or at a date, not both")
+            raise AssertionError("a deprecation takes a version or a date, not both")
         deprecate(msg, version=version, date=date, collection_name=collection_name, **about)
 
     def debug(self, msg):
@@ -535,7 +535,7 @@ class AnsibleModule(FileAttributes):
         not 0.
         """
         if not isinstance(args, (list, str, bytes)):
-            self.fail_json(rc=257, cmd=args, msg="run_command takes words or text, not %r" % type(args))
+            self.fail_json(rc=257, cmd=args, msg="run_command takes a list or a string, not %r" % type(args))
         words = _command_words(args, use_unsafe_shell, executable or self._shell, expand_user_and_vars)
         shown = self._clean_args(args if use_unsafe_shell else words)
         if not words:
@@ -627,7 +627,7 @@ def _prompt(regex):
     try:
         return re.compile(to_bytes(regex), re.MULTILINE)
     except re.error as error:
-        raise ValueError("%r is no regular expression: %s" % (regex, error)) from None
+        raise ValueError("%r is not a valid regular expression: %s" % (regex, error)) from None
 
 
 def _command_words(args, shell, executable, expand):

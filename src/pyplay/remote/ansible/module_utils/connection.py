@@ -83,13 +83,13 @@ class Connection:
     def _exec_jsonrpc(self, name, *args, **kwargs):
         request = request_builder(name, *args, **kwargs)
         if not os.path.exists(self.socket_path):
-            raise ConnectionError("the connection's socket %s is not there" % self.socket_path)
+            raise ConnectionError("the connection's socket %s does not exist" % self.socket_path)
         try:
             answer = json.loads(self.send(json.dumps(request)))
         except ValueError as error:
-            raise ConnectionError("the connection gave no JSON: %s" % error) from None
+            raise ConnectionError("the connection returned invalid JSON: %s" % error) from None
         if answer.get("id") != request["id"]:
-            raise ConnectionError("the connection answered another call")
+            raise ConnectionError("the connection answered a different request")
         return answer
 
     def __rpc__(self, name, *args, **kwargs):
@@ -110,5 +110,5 @@ class Connection:
                 send_data(stream, to_bytes(data))
                 answer = recv_data(stream)
             except OSError as error:
-                raise ConnectionError("cannot speak to the connection: %s" % error, err=str(error)) from None
+                raise ConnectionError("cannot communicate with the connection: %s" % error, err=str(error)) from None
         return to_text(answer)

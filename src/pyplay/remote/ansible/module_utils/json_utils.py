@@ -15,5 +15,5 @@ def _filter_non_json_lines(data, objects_only=False):
     if last is None:
         raise ValueError("there is no JSON in the output")
     behind = "\n".join(lines[last + 1 :]).strip()
-    warnings = ["the module wrote something after its JSON: %r" % behind] if behind else []
+    warnings = ["the module printed extra output after its JSON: %r" % behind] if behind else []
     return "\n".join(lines[first : last + 1]), warnings

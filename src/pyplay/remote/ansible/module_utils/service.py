@@ -38,7 +38,7 @@ def get_ps(module, pattern):
 def fail_if_missing(module, found, service, msg=""):
     """Fail if a service was not found."""
     if not found:
-        module.fail_json(msg="the service %s is not there%s" % (service, ": %s" % msg if msg else ""))
+        module.fail_json(msg="the service %s was not found%s" % (service, ": %s" % msg if msg else ""))
 
 
 def fork_process():
@@ -71,7 +71,7 @@ def daemonize(module, cmd):
         data += piece
     os.close(near)
     if not data:
-        module.fail_json(msg="the command gave no answer", cmd=" ".join(words))
+        module.fail_json(msg="the command did not answer", cmd=" ".join(words))
     return pickle.loads(data)
 
 

@@ -268,10 +268,10 @@ def open_url(url, data=None, headers=None, method=None, **kwargs):
 def prepare_multipart(fields):
     """Return (content type, content) of a form. Raises TypeError for invalid fields, ValueError."""
     if not isinstance(fields, dict):
-        raise TypeError("the fields of a form are a mapping, not %r" % type(fields))
+        raise TypeError("the fields of a form must be a mapping, not %r" % type(fields))
     for name, field in fields.items():
         if not isinstance(field, (str, bytes, dict)):
-            raise TypeError("the field %s must be text or a mapping, not %r" % (name, type(field)))
+            raise TypeError("the field %s must be a string or a mapping, not %r" % (name, type(field)))
     return forms.multipart({name: to_text(field, nonstring="passthru") for name, field in fields.items()})
 
 

@@ -73,7 +73,7 @@ class Approval:
 
 def contradiction(entries):
     """Return the result of a call that was not made, because the host has `entries` in place of the approved ones."""
-    return {"failed": True, "msg": "the host is not as planned", CONTRADICTED: True, RESOURCES: entries}
+    return {"failed": True, "msg": "the host no longer matches the plan", CONTRADICTED: True, RESOURCES: entries}
 
 
 def _by_id(entries):

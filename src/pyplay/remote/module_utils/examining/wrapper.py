@@ -45,7 +45,7 @@ def wrap(call, perform):
     args = json.loads(call.body[: call.header["args"]].decode("utf-8", "surrogateescape"))["ANSIBLE_MODULE_ARGS"]
     check = bool(args.get("_ansible_check_mode"))
     if check and not terms["knows_check_mode"]:
-        return _own_answer({"skipped": True, "msg": "the module has no check mode"}).write()
+        return _own_answer({"skipped": True, "msg": "the module does not support check mode"}).write()
 
     def rehearse():
         _turn_to_check_mode(call, args)

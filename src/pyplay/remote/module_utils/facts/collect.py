@@ -166,7 +166,7 @@ def chosen(subset: list) -> list:
             if word.startswith("!"):
                 continue  # an unknown name need not be excluded
             known = ", ".join(sorted(set(names) - {"min"}))
-            raise UnknownSubsetError("%r is no subset of facts; there are: %s" % (name, known))
+            raise UnknownSubsetError("%r is not a fact subset; choose from: %s" % (name, known))
         if not word.startswith("!"):
             wanted |= names[name]
             named |= names[name] if name not in ("all", "min") else set()

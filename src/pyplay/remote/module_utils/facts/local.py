@@ -33,7 +33,7 @@ def _run(path: str) -> str:
 
     rc, out, err = process.run([path])
     if rc != 0:
-        raise ValueError("it ended with status %d, %s" % (rc, err.strip()))
+        raise ValueError("it exited with status %d, %s" % (rc, err.strip()))
     return out
 
 

@@ -257,7 +257,7 @@ def act(dnf: Dnf, words: list, outcome: Outcome, removes: bool = False) -> None:
 def broken(module: object, rc: int, out: str, err: str) -> None:
     """Raise ModuleFailed with dnf's error."""
     if "enabled checking of packages via GPG keys" in out + err:
-        text = "packages are not signed, or by no key that is known (disable_gpg_check takes them nevertheless)"
+        text = "the packages are unsigned, or signed with an unknown key (disable_gpg_check installs them anyway)"
         module.fail(text, rc=rc, results=[], stdout=out, stderr=err)
     lines = [line for line in err.splitlines() if line.strip() and "Operation aborted" not in line]
     start = next((index for index, line in enumerate(lines) if line.startswith("Error")), 0)
@@ -356,7 +356,7 @@ def run(module: object, dnf: Dnf) -> dict:
     """Run the module and return its result."""
     args = module.args
     if args["installroot"] != "/" and not os.path.isdir(args["installroot"]):
-        module.fail("installroot %s is no directory" % args["installroot"], rc=1, results=[])
+        module.fail("installroot %s is not a directory" % args["installroot"], rc=1, results=[])
     if args["list"] is not None:
         return {"changed": False, "msg": "", "results": listing(dnf, args["list"])}
     names = [
@@ -365,7 +365,7 @@ def run(module: object, dnf: Dnf) -> dict:
     names = [name for name in names if name]
     state = {"installed": "present", "removed": "absent"}.get(args["state"], args["state"])
     if args["autoremove"] and state not in (None, "absent"):
-        module.fail("autoremove goes with state=absent, or without a state", rc=1, results=[])
+        module.fail("autoremove needs state=absent, or no state", rc=1, results=[])
     state = state or ("absent" if args["autoremove"] else "present")
     if args["update_cache"] and not names and not args["autoremove"]:
         rc, out, err = dnf.call(["makecache"])

@@ -48,7 +48,7 @@ def keys_in(data: bytes) -> list:
         if tag in (_PUBLIC, _SUBKEY):
             keys.append(Key(_fingerprint(body), body[0], tag == _SUBKEY))
     if not keys:
-        raise ValueError("it holds no public key")
+        raise ValueError("it contains no public key")
     return keys
 
 
@@ -58,7 +58,7 @@ def _packets(data: bytes) -> object:
     while at < len(data):
         head = data[at]
         if not head & 0x80:
-            raise ValueError("it is no OpenPGP data")
+            raise ValueError("it is not OpenPGP data")
         try:
             if head & 0x40:
                 tag, (size, at) = head & 0x3F, _new_length(data, at + 1)
@@ -69,9 +69,9 @@ def _packets(data: bytes) -> object:
                     raise ValueError("a packet has no length")
                 size, at = int.from_bytes(data[at + 1 : at + 1 + width], "big"), at + 1 + width
         except IndexError:
-            raise ValueError("it ends within a packet") from None
+            raise ValueError("it ends in the middle of a packet") from None
         if at + size > len(data) or (size == 0 and tag in (_PUBLIC, _SUBKEY)):
-            raise ValueError("it ends within a packet")
+            raise ValueError("it ends in the middle of a packet")
         yield tag, data[at : at + size]
         at += size
 
@@ -84,7 +84,7 @@ def _new_length(data: bytes, at: int) -> tuple:
         return ((first - 192) << 8) + data[at + 1] + 192, at + 2
     if first == 255:
         return int.from_bytes(data[at + 1 : at + 5], "big"), at + 5
-    raise ValueError("a key is in pieces")
+    raise ValueError("a key is split into partial packets")
 
 
 def _fingerprint(body: bytes) -> str:
@@ -94,4 +94,4 @@ def _fingerprint(body: bytes) -> str:
     if version in (5, 6):
         mark = b"\x9a" if version == 5 else b"\x9b"
         return hashlib.sha256(mark + len(body).to_bytes(4, "big") + body).hexdigest().upper()
-    raise ValueError("keys of version %d are not understood" % version)
+    raise ValueError("version %d keys are not supported" % version)

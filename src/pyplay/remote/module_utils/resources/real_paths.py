@@ -67,7 +67,7 @@ class Paths:
         word, slash, rest = path.partition("/")
         home = (self.predicted.get(word) or {}).get("home") or os.path.expanduser(word)
         if home == word and not os.path.lexists(word):
-            raise UnknownHomeError("there is no user %s" % word[1:], lacking(("user", word[1:]), {}))
+            raise UnknownHomeError("the user %s does not exist" % word[1:], lacking(("user", word[1:]), {}))
         return home + slash + rest
 
     def _follow(self, link):

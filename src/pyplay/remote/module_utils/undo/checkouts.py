@@ -16,7 +16,7 @@ def take_back(world, item):
         if place.status is None or not place.members():
             return GONE
         if item["kept"].get("directory") == "used":
-            raise LeftError("its directory had files before")
+            raise LeftError("its directory already contained files")
         strays = _strays_of_git(place, item["applied"]) if "commit" in item["applied"] else _strays_of_svn(place)
         strays = [name for name in strays if place.path + "/" + name not in world.gone]
         if strays:
@@ -42,7 +42,7 @@ def _strays_of_git(place, applied):
     log = _ask(place, "git", "log", "-g", "--all", "--format=%gs").splitlines()
     moved = _ask(place, "git", "rev-parse", "HEAD").strip() != applied["commit"]
     if moved or any(line.startswith(_LOCAL_WORK) for line in log) or _ask(place, "git", "stash", "list"):
-        raise LeftError("the working copy has commits of its own")
+        raise LeftError("the working copy has local commits")
     status = ["status", "--porcelain", "-z", "--ignored", "-uall", "--ignore-submodules=none"]
     out = _ask(place, "git", *status)
     if ".gitmodules" in place.members():

@@ -19,7 +19,7 @@ def take_back(world, items):
     """Return DONE, GONE, a remark or a LeftError for each package. They go together: they may need each other."""
     manager = Dpkg(world) if items[0]["module"] == "apt" else Rpm(world, items)
     leaving = {item["id"]: item for item in items if manager.has(item["id"])}
-    outcomes = {name: LeftError("somebody has asked for it since") for name in manager.asked_for(leaving)}
+    outcomes = {name: LeftError("it has since been installed explicitly") for name in manager.asked_for(leaving)}
     while True:
         leaving = {name: item for name, item in leaving.items() if name not in outcomes}
         needed = manager.needed(set(leaving)) if leaving else {}
@@ -88,7 +88,7 @@ class Dpkg:
         """Return why the configuration of a package stays, or None if it goes."""
         name = self.names[item["id"]]
         if item["kept"].get("configured"):
-            return "its configuration stays: it was there before"
+            return "its configuration is kept: it existed before"
         if item["with_data"]:
             return None
         for path, digest in re.findall(
@@ -96,10 +96,10 @@ class Dpkg:
         ):
             data = self.world.texts.get(path)
             if os.path.isfile(path) and digest != (files.md5_or_none(path) if data is None else files.md5_of(data)):
-                return "its configuration stays: %s was edited (--with-data purges it)" % path
+                return "its configuration is kept: %s was edited (--with-data purges it)" % path
         script = self.world.module.run_command(["dpkg-query", "--control-show", name, "postrm"])[1]
         if "purge" in _GENERATED.sub("", script):
-            return "its configuration stays: a purge may delete data (--with-data purges it)"
+            return "its configuration is kept: a purge may delete data (--with-data purges it)"
         return None
 
 

@@ -66,7 +66,7 @@ def former_text(text, item):
     for kind, identity in item.get("neighbours", ()):
         before, after = (_find(kind, identity, edits.lines_of(each)) for each in (text, reverted))
         if before != after:
-            raise LeftError("another task asks for the same lines", [identity])
+            raise LeftError("another task manages the same lines", [identity])
     return reverted
 
 
@@ -83,7 +83,7 @@ def _reverted(text, item):
     reverted = edits.take_all_back(text, calls)
     if SELECTS[item["kind"]] is None or part.split(item["id"])[1].startswith("edit:"):
         if reverted is None:
-            raise LeftError(CHANGED if calls else "cannot be undone: its former lines were not kept")
+            raise LeftError(CHANGED if calls else "cannot be undone: its previous lines were not saved")
         return reverted
     lines, applied, former = edits.lines_of(text), _mark(item["applied"]), _mark(item["former"])
     if find(lines) == former:
@@ -93,14 +93,14 @@ def _reverted(text, item):
     if reverted is not None and find(edits.lines_of(reverted)) == former:
         return reverted
     if former is not None:
-        raise LeftError("cannot be undone: its former lines were not kept")
+        raise LeftError("cannot be undone: its previous lines were not saved")
     return _without(lines, find)
 
 
 def _without(lines, find):
     """Return the text without the shortest run of lines that is the whole part. Raises LeftError."""
     if sum(find([line]) is not None for line in lines) > 1:
-        raise LeftError("several lines of the file could be the one that pyplay wrote")
+        raise LeftError("several lines in the file could be the one that pyplay wrote")
     whole = find(lines)
     end = _least(len(lines), lambda count: find(lines[:count]) == whole)
     start = end - _least(end, lambda count: find(lines[end - count : end]) == whole)

@@ -47,7 +47,7 @@ def _check_is_ours(place, item):
     if now["type"] == "file":
         written = item["kept"].get("written", applied.get("content"))
         if written != place.digest():
-            raise LeftError(CHANGED if written else "it is not known that pyplay wrote its content")
+            raise LeftError(CHANGED if written else "pyplay cannot confirm that it wrote the content")
     members = place.members() if now["type"] == "directory" else []
     if members:
         more = " and %d more" % (len(members) - 3) if len(members) > 3 else ""
@@ -59,7 +59,7 @@ def _remove(place, item):
         return GONE
     if item.get("with_data") and stat.S_ISDIR(place.status.st_mode):
         if _observe(place)["owner"] != item["applied"].get("owner"):
-            raise LeftError("it has another owner now")
+            raise LeftError("its owner has changed")
         place.clear()
     if "mount " + place.path not in place.world.gone:  # what is below a mount cannot be seen beforehand
         if os.path.ismount(place.path):
@@ -73,7 +73,7 @@ def _replace(place, item):
     """Restore the former file or link."""
     former, packed = item["former"], item["kept"].get("content")
     if former.get("type") != "link" and not (packed and former.get("type") == "file"):
-        raise LeftError("cannot be undone: its former content was not kept")
+        raise LeftError("cannot be undone: its previous content was not saved")
     data = unpack(packed) if former["type"] == "file" else None
     if place.status is not None:
         if _shape(_observe(place)) == _shape(former) and (data is None or place.digest() == files.digest_of(data)):
@@ -116,7 +116,7 @@ def _restore_attributes(place, applied, former):
         raise LeftError(CHANGED)
     mode = int(back.get("mode", now["mode"]), 8)
     if now["type"] == "file" and mode & 0o6000 and place.status.st_uid not in (0, os.geteuid()):
-        raise LeftError("a file that another user could write does not get its set-id bits back")
+        raise LeftError("set-id bits are not restored on a file that another user could write")
     if not place.world.check:
         _chown(place.held, files.Wanted(back.get("owner"), back.get("group")), place.path)
         if now["type"] != "link":

@@ -37,7 +37,9 @@ def _outcomes(world, batch):
         if batch[0]["kind"] == "data":  # it exists only in the ledger
             return [DONE]
         if batch[0]["kind"] == "archive":  # each file that it made is a resource of its own
-            return [DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote stay"]
+            return [
+                DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote are not restored"
+            ]
         return [_KINDS[batch[0]["kind"]].take_back(world, batch[0])]
     except (LeftError, ModuleFailed, OSError) as error:
         return [error] * len(batch)

@@ -9,7 +9,7 @@ from pyplay.remote.module_utils.undo.packing import pack, unpack
 
 DONE, GONE = "done", "gone"
 """DONE: the change was undone. GONE: there was nothing to undo."""
-CHANGED = "it was changed since pyplay applied it"
+CHANGED = "it has changed since pyplay applied it"
 
 
 class LeftError(Exception):
@@ -46,7 +46,7 @@ def _hold_parent(path):
             return None
         except OSError as error:
             if error.errno in (errno.ENOTDIR, errno.ELOOP, errno.EMLINK):
-                raise LeftError("a link or a file has taken the place of a directory above it") from None
+                raise LeftError("one of its parent directories has been replaced by a link or a file") from None
             raise
         finally:
             os.close(outer)
@@ -62,7 +62,7 @@ class Place:
     def __init__(self, world, path):
         self.world, self.path, self.name = world, path, os.path.basename(path)
         if not self.name or not path.startswith("/") or os.path.normpath(path) != path:
-            raise LeftError("its path is not one that pyplay removes")
+            raise LeftError("pyplay never removes this path")
         self.parent, self.held, self.status = _hold_parent(path), None, None
         if self.parent is not None and path not in world.gone and files.lstat(self.name, self.parent):
             self.held = files.Held(self.name, self.parent, path)
@@ -94,7 +94,7 @@ class Place:
             or original.data is None
             or not os.path.samestat(os.fstat(original.descriptor), self.status)
         ):
-            raise LeftError("something else has taken the place of its file")
+            raise LeftError("its file has been replaced by something else")
         return original
 
     def remove(self):
@@ -115,7 +115,7 @@ class Place:
     def clear(self):
         """Remove everything that is in the directory. Raises LeftError if a file system is mounted there."""
         if any((point + "/").startswith(self.path + "/") for point in mount_points()):
-            raise LeftError("a file system is mounted in it")
+            raise LeftError("a file system is mounted inside it")
         for name in self.members():
             if self.world.check:
                 self.world.gone.add(self.path + "/" + name)

@@ -117,7 +117,7 @@ class Survey:
         try:
             finding = await examine(remote, claim.module, args, Terms())
         except AuthorError:
-            return f"the module {claim.module} is not found; name its directory with -M"
+            return f"module {claim.module} not found; specify its directory with -M"
         # The module's message is left out: it may repeat sealed arguments.
         return f"{claim.module} fails without its playbook" if finding.result.get("failed") else finding
 

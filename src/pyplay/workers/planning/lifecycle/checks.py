@@ -66,7 +66,7 @@ def _operands(templar: Templar, condition: Any) -> Iterator[str]:
 def _described(value: Any) -> str:
     """Return a value as a message shows it. It is neither cut nor escaped, so that a secret in it is still masked."""
     if isinstance(value, str):
-        return f"'{value}'" if len(value) <= _LONGEST else f"a text of {len(value)} characters"
+        return f"'{value}'" if len(value) <= _LONGEST else f"a string of {len(value)} characters"
     if is_map(value) or is_list(value):
         return f"a {'mapping' if is_map(value) else 'list'} of {len(value)}"
     return str(value).lower()

@@ -25,7 +25,7 @@ def data_finding(value: Any, name: str, recorded: Iterable[Entry]) -> Finding:
     """
     entry = next((each for each in recorded if each.key.kind == "data"), None)
     if entry is not None and not entry.is_readable:
-        raise ActionRefused("the value that was applied last is sealed under another key")
+        raise ActionRefused("the last applied value is encrypted with another key")
     before = entry.attributes if entry else None
     after = {"content": hashlib.sha256(dumps(stored(value)).encode()).hexdigest()}
     change = change_for(exists=before is not None, replaces=False, create_first=False, differs=before != after)

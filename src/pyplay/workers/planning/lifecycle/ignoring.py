@@ -58,7 +58,7 @@ def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, 
     mend = did_you_mean(entry, task.args)
     if name and not mend and not (options and "ignore_changes" in rules.own):
         return name
-    message, mend = f"'ignore_changes' names no option of {task.action}: '{entry}'", mend or "see `pyplay doc`"
+    message, mend = f"'ignore_changes' names an unknown option of {task.action}: '{entry}'", mend or "see `pyplay doc`"
     raise PlaybookError.of("bad-lifecycle", message, rules.places["ignore_changes"], help=mend)
 
 
@@ -97,8 +97,8 @@ def call_without(
             _restore(kept, applied, path)
         elif resource.changes:
             raise ActionRefused(
-                f"ignore_changes needs the value of '{entry}' that was applied last, and no ledger has it: "
-                "run `pyplay apply` once without this rule"
+                f"ignore_changes needs the last applied value of '{entry}', which is not in the ledger: run `pyplay "
+                "apply` once without this rule"
             )
     return module, kept
 

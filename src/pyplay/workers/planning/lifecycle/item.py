@@ -176,7 +176,7 @@ class RuledItem(RecordedItem):
             return Finding({"changed": False})
         address, key, machine, stack = self._task.address, self._key(), self._machine(), self._witness.stack
         if self._item_vars and not key.strip("[]"):
-            raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and leave no_log out")
+            raise ActionRefused(f"the items of {DATA} need names: set loop_control.label, and remove no_log")
         name = address + key if address.startswith(f"{stack} > ") else f"{stack}: {address}{key}"
         recorded = self._witness.lifecycle.claimed(machine, self._host, address, key)
         name = name if machine == self._host else f"{name} for {self._host}"

@@ -49,7 +49,7 @@ class RuledPlannedItem(RuledItem, PlannedItem):
     def _undecided_step(self, doubt: Doubt, **fields: Any) -> Step:
         wish = self._triggered
         if wish is not None and talks(self._task):
-            why = "it is applied again, and not removed first: the plan cannot show what would go"
+            why = "it is reapplied without being removed first, because the plan cannot show what would be removed"
             fields["replacement"] = replace(wish, notes=(*wish.notes, why))
         return super()._undecided_step(doubt, **fields)
 

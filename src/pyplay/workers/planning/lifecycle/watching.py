@@ -32,7 +32,7 @@ def triggered(templar: Templar, task: Task, play: Play, host: str, records: Reco
         known = {name for event in records.history.events(host, Watch(watch.address)) for name in event.observed}
         if known and watch.attribute not in known:
             message, mend = (
-                f"{TRIGGERED_BY} names {names[watch]}, which has no such attribute",
+                f"{TRIGGERED_BY} refers to {names[watch]}, which has no such attribute",
                 ", ".join(sorted(known)),
             )
             raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=f"it has {mend}")

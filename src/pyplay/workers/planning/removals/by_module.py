@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Remote
 
 LONGEST_REASON = 500
-_CHANGED = Outcome(Status.LEFT, "it was changed since pyplay applied it")
+_CHANGED = Outcome(Status.LEFT, "it has changed since pyplay applied it")
 _FOLLOWING = frozenset({"live", "persistent", "modified"})
 """Attributes that follow another one, and have no option of their own."""
 

@@ -25,7 +25,7 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
     for removal in removals:
         now, then = entries.get(removal.key), removal.entry
         if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
-            return Outcome(Status.LEFT, f"{describe(then)} was recorded anew since the plan")
+            return Outcome(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
     if stop := _stop(asked, await TakingBack(ledger, asked, check=True, machine=machine)(connect)):
         return stop
     outcomes = await TakingBack(ledger, asked, check=False)(connect)

@@ -50,7 +50,12 @@ class TakingBack:
     async def __call__(self, connect: Connect) -> list[Outcome]:
         """Return the outcomes in order. A real run ends where a resource has to be left, or fails."""
         if await self._is_another(connect):
-            return [Outcome(Status.FAILED, "another machine has this name now; `pyplay ledger forget` its resources")]
+            return [
+                Outcome(
+                    Status.FAILED,
+                    "this name now belongs to another machine; drop its resources with `pyplay ledger forget`",
+                )
+            ]
         outcomes: list[Outcome] = []
         for removals, items in self._calls():
             try:
@@ -120,7 +125,7 @@ class TakingBack:
     async def _by_module(self, remote: Remote, removal: Removal) -> Outcome:
         arguments = self._ledger.arguments(removal.claim.arguments)
         if arguments is None:
-            return Outcome(Status.FAILED, "its arguments are sealed under another key")
+            return Outcome(Status.FAILED, "its arguments are encrypted with another key")
         altered = self._kept(removal).get("altered", removal.entry.attributes or {})
         if removal.key.kind == "group" and removal.fate is Fate.REMOVE:
             name = removal.key.identity

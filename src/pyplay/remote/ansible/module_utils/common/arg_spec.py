@@ -115,5 +115,5 @@ class ModuleArgumentSpecValidator(ArgumentSpecValidator):
                 collection_name=entry.get("collection_name"),
             )
         for name, alias in result._warnings:
-            warn("option %r is given twice, also as %r: %r counts" % (name, alias, alias))
+            warn("option %r is also set as %r: using %r" % (name, alias, alias))
         return result

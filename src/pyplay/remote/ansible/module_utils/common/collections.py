@@ -88,7 +88,7 @@ def is_sequence(seq, include_strings=False):
 def count(seq):
     """Return how often each item is there."""
     if not is_iterable(seq):
-        raise TypeError("%r has no items to be counted" % (seq,))
+        raise TypeError("%r is not iterable" % (seq,))
     counts = {}
     for item in seq:
         counts[item] = counts.get(item, 0) + 1

@@ -10,10 +10,10 @@ def get_best_parsable_locale(module, preferences=None, raise_on_locale=False):
     try:
         program = module.get_bin_path("locale")
         if not program:
-            raise RuntimeWarning("the program `locale` is not there")
+            raise RuntimeWarning("the program `locale` was not found")
         rc, out, err = module.run_command([program, "-a"])
         if rc != 0:
-            raise RuntimeWarning("`locale -a` ended with status %d: %s" % (rc, err))
+            raise RuntimeWarning("`locale -a` exited with status %d: %s" % (rc, err))
     except RuntimeWarning:
         if raise_on_locale:
             raise

@@ -29,7 +29,7 @@ def is_masklen(val):
 def to_netmask(val):
     """Return the netmask of a prefix length. Raises ValueError."""
     if not is_masklen(val):
-        raise ValueError("%r is no prefix length" % (val,))
+        raise ValueError("%r is not a valid prefix length" % (val,))
     bits = ~((1 << (32 - int(val))) - 1) & 0xFFFFFFFF
     return socket.inet_ntoa(struct.pack("!L", bits))
 
@@ -37,7 +37,7 @@ def to_netmask(val):
 def to_masklen(val):
     """Return the prefix length of a netmask. Raises ValueError."""
     if not is_netmask(val):
-        raise ValueError("%r is no netmask" % (val,))
+        raise ValueError("%r is not a valid netmask" % (val,))
     return to_bits(val).count("1")
 
 

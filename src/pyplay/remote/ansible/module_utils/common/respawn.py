@@ -19,7 +19,7 @@ def has_respawned():
 def respawn_module(interpreter_path):
     """Rerun the module under this interpreter and exit with its status. Raises Exception on a second respawn."""
     if has_respawned():
-        raise Exception("the module has been started again before")  # noqa: TRY002  # importers catch Exception
+        raise Exception("the module has already been respawned")  # noqa: TRY002  # importers catch Exception
     from ..basic import load_arguments  # noqa: PLC0415  # avoids an import cycle
 
     data = json.dumps({"ANSIBLE_MODULE_ARGS": load_arguments()}).encode()

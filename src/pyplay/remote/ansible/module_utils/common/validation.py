@@ -109,7 +109,7 @@ def check_type_str(value, allow_conversion=True, param=None, prefix=""):  # Ansi
         return ""
     if allow_conversion:
         return to_text(value, errors="surrogate_or_strict")
-    raise TypeError("%r is not text, and conversion is not allowed" % (value,))
+    raise TypeError("%r is not a string, and conversion is not allowed" % (value,))
 
 
 def check_type_list(value):

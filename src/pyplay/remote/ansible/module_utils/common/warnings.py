@@ -7,14 +7,14 @@ _deprecations = {}
 def warn(warning, **_about):
     """Add a warning to the result. Raises TypeError if it is not a string."""
     if not isinstance(warning, str):
-        raise TypeError("a warning must be text, not %r" % type(warning))
+        raise TypeError("a warning must be a string, not %r" % type(warning))
     _warnings[warning] = True
 
 
 def deprecate(msg, version=None, date=None, collection_name=None, **_about):
     """Add a deprecation notice, with the version or date of removal."""
     if not isinstance(msg, str):
-        raise TypeError("a warning must be text, not %r" % type(msg))
+        raise TypeError("a warning must be a string, not %r" % type(msg))
     entry = {"msg": msg, "collection_name": collection_name}
     entry.update({"date": date} if date is not None else {"version": version})
     _deprecations[(msg, version, str(date), collection_name)] = entry

@@ -50,7 +50,7 @@ class StrictVersion(Version):
         """Read the text."""
         match = self.version_re.match(vstring)
         if not match:
-            raise ValueError("%r is no version of the form 1.2, 1.2.3 or 1.2.3b4" % (vstring,))
+            raise ValueError("%r is not a version of the form 1.2, 1.2.3 or 1.2.3b4" % (vstring,))
         major, minor, patch, kind, number = match.groups()
         self.version = (int(major), int(minor), int(patch or 0))
         self.prerelease = (kind, int(number)) if kind else None

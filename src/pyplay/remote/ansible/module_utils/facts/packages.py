@@ -78,7 +78,7 @@ class RespawningLibMgr(LibMgr):
             if interpreter:
                 respawn_module(interpreter)
             if not handle_exceptions:
-                raise Exception("%s is there, the Python library %s is not" % (name, self.LIB))  # noqa: TRY002
+                raise Exception("%s is installed, but the Python library %s is not" % (name, self.LIB))  # noqa: TRY002
         return False
 
 

@@ -11,7 +11,7 @@ class TimeoutError(Exception):  # noqa: A001  # the name that importers use
     """It took too long."""
 
 
-def timeout(seconds=None, error_message="the time is over"):
+def timeout(seconds=None, error_message="timed out"):
     """Return a decorator: a function that takes longer raises TimeoutError."""
 
     def decorate(function):

@@ -28,7 +28,7 @@ def _other(value, nonstring):
         return ""
     if nonstring == "strict":
         raise TypeError("%r is neither text nor bytes" % (value,))
-    raise TypeError("nonstring may be simplerepr, passthru, empty or strict, not %r" % (nonstring,))
+    raise TypeError("nonstring must be simplerepr, passthru, empty or strict, not %r" % (nonstring,))
 
 
 def to_bytes(obj, encoding="utf-8", errors=None, nonstring="simplerepr"):
@@ -93,7 +93,7 @@ def _spell(value):
         return {key: value[key] for key in value}
     if hasattr(value, "__iter__"):
         return list(value)
-    raise TypeError("%r has no form in JSON" % (value,))
+    raise TypeError("cannot convert %r to JSON" % (value,))
 
 
 def jsonify(data, **kwargs):

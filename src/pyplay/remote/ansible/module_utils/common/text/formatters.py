@@ -19,18 +19,18 @@ def human_to_bytes(number, default_unit=None, isbits=False):
     """Read an amount such as 10, 5K, 1.5 GB (with `isbits`: 5Kb); units are powers of 1024. Raises ValueError."""
     match = re.match(r"\s*([\d.]+)\s*([A-Za-z]*)\s*$", str(number), re.ASCII)
     if match is None:
-        raise ValueError("%r is no amount" % (number,))
+        raise ValueError("%r is not a valid size" % (number,))
     try:
         amount = float(match.group(1))
     except ValueError:
-        raise ValueError("%r is no number in %r" % (match.group(1), number)) from None
+        raise ValueError("%r is not a number in %r" % (match.group(1), number)) from None
     unit = match.group(2) or default_unit
     if not unit:
         return int(round(amount))  # noqa: RUF046  # as a float where it is too large
     letter = unit[0].upper()
     if letter not in SIZE_RANGES:
         known = ", ".join(key for key, _ in _ORDERED)
-        raise ValueError("%r has the unit %r; units are %s" % (number, unit, known))
+        raise ValueError("%r has the unknown unit %r; the units are %s" % (number, unit, known))
     _check_unit(unit, letter, isbits, number)
     return int(round(amount * SIZE_RANGES[letter]))  # noqa: RUF046  # as above
 
@@ -40,7 +40,7 @@ def _check_unit(unit, letter, isbits, number):
     mark, word = ("b", "bit") if isbits else ("B", "byte")
     long = _NAMES.get(letter, "") + word
     if len(unit) > 1 and unit != letter + mark and unit.lower() not in (long, long + "s")[: 2 if letter != "B" else 1]:
-        raise ValueError("%r is no amount of %ss: the unit would be %s%s" % (number, word, letter, mark))
+        raise ValueError("%r is not a size in %ss: expected the unit %s%s" % (number, word, letter, mark))
 
 
 def bytes_to_human(size, isbits=False, unit=None):
