@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.ledger.model import Claim, Entry, Ownership
 from pyplay.plan.removals.model import Fate, Removal
-from pyplay.plan.removals.order import in_order, needs_of
+from pyplay.plan.removals.order import in_order, needs_of, users_of
 from pyplay.resources.undo import PARTS, UndoRule
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -19,14 +19,19 @@ if TYPE_CHECKING:
 Rules: TypeAlias = Callable[[Entry, Claim], UndoRule]
 
 _TREES = ("archive", "tree", "checkout")
+_UNIT_FOLDERS = ("/systemd/system", "/etc/init.d")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Wanted:
-    """The `resources` that a plan names in one scope, and the files whose `whole` content it sets."""
+    """The `resources` that a plan names in one scope, and the files whose `whole` content it sets.
+
+    `used` are the resources that a task relies on without managing them, each with the name of that task.
+    """
 
     resources: dict[ResourceId, Resource] = field(default_factory=dict["ResourceId", "Resource"])
     whole: set[str] = field(default_factory=set[str])
+    used: dict[ResourceId, str] = field(default_factory=dict["ResourceId", str])
 
 
 def decide(
@@ -135,6 +140,11 @@ class _Scope:
         for name in self.holders:
             if name.kind in PARTS:
                 self._parts[_file_of(name)].append(name)
+        self._services = tuple(name for name in self.holders if name.kind == "service" and self._is_present(name))
+
+    def _is_present(self, name: ResourceId) -> bool:
+        planned = self._wanted.resources.get(name)
+        return planned is None or planned.after is not None
 
     def releases(self) -> list[Removal]:
         """Return the releases: ended claims on resources that are still claimed by others."""
@@ -156,6 +166,12 @@ class _Scope:
         for name, removal in orphans.items():
             for principal in (each for claim in removal.claims for each in claim.along):
                 brought[principal].append(name)
+        used = [
+            replace(orphans[name], fate=Fate.KEEP, reason=f"the task '{task}' uses it")
+            for name, task in self._wanted.used.items()
+            if name in orphans and orphans[name].fate is Fate.REMOVE
+        ]
+        self.holders |= dict.fromkeys((each.key.id for each in used), "")
         held: list[tuple[Removal, ResourceId]] = []
         waiting = list(self.holders) if orphans else []
         while waiting:
@@ -165,17 +181,19 @@ class _Scope:
                     self.holders[name] = self.holders[user]
                     held.append((orphans[name], user))
                     waiting.append(name)
-        return [self._held(each, user) for each, user in held if not any(map(self._lives_along, each.claims))]
+        return used + [self._held(each, user) for each, user in held if not any(map(self._lives_along, each.claims))]
 
     def _held(self, removal: Removal, user: ResourceId) -> Removal:
         entry = self._entries.get(user)
         return handed_over(removal, user, self.holders[user], f"{describe(entry) if entry else 'a new task'} needs it")
 
     def _needed_by(self, user: ResourceId, orphans: Mapping[ResourceId, Removal]) -> list[ResourceId]:
-        planned = self._wanted.resources.get(user)
-        if planned is not None and planned.after is None:
+        if not self._is_present(user):
             return []
+        planned = self._wanted.resources.get(user)
         needs = needs_of(user, (planned or self._entries[user]).needs)
+        for claim in self._entries[user].claims if planned is None else ():
+            needs.update(() if claim in self._ending[user] else users_of(claim.route))
         if planned is not None and user.kind in _TREES:  # a newer archive does not report the members that it shares
             trees = tuple(path for path in planned.writes if path.endswith("/"))
             needs.update(
@@ -189,13 +207,27 @@ class _Scope:
         )
 
     def among_others(self, removal: Removal) -> Removal:
-        """Return the removal of a part, restricted so that it preserves what other tasks want in the same file."""
-        if removal.key.kind not in PARTS or not removal.changes:
+        """Return `removal`, restricted so that it preserves the lines and services that other tasks want."""
+        kind, identity = removal.key.id
+        if removal.fate is Fate.REMOVE and (kind == "package" or identity.rpartition("/")[0].endswith(_UNIT_FOLDERS)):
+            removal = replace(removal, neighbours=self._services)
+        if kind not in PARTS or not removal.changes:
             return removal
         file = _file_of(removal.key.id)
         if file in self._wanted.whole:
             return replace(removal, fate=Fate.FORGET, reason="another task writes the whole file")
-        return replace(removal, neighbours=tuple(self._parts.get(file, ())))
+        neighbours = tuple(self._parts.get(file, ()))
+        if any(self._may_succeed(each, removal) for each in neighbours):
+            return replace(removal, fate=Fate.FORGET, reason="a newer task edits this file, and may rely on these lines")
+        return replace(removal, neighbours=neighbours)
+
+    def _may_succeed(self, part: ResourceId, removal: Removal) -> bool:
+        """Whether `part` is an edit that came later and never had anything to do. No host can tell its lines."""
+        if not part.identity.partition("#")[2].startswith("edit:"):
+            return False
+        if (entry := self._entries.get(part)) is None:
+            return True
+        return entry.ownership is Ownership.OBSERVED and all(each.run > removal.entry.run for each in entry.claims)
 
 
 def _file_of(part: ResourceId) -> str:

@@ -37,7 +37,7 @@ class Removal:
         former: The attributes to put back.
         kept: The digests of what was kept of the changes, oldest first.
         heir: The claim that holds the resource from now on, as long as another resource needs it.
-        neighbours: Other parts of its file, which must stay as they are.
+        neighbours: What must stay as it is: other parts of its file, or the services that it may provide.
         with_data: Whether data in it goes, too.
         gone: Whether the host has nothing to take back any more.
         before: The recorded actions that run before it; `after`, those after it.
@@ -113,7 +113,7 @@ class Status(StrEnum):
 class Outcome:
     """A host's answer to a removal. Its texts come from the host.
 
-    `needed_by` are identities of the resource's own kind. `edited` is a path with its digests before and after.
+    `needed_by` are identities of neighbours, or of the same kind. `edited` is a path with its digests before and after.
     `complaints` describe failed destroy actions; `halts` means that the last of them stops the host.
     """
 

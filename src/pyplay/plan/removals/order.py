@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import heapq
 from collections import Counter
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from pyplay.resources.model import ResourceId
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     from pyplay.plan.removals.model import Removal
 
@@ -31,6 +31,11 @@ def needs_of(resource: ResourceId, stated: Iterable[ResourceId]) -> set[Resource
             needs.update((ResourceId("path", above), ResourceId("checkout", above)))
             above = above.rpartition("/")[0]
     return needs - {resource, ResourceId("checkout", resource.identity)}
+
+
+def users_of(route: Mapping[str, Any]) -> list[ResourceId]:
+    """Return the accounts that a call with this route runs as."""
+    return [ResourceId("user", route[name]) for name in ("ansible_user", "ansible_become_user") if name in route]
 
 
 def in_order(removals: Sequence[Removal]) -> list[Removal]:

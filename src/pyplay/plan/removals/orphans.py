@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.plan.approvals import lasting
 from pyplay.plan.model import HostPlan, Plan, Step, Verdict
 from pyplay.plan.removals.fates import Wanted
+from pyplay.plan.removals.order import users_of
 from pyplay.plan.removals.protection import RULE
 from pyplay.plan.reports import key_of
 from pyplay.playbook.action_table import TABLE, traits_of
@@ -20,13 +21,14 @@ from pyplay.source.prefixes import short_name
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
+    from collections.abc import Callable, Collection, Iterable, Iterator
 
     from pyplay.ledger.model import Claim, Entry
 
 UNREAD_INCLUDE = "(include)"
 """The action of an idle include whose tasks cannot be read without running it."""
 _WRITERS = frozenset({"get_url", *(row.name for row in TABLE if row.whole_file)})
+_READERS = ("path", "part", "archive", "tree", "patch", "checkout")  # other kinds also read optional settings
 _NUMBER = re.compile(r"#\d+")  # among tasks of one name; it changes when an earlier one is deleted
 
 
@@ -69,6 +71,8 @@ class ScopeView:
                 self._add(host, step, scope)
 
     def _add(self, host: str, step: Step, scope: str) -> None:
+        if (step.scope or host) == scope:
+            self.wanted.used.update(dict.fromkeys(_used_by(step), step.name))
         for resource in step.resources:
             if resource.change is Change.READ or key_of(host, step, resource).scope != scope:
                 continue
@@ -146,6 +150,15 @@ class ScopeView:
         if not alike or (not renumbered and lasting(step.address) in self._recorded[claim.host]):
             return False
         return not isinstance(subject, str) or subject.rpartition("/")[2].partition("=")[0] in entry.key.identity
+
+
+def _used_by(step: Step) -> Iterator[ResourceId]:
+    """Yield what `step` relies on: the user that it runs as, its sources and links, the file that it `creates`."""
+    yield from users_of(step.route)
+    creates = (step.arguments or {}).get("creates")
+    for resource in step.resources:
+        if resource.id.kind in _READERS and (creates if resource.change is Change.READ else resource.after is not None):
+            yield from (ResourceId("path", path.rstrip("/")) for path in resource.reads)
 
 
 def _is_open(step: Step) -> bool:

@@ -14,6 +14,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
 
+def users_named(removal: Removal, outcome: Outcome) -> list[Key]:
+    """Return the resources for whose sake a host leaves `removal`."""
+    kinds = {each.identity: each.kind for each in removal.neighbours}
+    return [Key(removal.key.scope, kinds.get(name, removal.key.kind), name) for name in outcome.needed_by]
+
+
 def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> Removal:
     """Return `removal` updated with its probe's `outcome`. `entries` are the scope's remaining entries."""
     if outcome.status is Status.DONE:
@@ -21,10 +27,12 @@ def probed(removal: Removal, outcome: Outcome, entries: Mapping[Key, Entry]) -> 
     if outcome.status is Status.GONE:
         reason = "it is already gone" if removal.fate is Fate.REMOVE else "there is nothing to restore"
         return replace(removal, fate=Fate.FORGET, reason=reason, gone=True)
-    for identity in outcome.needed_by:
-        user = entries.get(removal.key._replace(identity=identity))
+    for key in users_named(removal, outcome):
+        user = entries.get(key)
         if user is not None and user.claims:
             return handed_over(removal, user.key.id, user.claims[0].stack, outcome.reason)
+        if key.id in removal.neighbours:  # its task is new
+            return handed_over(removal, key.id, "", outcome.reason)
     return replace(removal, fate=Fate.FORGET if outcome.status is Status.LEFT else Fate.FAIL, reason=outcome.reason)
 
 

@@ -19,7 +19,7 @@ from pyplay.plan.removals.aliases import keep_shared
 from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Fate, Outcome, Removal, Status
-from pyplay.plan.removals.outcomes import batch_of, probed, without_claims
+from pyplay.plan.removals.outcomes import batch_of, probed, users_named, without_claims
 from pyplay.report.removals_text import one_line
 from pyplay.resources.declarations import Declarations
 from pyplay.resources.kept import has_lost_original
@@ -120,8 +120,14 @@ class Remover:
             outcomes.update(zip((each.key for each in asked), answers, strict=False))
 
         self._visit(removals, take, check=True)
-        leaving = {each.key for each in removals if each.changes or each.fate is Fate.FORGET}
-        users = {key._replace(identity=name) for key, each in outcomes.items() for name in each.needed_by} - leaving
+        named = {each.key: users_named(each, outcomes[each.key]) for each in removals if each.changes}
+        leaving = {
+            each.key
+            for each in removals
+            if (each.changes or each.fate is Fate.FORGET)
+            and not any(user.id in each.neighbours for user in named.get(each.key, ()))
+        }
+        users = {user for each in named.values() for user in each} - leaving
         staying = self.ledger.find(list(users)) if users else {}
         return tuple(probed(each, outcomes[each.key], staying) if each.changes else each for each in removals)
 

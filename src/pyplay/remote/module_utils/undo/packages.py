@@ -9,6 +9,7 @@ import re
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.packaging import apt
 from pyplay.remote.module_utils.resources import deb
+from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.world import DONE, GONE, LeftError
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
@@ -20,6 +21,10 @@ def take_back(world, items):
     manager = Dpkg(world) if items[0]["module"] == "apt" else Rpm(world, items)
     leaving = {item["id"]: item for item in items if manager.has(item["id"])}
     outcomes = {name: LeftError("it has since been installed explicitly") for name in manager.asked_for(leaving)}
+    for name, item in leaving.items():
+        objection = item.get("neighbours") and units.objection(item, manager.files(name))
+        if objection:
+            outcomes[name] = objection
     while True:
         leaving = {name: item for name, item in leaving.items() if name not in outcomes}
         needed = manager.needed(set(leaving)) if leaving else {}
@@ -57,6 +62,10 @@ class Dpkg:
     def has(self, identity):
         """Whether a package is installed."""
         return identity in self.names
+
+    def files(self, identity):
+        """Return the paths that a package has installed."""
+        return self._query("-L", self.names[identity]).splitlines()
 
     @staticmethod
     def asked_for(leaving):
@@ -134,6 +143,10 @@ class Rpm:
     def has(self, identity):
         """Whether a package is installed."""
         return identity in self.names
+
+    def files(self, identity):
+        """Return the paths that a package has installed."""
+        return [self.root + path for path in self._run("-ql", self.names[identity])[1].splitlines()]
 
     @staticmethod
     def asked_for(_leaving):

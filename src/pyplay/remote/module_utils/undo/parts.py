@@ -1,5 +1,6 @@
 """Undo changes to parts of text files: lines, blocks, keys, cron jobs, kernel parameters, mounts."""
 
+import glob
 import os
 
 from pyplay.remote.module_utils import files, json_text
@@ -18,6 +19,7 @@ SELECTS = {
     "yum_repository": repository.YumRepository.select,
 }
 """How each kind is found in the lines of its file; None if only the kept edits find it."""
+_SYSCTL_FILES = ("/etc/sysctl.conf", "/etc/sysctl.d/*.conf")
 
 
 def take_back(world, item):
@@ -123,10 +125,20 @@ def _kernel_value(world, item, name):
     now = decode(files.read_bytes(path)).split()
     if now == former.split() or now != (item["applied"] or {}).get("value", "").split():
         return False
+    if _is_set_elsewhere(world, item, name, now):
+        return False
     if not world.check:
         with open(path, "wb") as stream:
             stream.write(encode(former) + b"\n")
     return True
+
+
+def _is_set_elsewhere(world, item, name, words):
+    """Whether another file that is read at boot gives a kernel parameter this value. Source: sysctl.d(5)."""
+    paths = {os.path.realpath(path) for pattern in _SYSCTL_FILES for path in glob.glob(pattern)}
+    others = [path for path in paths - {part.split(item["id"])[0]} - world.gone if os.path.isfile(path)]
+    settings = (part.observe_with(sysctl.Parameter.select, part.identity_of(path, name)) for path in others)
+    return any(each and each["value"].split() == words for each in settings)
 
 
 def _unmount(world, item, point):

@@ -5,6 +5,7 @@ import stat
 
 from pyplay.remote.module_utils import files, modes
 from pyplay.remote.module_utils.resources.real_paths import type_of
+from pyplay.remote.module_utils.undo import units
 from pyplay.remote.module_utils.undo.packing import unpack
 from pyplay.remote.module_utils.undo.world import CHANGED, DONE, GONE, LeftError, Place
 
@@ -57,6 +58,9 @@ def _check_is_ours(place, item):
 def _remove(place, item):
     if place.status is None:
         return GONE
+    objection = units.objection(item, [place.path])
+    if objection:
+        raise objection
     if item.get("with_data") and stat.S_ISDIR(place.status.st_mode):
         if _observe(place)["owner"] != item["applied"].get("owner"):
             raise LeftError("its owner has changed")

@@ -1,8 +1,8 @@
 """The module that removes resources or puts them back. Playbooks cannot name it.
 
 Each item has `kind`, `id`, `module`, `implied`, `with_data`, its attributes as `applied`, the `former` ones (None:
-remove it), what was `kept`, and the `neighbours` in its file that must stay. A real run ends at the first item that
-fails or has to be left.
+remove it), what was `kept`, and the `neighbours` that must stay: parts of its file, or services. A real run ends
+at the first item that fails or has to be left.
 """
 
 import itertools

@@ -13,7 +13,7 @@ CHANGED = "it has changed since pyplay applied it"
 
 
 class LeftError(Exception):
-    """The resource stays as it is, for this reason. `needed_by` are identities of its own kind."""
+    """The resource stays as it is, for this reason. `needed_by` are identities of neighbours, or of its own kind."""
 
     def __init__(self, reason, needed_by=()):
         super().__init__(reason)

@@ -1,0 +1,29 @@
+"""Whether a removal would take away the unit of a service that a task still manages."""
+
+import os
+
+from pyplay.remote.module_utils.undo.world import LeftError
+
+_FOLDERS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/", "/usr/local/lib/systemd/system/")
+
+
+def _real(path):
+    return os.path.join(os.path.realpath(os.path.dirname(path)), os.path.basename(path))
+
+
+def _files_of(unit):
+    """Return the files that define a unit: its own, the template of an instance, or an init script."""
+    stem, _, suffix = unit.rpartition(".")
+    names = [unit] + ([stem.partition("@")[0] + "@." + suffix] if "@" in stem else [])
+    paths = [folder + name for folder in _FOLDERS for name in names] + ["/etc/init.d/" + (stem or unit)]
+    return {_real(path) for path in paths if os.path.isfile(path)}
+
+
+def objection(item, paths):
+    """Return a LeftError if only `paths` define a service among the neighbours of `item`, else None."""
+    going = {_real(path) for path in paths if "/systemd/" in path or "/init.d/" in path}
+    for _, unit in item.get("neighbours", ()):
+        defining = _files_of(unit)
+        if defining and defining <= going:
+            return LeftError("service %s needs it" % unit, [unit])
+    return None
