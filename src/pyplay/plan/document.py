@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plan.former_secrets import without_former_secrets
 from pyplay.plan.model import HostPlan, HostStatus, Plan, Step, Verdict
 from pyplay.plan.removals.document import orphans_document, removal_document
 from pyplay.plan.values import Pending
@@ -85,7 +86,7 @@ def _step(step: Step, hide: Callable[[Any], Any], diff_text: Callable[[Any], str
         "open_ended": step.open_ended,
         "resources": [_resource(each, None if step.private else hide) for each in resources],
         "replacement": step.replacement and _replacement(step.replacement, hide, private=step.private),
-        "diff": "" if step.private or not diffs else diff_text(hide(diffs)),
+        "diff": "" if step.private or not diffs else diff_text(list(map(without_former_secrets, hide(diffs)))),
     }
 
 

@@ -189,8 +189,8 @@ def _advice(document: JsonObject) -> Iterator[str]:
 
 def _attribute(attribute: JsonObject) -> str:
     name = attribute["name"]
-    if name == "content" and not attribute["unknown"]:
-        return "content: (not shown)"
+    if name in ("content", "password") and not attribute["unknown"]:
+        return f"{name}: (not shown)"
     before = "" if attribute["before"] is None else f"{_value(attribute['before'])} -> "
     after = "(known after apply)" if attribute["unknown"] else _value(attribute["after"])
     return f"{name}: {before}{after}{' (the newest now)' if attribute['moving'] and not attribute['unknown'] else ''}"

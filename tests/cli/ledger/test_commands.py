@@ -78,7 +78,7 @@ def test_planted_secrets_are_in_no_file(pyplay: Any) -> None:
         for form in (secret, base64.b64encode(secret).lower(), hashlib.sha1(secret).hexdigest().encode()):
             assert form not in stored, secret
     logged = set(re.findall(r"planted-\w+", (pyplay.root / "log").read_text().lower()))
-    assert logged <= {"planted-old"}  # the plan's diff shows the host's former text
+    assert not logged
     blind = pyplay("drift", PYPLAY_KEY=KEY.upper())
     assert (blind.code, "rendered: not probed (secret)" in blind.out, "/open" in blind.out) == (0, True, False)
 
