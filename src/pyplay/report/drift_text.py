@@ -26,7 +26,7 @@ def write_drift(document: Mapping[str, Any], output: Output) -> None:
     """Write a block for each set of hosts with the same drift, then the totals."""
     blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}
     for host, part in document["hosts"].items():
-        blocks.setdefault(tuple(_lines(host, part)), []).append(host)
+        blocks.setdefault(tuple(_lines(host, part, output)), []).append(host)
     for lines, hosts in blocks.items():
         for text, colour in ((_listed(hosts, output) + ":", "highlight"), *lines, ("", "")) if lines else ():
             output.line(one_line(text), colour)
@@ -48,12 +48,13 @@ def _listed(hosts: Sequence[str], output: Output) -> str:
     return f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts"
 
 
-def _lines(host: str, part: Mapping[str, Any]) -> Iterator[tuple[str, str]]:
+def _lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[tuple[str, str]]:
     if part["status"] != "probed":
         yield f"    x {part['status']}: {part['reason']}", "error"
     for resource in part["drifted"]:
         sign, colour, words = _SIGNS[resource["drift"]]
-        yield f"    {sign} {_name(host, resource)}{words}  [{', '.join(resource['tasks'])}]", colour
+        others = [f"for {_listed(resource['for_hosts'], output)}"] if resource["for_hosts"] else []
+        yield f"    {sign} {_name(host, resource)}{words}  [{', '.join(resource['tasks'] + others)}]", colour
         for each in resource["attributes"]:
             change = (
                 "differs"

@@ -100,3 +100,12 @@ def test_a_job_at_an_endpoint_is_pending_until_it_is_seen(pyplay: Any) -> None:
     assert drift["totals"] == {"drifted": 1, "not_probed": 0, "unchanged": 2}, drift
     assert "Done: 2 removed, 1 forgotten." in run("destroy", "site.yml", "--auto-approve")
     assert [path.name for path in pyplay.root.glob("cloud/*")] == ["theirs"]
+
+
+def test_drift_keeps_to_the_limit_among_hosts_of_one_machine(pyplay: Any) -> None:
+    tasks = [{"copy": {"dest": "{{ inventory_hostname }}", "content": "ours"}}]
+    pyplay.write({"site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}])})
+    pyplay("site.yml", "-ia,b", "-clocal", PYPLAY_LEDGER="always")
+    pyplay.write({"a": "by hand"})
+    assert "No drift on 1 host: 1 unchanged." in pyplay("drift", "-ia,b", "--limit=b", "--accept").out
+    assert "/a  [copy, for a]" in pyplay("drift", "-ia,b").out

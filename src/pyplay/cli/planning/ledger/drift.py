@@ -53,7 +53,7 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
         elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
             mend = "its changes may show up as drift"
             session.warn(Diagnostic("ledger-locked", describe(busy), help=mend, severity=Severity.WARNING))
-        visits = {machine: Survey(ledger, machine, each, stack) for machine, each in scopes.items()}
+        visits = {machine: Survey(ledger, machine, each, stack, hosts) for machine, each in scopes.items()}
         words = {machine: known.get(machine, {}).get("words", {}) for machine in scopes}
         for machine, answer in visit_hosts(session, visits, words=words, on_answer=judge, early=early).items():
             if machine not in machines:
@@ -70,7 +70,7 @@ def _scopes_by_machine(
     for scope in ledger.scopes(stack):
         if scope in hosts:
             scopes[scope].append(scope)
-        elif scope not in inventory:  # an endpoint, a delegate, or a host that has left
+        elif scope not in inventory or scope == CONTROLLER:  # also an endpoint, a delegate, or a host that has left
             entries = [each for each in ledger.entries(scope).values() if any(c.host in hosts for c in each.claims)]
             for machine in {claim.machine for entry in entries if (claim := deciding_claim(entry, stack))}:
                 scopes[machine].append(scope)
@@ -135,7 +135,8 @@ def _accepted(entry: Entry, observed: Mapping[str, Any] | None, names: Collectio
 def _subject(entry: Entry) -> dict[str, Any]:
     tasks = dict.fromkeys(claim.shown if claim.secret else claim.name for claim in entry.claims if not claim.implied)
     scope, kind, identity = entry.shown
-    return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks)}
+    others = sorted({claim.host for claim in entry.claims} - {scope})
+    return {"scope": scope, "kind": kind, "id": identity, "tasks": list(tasks), "for_hosts": others}
 
 
 def _drift(entry: Entry, observed: Mapping[str, Any] | None, names: Sequence[str]) -> dict[str, Any]:

@@ -17,7 +17,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.planning.examine import Finding, Terms, examine
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Collection, Iterator, Mapping, Sequence
 
     from pyplay.actions.base import Remote
     from pyplay.ledger.base import Ledger
@@ -55,12 +55,16 @@ def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
 
 @dataclass(frozen=True, slots=True)
 class Survey:
-    """Observes the entries of `scopes` whose calls ran on `machine`, or with `of_intents`, the open intents."""
+    """Observes the entries of `scopes` whose calls ran on `machine`, or with `of_intents`, the open intents.
+
+    If `hosts` are given, only their own resources and those that they claim elsewhere are observed.
+    """
 
     ledger: Ledger
     machine: str
     scopes: Sequence[str]
     stack: str | None = None
+    hosts: Collection[str] | None = None
     of_intents: bool = False
 
     async def __call__(self, connect: Connect) -> Surveyed:
@@ -92,8 +96,13 @@ class Survey:
                     (each.entry, each.entry.claims[0]) for each in intents.read(ledger, ledger.document(INTENT, scope))
                 ]
             else:
-                pairs = [(entry, deciding_claim(entry, self.stack)) for entry in ledger.entries(scope).values()]
+                entries = filter(self._is_covered, ledger.entries(scope).values())
+                pairs = [(entry, deciding_claim(entry, self.stack)) for entry in entries]
             yield from ((entry, claim) for entry, claim in pairs if claim and claim.machine == self.machine)
+
+    def _is_covered(self, entry: Entry) -> bool:
+        hosts = self.hosts
+        return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
     async def _look(self, remote: Remote, claims: Mapping[Key, Claim], answer: Surveyed) -> None:
         own = {key.id: key for key in claims if key.scope == self.machine}
