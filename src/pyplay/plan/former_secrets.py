@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import os
 import re
 from collections import defaultdict
-from itertools import pairwise
+from itertools import pairwise, takewhile
 from typing import TYPE_CHECKING, Any
 
 from pyplay.remote.module_utils.no_log import MASK
@@ -46,8 +45,12 @@ def _first_word(line: str) -> str:
 
 def _cut(line: str, successors: Sequence[str]) -> str:
     """Return `line` up to where it differs from its successor, or whole if only the text around its secrets changes."""
-    common, successor = max(((os.path.commonprefix([line, each]), each) for each in successors), key=lambda pair: len(pair[0]))
-    return line if _surroundings(line) == _surroundings(successor) else common + FORMER
+    common, successor = max((_common_length(line, each), each) for each in successors)
+    return line if _surroundings(line) == _surroundings(successor) else line[:common] + FORMER
+
+
+def _common_length(one: str, other: str) -> int:
+    return sum(takewhile(bool, map(str.__eq__, one, other)))
 
 
 def _surroundings(line: str) -> list[tuple[str, str]]:
