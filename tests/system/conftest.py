@@ -62,7 +62,7 @@ class Lab:
         return path
 
     def inventory(self, user: str = "deploy", *, key: bool = True, hosts: str = "h1 h2 h3", extra: str = "") -> str:
-        lines = [f"{h} ansible_host=198.18.0.1{h[1:]}" for h in hosts.split()]
+        lines = [f"{h} ansible_host=198.18.0.{10 + int(h[1:])}" for h in hosts.split()]
         args = f"-o UserKnownHostsFile={self.state}/known_hosts -o GlobalKnownHostsFile=/dev/null -o StrictHostKeyChecking=yes"
         lines += ["[all:vars]", f"ansible_user={user}", f"ansible_ssh_common_args={args}"]
         lines += [f"ansible_ssh_private_key_file={self.state}/id_ed25519"] if key else []

@@ -85,3 +85,35 @@ def test_undo_and_destroy_of_every_kind(lab: Any) -> None:
     assert "it still has members: ops\n" in said
     lab.exec(HOST, "groupdel shared", check=True)
     assert not differences(), said
+
+
+PROVIDING = """
+- apt: {name: demo}
+- copy: {dest: /etc/systemd/system/own.service, content: "[Service]\\nExecStart=/bin/sleep infinity\\n"}
+- user: {name: worker, create_home: false}
+- ansible.posix.sysctl: {name: net.ipv4.ip_default_ttl, value: 70}
+"""
+RELYING = """
+- service: {name: "{{ item }}", state: started}
+  loop: [demo, own]
+- {ping: {}, become_user: worker}
+- ansible.posix.sysctl: {name: net.ipv4.ip_default_ttl, value: 70, sysctl_file: /etc/sysctl.d/a.conf, sysctl_set: true}
+"""
+
+
+def test_what_other_tasks_rely_on_goes_only_with_them(lab: Any) -> None:
+    def apply(tasks: str) -> str:
+        lab.write("tasks.yml", tasks)
+        run = lab.pyplay("apply", "site.yml", "--prune", "--auto-approve", "-i", lab.inventory(hosts=HOST))
+        assert run.code == 0, run.out + run.err
+        return run.out
+
+    lab("reset", HOST)
+    lab.write("site.yml", "- {hosts: all, become: true, gather_facts: false, tasks: [import_tasks: tasks.yml]}")
+    apply(PROVIDING)
+    assert "service demo.service needs it" in apply(RELYING)
+    assert "Nothing to do" in apply(RELYING)
+    apply("[]")
+    assert not lab.exec(
+        HOST, "ls /usr/bin/demo /etc/systemd/system/own.service 2>/dev/null; getent passwd worker; true"
+    )

@@ -107,7 +107,7 @@ def _spare_for_forgotten(removals: Mapping[ResourceId, Removal]) -> list[Removal
     for name, removal in result.items():
         principals = [result.get(each) for claim in removal.claims for each in claim.along]
         stays = all(each is not None and each.fate is Fate.FORGET for each in principals)
-        if removal.changes and stays and all(claim.along for claim in removal.claims):
+        if removal.changes and stays and all(claim.along and claim.implied for claim in removal.claims):
             result[name] = replace(removal, fate=Fate.FORGET, reason="the resource that it came with is kept")
     return list(result.values())
 
@@ -161,19 +161,22 @@ class _Scope:
         return any(self.holders.get(name) in ("", claim.stack) for name in claim.along)
 
     def hold_needed(self, orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
-        """Keep the resources that staying ones need or imply; return the resulting changes to their claims."""
+        """Keep the resources that staying ones need or imply, or that tasks use; return the changes to their claims."""
+        needed = self._hold_for(list(self.holders) if orphans else [], orphans)
+        used = {
+            name: replace(orphans[name], fate=Fate.KEEP, reason=f"the task '{task}' uses it")
+            for name, task in self._wanted.used.items()
+            if name in orphans and name not in self.holders and orphans[name].fate is Fate.REMOVE
+        }
+        self.holders |= dict.fromkeys(used, "")
+        return [*needed, *used.values(), *self._hold_for(list(used), orphans)]
+
+    def _hold_for(self, waiting: list[ResourceId], orphans: Mapping[ResourceId, Removal]) -> list[Removal]:
         brought: defaultdict[ResourceId, list[ResourceId]] = defaultdict(list)
         for name, removal in orphans.items():
             for principal in (each for claim in removal.claims for each in claim.along):
                 brought[principal].append(name)
-        used = [
-            replace(orphans[name], fate=Fate.KEEP, reason=f"the task '{task}' uses it")
-            for name, task in self._wanted.used.items()
-            if name in orphans and orphans[name].fate is Fate.REMOVE
-        ]
-        self.holders |= dict.fromkeys((each.key.id for each in used), "")
         held: list[tuple[Removal, ResourceId]] = []
-        waiting = list(self.holders) if orphans else []
         while waiting:
             user = waiting.pop()
             for name in (*brought[user], *self._needed_by(user, orphans)):
@@ -181,7 +184,7 @@ class _Scope:
                     self.holders[name] = self.holders[user]
                     held.append((orphans[name], user))
                     waiting.append(name)
-        return used + [self._held(each, user) for each, user in held if not any(map(self._lives_along, each.claims))]
+        return [self._held(each, user) for each, user in held if not any(map(self._lives_along, each.claims))]
 
     def _held(self, removal: Removal, user: ResourceId) -> Removal:
         entry = self._entries.get(user)
@@ -218,7 +221,9 @@ class _Scope:
             return replace(removal, fate=Fate.FORGET, reason="another task writes the whole file")
         neighbours = tuple(self._parts.get(file, ()))
         if any(self._may_succeed(each, removal) for each in neighbours):
-            return replace(removal, fate=Fate.FORGET, reason="a newer task edits this file, and may rely on these lines")
+            return replace(
+                removal, fate=Fate.FORGET, reason="a newer task edits this file, and may rely on these lines"
+            )
         return replace(removal, neighbours=neighbours)
 
     def _may_succeed(self, part: ResourceId, removal: Removal) -> bool:

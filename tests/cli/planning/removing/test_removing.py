@@ -118,3 +118,17 @@ def test_what_a_host_of_another_inventory_delegated_stays(pyplay: CommandLine) -
     assert tree(pyplay) == {"pool": "web1\nweb2\n"}
     pyplay("destroy", "site.yml", "--auto-approve", "-iweb2,lb", "-iweb1,", "--limit=web1")
     assert tree(pyplay) == {"pool": "web2\n"}
+
+
+def test_what_other_tasks_rely_on_is_not_pruned(pyplay: CommandLine) -> None:
+    pyplay.write({"t/lines": "port 1\n"})
+    line = {"lineinfile": {"path": "t/lines", "regexp": "^port", "line": "port 2"}}
+    apply(pyplay, [*map(copy, ("source", "created", "seen")), line])
+    tasks = [
+        {"replace": {"path": "t/lines", "regexp": "^port.*", "replace": "port 2"}},
+        {"copy": {"src": "t/source", "remote_src": True, "dest": "t/copy"}},
+        {"command": "false", "args": {"creates": "t/created"}},
+        {"stat": {"path": "t/seen"}},
+    ]
+    assert "the task 'command' uses it" in apply(pyplay, tasks, "--prune").out
+    assert tree(pyplay) == dict.fromkeys(("source", "created", "copy"), "ours") | {"lines": "port 2\n"}
