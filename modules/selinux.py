@@ -30,7 +30,7 @@ OPTIONS = {
     "check_mode": "full",
     "diff": False,
     "resource": {"kind": "selinux", "identity": ["configfile"], "survey": "setting.Selinux"},
-    "undo": {"restore": ["state", "policy"]},
+    "undo": {"restore": ["state", "policy"], "same": ["policy"]},
     "platforms": "linux",
     "returns": {
         "msg": "What was changed.",

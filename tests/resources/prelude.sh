@@ -40,10 +40,11 @@ stand_in_iptables() {
     : >rules
     program iptables 'action=$3; shift 3; case $action in
         -L) [ $1 = INPUT ] && echo "Chain INPUT (policy $(cat $D/policy || echo ACCEPT))" || grep -qx $1 $D/rules ;;
-        -P) echo $2 >$D/policy ;; -C) grep -qxF -- "$*" $D/rules ;; -N|-A) echo "$*" >>$D/rules ;; esac'
+        -P) echo $2 >$D/policy ;; -C) grep -qxF -- "$*" $D/rules ;; -N|-A) echo "$*" >>$D/rules ;;
+        -X|-D) sed -i "/^$*\$/d" $D/rules ;; esac'
 }
 stand_in_at() {
-    program at 'case $1 in -c) cat $D/job ;; *) cat >$D/job ;; esac'
+    program at 'case $1 in -c) cat $D/job ;; -r) rm $D/job ;; *) cat >$D/job ;; esac'
     program atq '[ ! -e $D/job ] || echo 1'
 }
 stand_in_booleans() {

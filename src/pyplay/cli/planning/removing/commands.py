@@ -96,7 +96,7 @@ def undo(params: Mapping[str, Any]) -> int:
             refuse(faults)
             remover.say(f"Run {run.name} of {stack}, by {run.body['who']}. Commands and handlers cannot be undone.")
             probed = [  # a resource that stays on its host stays in the ledger, since the playbook still wants it
-                replace(each, fate=Fate.KEEP) if each.fate is Fate.FORGET else each
+                replace(each, fate=Fate.KEEP) if each.fate is Fate.FORGET and (each.former or not each.gone) else each
                 for each in remover.probe(remover.unless_shared(removals))
             ]
             return _show_and_do(remover, probed, stack, "undo")

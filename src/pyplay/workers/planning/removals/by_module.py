@@ -45,6 +45,8 @@ class ModuleUndo:
             self._asked = {name: former[name] for name in differing if name in restorable and name in former}
             self._expected |= {name: altered[name] for name in self._asked}
             self._lost = sorted(set(differing) - self._asked.keys() - _FOLLOWING)
+            unaltered = {name: value for name, value in self._expected.items() if name in restorable}
+            self._asked = self._asked and unaltered | self._asked  # selinux takes no state without its policy
         repeated = {name: value for name, value in arguments.items() if rule.options is None or name in rule.options}
         self._args = {name: value for name, value in (repeated | self._asked).items() if value is not None}
 
