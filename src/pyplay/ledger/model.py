@@ -21,6 +21,9 @@ SELECTOR = "(selector)"
 """The marker for a name in which only the part after `#`, the digest of a line, is secret."""
 
 
+ENVIRONMENT = "_environment"
+"""The recorded argument that holds the task's `environment`: it may tell a third-party module which server to use."""
+
 ON_DESTROY = "on_destroy"
 """The key of `Claim.lifecycle` that holds the rendered actions around its removal. They are always sealed."""
 

@@ -27,7 +27,8 @@ import os
 from ansible.module_utils.basic import AnsibleModule
 
 module = AnsibleModule({"name": {}, "region": {}, "state": {}, "gate": {}}, supports_check_mode=True)
-path, wanted = "cloud/{region}-{name}".format(**module.params), module.params["state"] != "absent"
+path = os.environ.get("CLOUD", "cloud") + "/{region}-{name}".format(**module.params)
+wanted = module.params["state"] != "absent"
 changed = os.path.exists(path) != wanted
 if changed and not module.check_mode:
     gate = module.params["gate"] if wanted else None
@@ -109,3 +110,14 @@ def test_drift_keeps_to_the_limit_among_hosts_of_one_machine(pyplay: Any) -> Non
     pyplay.write({"a": "by hand"})
     assert "No drift on 1 host: 1 unchanged." in pyplay("drift", "-ia,b", "--limit=b", "--accept").out
     assert "/a  [copy, for a]" in pyplay("drift", "-ia,b").out
+
+
+def test_a_module_of_others_is_called_again_in_the_environment_of_its_task(pyplay: Any) -> None:
+    tasks = [{"bucket": {"name": "a", "region": "north"}, "environment": {"CLOUD": "planted"}}]
+    play = json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])
+    files = {"site.yml": play, "library/bucket.py": BUCKET, "resources.yml": DECLARED}
+    pyplay.write(files | {"cloud/north-a": "theirs", "planted/other": ""})
+    pyplay("apply", "site.yml", "--auto-approve")
+    assert "planted" not in pyplay("ledger", "pull").out + pyplay("ledger", "show", "*").out
+    assert "Done: 1 removed." in pyplay("destroy", "site.yml", "--auto-approve").out
+    assert ((pyplay.root / "cloud/north-a").exists(), (pyplay.root / "planted/north-a").exists()) == (True, False)

@@ -8,6 +8,7 @@ from functools import cache, partial
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
+from pyplay.ledger.model import ENVIRONMENT
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
 from pyplay.plan.snapshot.occasions import Occasion, during
 from pyplay.plan.values import Pending
@@ -35,6 +36,7 @@ if TYPE_CHECKING:
     from pyplay.workers.planning.ledger.witness import Witness
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
+    from pyplay.workers.task.remote import TaskRemote
 
 
 ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
@@ -110,6 +112,7 @@ class RecordedItem(ItemRun):
         self._job: Check | None = None  # if the last call started one
         self._witness: Witness | None = self._context.witness
         self._route: Mapping[str, Any] = {}
+        self._environment: Mapping[str, str] = {}
         self._ran_on = ""
         self._machines: dict[str, str] = {}  # by target, which changes when the delegate is known
         self._pretends = self._detached = self._cut_off = False
@@ -222,6 +225,7 @@ class RecordedItem(ItemRun):
         """Make a call, and note where and as whom it ran, and whether it was interrupted."""
         connection, become = await remote.route()
         self._take_route(witness, connection, become)
+        self._environment = cast("TaskRemote", remote).environment
         if witness.records and may_destroy(args) and not self._pretends:
             from pyplay.workers.planning.lifecycle.protecting import check_unprotected  # noqa: PLC0415  # if it removes
 
@@ -273,6 +277,8 @@ class RecordedItem(ItemRun):
         if not call.resources and self._job is None:
             return call
         declared = (*call.secret, *finding.secret_options) if traits_of(self._task.resolved_action).name else None
+        if declared is None and self._environment:
+            call = replace(call, args={**call.args, ENVIRONMENT: stored(self._environment)})
         secrecy = witness.secrecy(self._task.args, self._base.environment.secrets, private=self._outcome.private)
         blobs: Mapping[str, bytes | str] = how.get("blobs") or {}
         return secrecy.marked(call, declared, blobs.get("src"))

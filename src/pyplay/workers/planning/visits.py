@@ -8,6 +8,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol, TypeAlias
 
 from pyplay.diagnostics.errors import HostUnreachable
+from pyplay.ledger.model import ENVIRONMENT
 from pyplay.playbook.model import Task
 from pyplay.source.shapes import is_list
 from pyplay.source.text import Computed
@@ -32,11 +33,18 @@ ANSWER = "answer"
 """The key of a result that holds what the visit returned."""
 
 
+RecordedCall: TypeAlias = "tuple[Remote, dict[str, Any]]"
+
+
 class Connect(Protocol):
     """Access to the host of a visit."""
 
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
         """Return a Remote. `route` holds variables such as `ansible_become`, which win over the inventory's."""
+        ...
+
+    def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
+        """Return the Remote and the module's arguments for a call with `recorded` arguments."""
         ...
 
     async def act(self, action: Mapping[str, Any]) -> str:
@@ -132,12 +140,21 @@ class Access:
 
     def __call__(self, route: Mapping[str, Any], *, check_mode: bool = False) -> Remote:
         """See `Connect`."""
+        return self._remote(self._task, route, check_mode=check_mode)
+
+    def again(self, route: Mapping[str, Any], recorded: Mapping[str, Any], *, check_mode: bool) -> RecordedCall:
+        """See `Connect`."""
+        args = dict(recorded)
+        task = replace(self._task, environment=(args.pop(ENVIRONMENT, {}),))
+        return self._remote(task, route, check_mode=check_mode), args
+
+    def _remote(self, task: Task, route: Mapping[str, Any], *, check_mode: bool) -> Remote:
         play = self._context.plays[self._task.play_id]
         return self._context.remote(
             RemoteRequest(
                 owner=self._host,
                 target=self._machine,
-                task=self._task,
+                task=task,
                 play=play,
                 templar=self._context.variables.templar(self._host, play, self._task),
                 overlay=as_options(route),

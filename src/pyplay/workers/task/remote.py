@@ -185,6 +185,11 @@ class TaskRemote:
         """The request that this remote was created for."""
         return self._request
 
+    @property
+    def environment(self) -> Mapping[str, str]:
+        """The task's `environment`; known once `route` was asked for."""
+        return self._environment
+
     def build(self, name: str) -> BuiltModule:
         """Return the module that the task would run as `name`. Raises PlaybookError."""
         task = self._request.task

@@ -4,7 +4,12 @@ import os
 
 from pyplay.remote.module_utils.undo.world import LeftError
 
-_FOLDERS = ("/etc/systemd/system/", "/lib/systemd/system/", "/usr/lib/systemd/system/", "/usr/local/lib/systemd/system/")
+_FOLDERS = (
+    "/etc/systemd/system/",
+    "/lib/systemd/system/",
+    "/usr/lib/systemd/system/",
+    "/usr/local/lib/systemd/system/",
+)
 
 
 def _real(path):

@@ -19,7 +19,6 @@ from pyplay.workers.planning.examine import Finding, Terms, examine
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Mapping, Sequence
 
-    from pyplay.actions.base import Remote
     from pyplay.ledger.base import Ledger
     from pyplay.ledger.model import Claim, Entry, Key
     from pyplay.workers.planning.visits import Connect
@@ -81,7 +80,7 @@ class Survey:
                 answer.unprobed[entry.key] = SECRET
         for claims in by_route.values():
             try:
-                await self._look(connect(next(iter(claims.values())).route, check_mode=True), claims, answer)
+                await self._look(connect, claims, answer)
             except BecomeError as error:
                 if not error.no_such_user:
                     raise
@@ -104,7 +103,8 @@ class Survey:
         hosts = self.hosts
         return hosts is None or entry.key.scope in hosts or any(claim.host in hosts for claim in entry.claims)
 
-    async def _look(self, remote: Remote, claims: Mapping[Key, Claim], answer: Surveyed) -> None:
+    async def _look(self, connect: Connect, claims: Mapping[Key, Claim], answer: Surveyed) -> None:
+        remote = connect(next(iter(claims.values())).route, check_mode=True)
         own = {key.id: key for key in claims if key.scope == self.machine}
         finding = await examine(remote, *request(own), Terms(), identify=True)
         answer.marks = finding.marks or answer.marks
@@ -115,14 +115,15 @@ class Survey:
         for key, claim in claims.items():
             if key not in answer.observed:
                 call = claim.module, claim.arguments
-                probes[call] = probe = probes.get(call) or await self._probe(remote, claim)
+                probes[call] = probe = probes.get(call) or await self._probe(connect, claim)
                 _take(key, probe, answer)
 
-    async def _probe(self, remote: Remote, claim: Claim) -> Finding | str:
+    async def _probe(self, connect: Connect, claim: Claim) -> Finding | str:
         """Return what the call of `claim` finds in check mode, or why it cannot be made."""
         args = self.ledger.arguments(claim.arguments)
         if args is None:
             return SECRET
+        remote, args = connect.again(claim.route, args, check_mode=True)
         try:
             finding = await examine(remote, claim.module, args, Terms())
         except AuthorError:

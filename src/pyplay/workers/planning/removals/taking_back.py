@@ -78,8 +78,10 @@ class TakingBack:
         before, halts = await _act(connect, () if self._check else first.before)
         if halts:
             return [Outcome(Status.FAILED, "it is not removed", complaints=before, halts=True)]
-        remote = connect(first.claim.route, check_mode=self._check)
-        *others, answer = await self._directly(remote, items) if items else [await self._by_module(remote, first)]
+        if items:
+            *others, answer = await self._directly(connect(first.claim.route, check_mode=self._check), items)
+        else:
+            others, answer = [], await self._by_module(connect, first)
         done = len(others) + 1 == len(removals) and not any(each.status in _STOPS for each in (*others, answer))
         after, halts = await _act(connect, () if self._check or not done else removals[-1].after)
         return [*others, replace(answer, complaints=(*before, *after), halts=halts)]
@@ -122,10 +124,11 @@ class TakingBack:
             lost.pop("written", None)
         return lost | kept
 
-    async def _by_module(self, remote: Remote, removal: Removal) -> Outcome:
+    async def _by_module(self, connect: Connect, removal: Removal) -> Outcome:
         arguments = self._ledger.arguments(removal.claim.arguments)
         if arguments is None:
             return Outcome(Status.FAILED, "its arguments are encrypted with another key")
+        remote, arguments = connect.again(removal.claim.route, arguments, check_mode=self._check)
         altered = self._kept(removal).get("altered", removal.entry.attributes or {})
         if removal.key.kind == "group" and removal.fate is Fate.REMOVE:
             name = removal.key.identity
