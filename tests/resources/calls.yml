@@ -214,7 +214,7 @@ declared for a program:
 selinux:
   lab: true
   slow: true
-  setup: printf 'SELINUX=permissive\nSELINUXTYPE=mls\n' >config; mkdir -p /etc/selinux/mls/policy
+  setup: printf 'SELINUX=permissive\nSELINUXTYPE=mls\n' >config; mkdir -p mls/policy
   selinux: {state: disabled, configfile: $D/config}
   expect: [update selinux $D/config]
   synonyms: [{configfile: $D//config}]
