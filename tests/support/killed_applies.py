@@ -113,7 +113,8 @@ def check(host: Path) -> str:
                 assert entry.ownership == "owned"
     steps = json.loads(Path("out").read_text())["groups"][0]["steps"]
     rest = {each["id"] for step in steps for each in step["resources"] if each["change"] not in ("none", "read")}
-    assert rest == {str(host / name) for name in NAMES} - done, "the next plan does not find the rest"
+    sound = {path for path, entry in entries.items() if not entry.tainted}  # a call that was cut off is made again
+    assert {str(host / name) for name in NAMES} - done == rest - (done - sound), "the next plan does not find the rest"
     return "recovered" if confirmed < done else "confirmed" if done else "untouched"
 
 
