@@ -42,6 +42,7 @@ class PlanCoverage:
         addresses: The addresses of all loaded tasks.
         dormant: The addresses of tasks that are in the playbook and that a plan passes over: handlers, `never`.
         handler_actions: The modules of the playbook's handlers.
+        replacing: The addresses of tasks that replace their resources. The tasks that read those run before they go.
     """
 
     plan: Plan
@@ -51,6 +52,7 @@ class PlanCoverage:
     addresses: Collection[str] = ()
     dormant: Collection[str] = ()
     handler_actions: Collection[str] = ()
+    replacing: Collection[str] = ()
 
 
 class ScopeView:
@@ -69,6 +71,9 @@ class ScopeView:
         for host in hosts:
             for step in coverage.plan.hosts[host].steps:
                 self._add(host, step, scope)
+        for entry in entries if coverage.replacing else ():
+            if any(lasting(claim.address) in coverage.replacing for claim in entry.claims):
+                self.wanted.used.pop(entry.key.id, None)
 
     def _add(self, host: str, step: Step, scope: str) -> None:
         if (step.scope or host) == scope:

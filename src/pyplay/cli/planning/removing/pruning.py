@@ -132,6 +132,7 @@ def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
         addresses={lasting(task.address) for task in tasks},
         dormant=dormant,
         handler_actions=actions,
+        replacing={lasting(task.address) for task in tasks if asks_for_replacement(task)},
     )
 
 
