@@ -13,7 +13,7 @@ OPTIONS = {
 def run(module):
     path = module.args["path"]
     if not os.path.exists(path):
-        module.fail("there is no file %s" % path)
+        module.fail("%s does not exist" % path)
     return {"changed": False, "size": os.path.getsize(path)}
 
 

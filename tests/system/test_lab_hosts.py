@@ -1,4 +1,4 @@
-"""The second matrix of `docs/connections.md`: hosts that make trouble, and every way of becoming somebody else there."""
+"""The second matrix of `docs/connections.md`: unusual hosts, and every way of becoming another user on them."""
 
 from __future__ import annotations
 
@@ -134,7 +134,7 @@ MATRIX = (
     shell("/usr/sbin/nologin", "exited with status 1: This account is currently not available."),
     shell("/bin/false", "cannot run commands"),
     shell("/usr/bin/git-shell", "fatal: unrecognized command '…'"),
-    Row("only `ssh-rsa`, `diffie-hellman-group14-sha1`, `hmac-sha1`, `aes128-cbc`; these named in the words", sshd=OLD, before=OLD_KEY, words=OLD_WORDS),
+    Row("only `ssh-rsa`, `diffie-hellman-group14-sha1`, `hmac-sha1`, `aes128-cbc`; all named in the SSH options", sshd=OLD, before=OLD_KEY, words=OLD_WORDS),
     Row("only `ssh-ed25519`, `curve25519-sha256`, `chacha20-poly1305@openssh.com`, an `-etm` MAC", sshd=NEW),
     Row("a key with a passphrase, none given", "it has a passphrase: add it to the agent", key="sealed"),
     Row("a key with a passphrase, given", key="sealed", variables={"ansible_private_key_passphrase": "sesame"}),
@@ -160,7 +160,7 @@ MATRIX = (
     sudo("sudo: unknown user", "the user does not exist on the host: sudo: unknown user nobody2", become_user="nobody2"),
     *(flags(words) for words in ("-i", "-H -S -n", "-n", "-E", "-s", "-k")),
     sudo("`become_exe: env LANG=C sudo`", become_exe="env LANG=C sudo"),
-    sudo("sudo is not there", "/opt/sudo was not found on the host", become_exe="/opt/sudo"),
+    sudo("sudo is not installed", "/opt/sudo was not found on the host", become_exe="/opt/sudo"),
     su("to root"),
     su("to another user", password="suser-pass", become_user="suser"),
     su("`become_flags: -`", become_flags='"-"'),
@@ -463,7 +463,7 @@ def test_a_password_is_seen_in_no_process_and_no_output(lab, kind: str) -> None:
     with passwords(lab, ops=ops, root=root):
         process = lab.start("-vvvv", "-i", where, str(lab.write("site.yml", play)), quiet=False)
         while process.poll() is None and len(seen) < 20:
-            time.sleep(0.5)
+            time.sleep(0.5)  # the interval between samples of the process lists
             ours = subprocess.run(["sh", "-c", f"{LOOK} {words}"], capture_output=True, text=True, check=False).stdout
             seen += [ours.strip(), lab.exec(HOST, f"{LOOK} /run/secrets").strip()]
         out, _ = process.communicate(timeout=60)
@@ -476,5 +476,5 @@ def test_a_password_is_seen_in_no_process_and_no_output(lab, kind: str) -> None:
 
 def test_the_documentation_shows_the_matrix() -> None:
     wanted = [f"| {row.what} | {row.result if row.result == WORKS else f'says: {row.result}'} |" for row in MATRIX]
-    part = DOCS.read_text("utf-8").partition("## Hosts that make trouble")[2].partition("\n## ")[0]
+    part = DOCS.read_text("utf-8").partition("## Unusual hosts")[2].partition("\n## ")[0]
     assert re.findall(r"^\| (?!what|---).*$", part, re.MULTILINE) == wanted, "\n".join(["it should be:", *wanted])

@@ -167,7 +167,7 @@ def test_hosts_behind_a_bastion_share_its_connection(lab) -> None:
 
 def test_the_documentation_shows_the_matrix() -> None:
     wanted = [
-        f"| {f'`{row.host}`' if row.host else 'as it comes'} | {f'`{row.words}`' if row.words else 'none'} | "
+        f"| {f'`{row.host}`' if row.host else 'default'} | {f'`{row.words}`' if row.words else 'none'} | "
         f"{row.result if row.result in (ASYNCSSH, SSH) else f'says: {row.result}'} |"
         for row in MATRIX
     ]
