@@ -49,7 +49,7 @@ def test_an_attempt_that_was_cut_off_does_not_hide_why_the_one_before_it_failed(
 
 def test_the_first_attempt_has_time_to_succeed() -> None:
     async def slowly() -> None:
-        await asyncio.sleep(0.2)
+        await asyncio.sleep(0.2)  # the delay is what is tested, and `wait_until` reads the real clock
 
     asyncio.run(wait_until(slowly, seconds=0.01, pause=0.01, each=60))
 

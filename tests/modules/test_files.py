@@ -97,7 +97,7 @@ def test_a_module_that_is_ended_removes_its_temporary_file(tmp_path: Path) -> No
             with files.Replacement({str(tmp_path / "f")!r}) as new:
                 new.write(b"half")
                 print("ready", file=sys.stderr, flush=True)
-                time.sleep(30)
+                time.sleep(30)  # until the test kills it
         main(run, {{"options": {{}}}})
     """)
     child = subprocess.Popen(

@@ -351,6 +351,7 @@ def test_certificates_of_those_who_give_a_ppas_key(load: Any, monkeypatch: pytes
         asked.append(request.validate_certs)
         return b'{"signing_key_fingerprint": "F"}'
 
+    # Patched: the module has no options for Launchpad's address or for /etc/apt.
     monkeypatch.setattr(urls, "content", content)
     monkeypatch.setattr(loaded.files, "replace_content", lambda *_what: None)
     options = {"repo": "ppa:nobody/nowhere", "codename": "s", "update_cache": False, "validate_certs": wanted}

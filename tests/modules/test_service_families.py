@@ -194,6 +194,7 @@ def test_where_a_host_keeps_its_name(
         (top / name).write_text(content)
     hostname = load("hostname")
     kernel = os.uname()
+    # Patched: the module has no option for another root, and must not rename this machine.
     monkeypatch.setattr(hostname, "Root", lambda: Root(str(top), kernel))
     original, real = files.Original, files.replace_content
     monkeypatch.setattr(files, "Original", lambda path: original(str(top) + path))
@@ -233,6 +234,7 @@ esac
 def naps(monkeypatch: pytest.MonkeyPatch) -> list[float]:
     """Return the seconds that modules meant to sleep."""
     taken: list[float] = []
+    # Patched: a module takes only its task's options, so no clock can be passed in.
     monkeypatch.setattr(time, "sleep", taken.append)
     return taken
 
@@ -246,6 +248,7 @@ def scripted(host: Callable[..., Path], monkeypatch: pytest.MonkeyPatch) -> Call
         words = [[word] if word != "/etc/init.d/web" else ["service", "web"] for word in argv]
         return real(module, [word for each in words for word in each], **how)
 
+    # Patched: the module runs /etc/init.d/web by its absolute path, and tests must not write there.
     monkeypatch.setattr(Module, "run_command", run_command)
     return lambda *more, **programs: host(["etc/init.d/web", *more], {"service": INIT_SCRIPT, **programs})
 

@@ -137,7 +137,7 @@ def test_what_is_far_gets_the_short_source_at_once(tmp_path: Path) -> None:
 @pytest.mark.usefixtures("_keeping")
 def test_where_no_code_can_be_kept_source_travels(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python's own -B
     assert call_on(sys.executable, tmp_path, ("theirs", {}, {}))[0]["source"] is True
 
 

@@ -192,7 +192,7 @@ def test_a_call_may_be_cancelled_in_the_moment_of_its_start(tmp_path: Path) -> N
             for pause in (0, 0, 0.001, 0.002, 0.004):
                 task = asyncio.create_task(client.call(module, {}))
                 await asyncio.sleep(0)
-                await asyncio.sleep(pause)
+                await asyncio.sleep(pause)  # varies the moment of the cancellation
                 task.cancel()
             assert parse_result(await client.call(builder().build("ping"), {}))["ping"] == "pong"
             assert await until(lambda: not pids_of(mark), 5)

@@ -66,7 +66,7 @@ def test_nothing_is_kept_where_python_keeps_nothing(tmp_path: Path, monkeypatch:
     make = Maker()
     (tmp_path / "file").touch()
     assert kept(tmp_path / "file" / "a.py", "one", make) is None  # no directory can be made there
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python's own -B
     assert kept(tmp_path / "a.py", "one", make) is None
     with monkeypatch.context() as without:
         without.setattr(sys.implementation, "cache_tag", None)
@@ -74,7 +74,7 @@ def test_nothing_is_kept_where_python_keeps_nothing(tmp_path: Path, monkeypatch:
     assert (make.times, [path.name for path in tmp_path.iterdir()]) == (0, ["file"])
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
     kept(tmp_path / "a.py", "one", make)
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)
+    monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python's own -B
     assert kept(tmp_path / "a.py", "one", make) == (b"made", 1)
 
 

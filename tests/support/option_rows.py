@@ -154,7 +154,7 @@ def nap(seconds: float) -> None:
 def short_nap(seconds: float, sleep: Any = time.sleep) -> None:
     """Note a pause, and make a short one."""
     nap(seconds)
-    sleep(0.2)
+    sleep(0.2)  # lets the module's real clock advance
 
 
 APT_FAILS = replace(

@@ -8,11 +8,11 @@ import socket
 import ssl
 import subprocess
 import threading
-import time
 from contextlib import contextmanager
 from typing import TYPE_CHECKING
 
 from tls_site import certificate
+from waiting import wait_until
 
 from pyplay.mirror.nginx import DEFAULT_PREFIX, write_snippet
 from pyplay.mirror.serve import Server, tls
@@ -70,13 +70,12 @@ def served_by_nginx(root: Path, directory: Path, prefix: str = DEFAULT_PREFIX, m
 
 
 def _wait_for(port: int, process: subprocess.Popen[bytes]) -> None:
-    end = time.monotonic() + 30
-    while time.monotonic() < end:
+    def listens() -> bool:
         assert process.poll() is None, process.stderr.read() if process.stderr else ""
         try:
             socket.create_connection(("127.0.0.1", port), 1).close()
         except OSError:
-            time.sleep(0.01)
-            continue
-        return
-    raise AssertionError("nginx does not listen")
+            return False
+        return True
+
+    assert wait_until(listens, 30), "nginx does not listen"

@@ -11,16 +11,16 @@ import os
 import re
 import subprocess
 import sys
-import time
 import urllib.error
 import urllib.request
 from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+from waiting import wait_until
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Iterator
 
 ROOT = Path(__file__).parents[2]
 CLOUD = Path(os.environ.get("PYPLAY_CLOUD", "/nowhere"))
@@ -86,7 +86,8 @@ def endpoint(tmp_path: Path) -> Iterator[str]:
     log = (tmp_path / "moto.log").open("w+")
     server = subprocess.Popen([CLOUD / "bin" / "moto_server", "-H", "127.0.0.1", "-p", "0"], stdout=log, stderr=log)
     try:
-        yield waited(lambda: address_in(tmp_path / "moto.log"))
+        assert wait_until(lambda: address_in(tmp_path / "moto.log")), "moto did not start"
+        yield address_in(tmp_path / "moto.log")
     finally:
         server.terminate()
         server.wait(10)
@@ -102,17 +103,6 @@ def address_in(log: Path) -> str:
             return found[0]
     except urllib.error.URLError:
         return ""
-
-
-def waited(ask: Callable[[], str]) -> str:
-    """Return what is asked for once it is there."""
-    end = time.monotonic() + 60
-    while time.monotonic() < end:
-        answer = ask()
-        if answer:
-            return answer
-        time.sleep(0.2)
-    raise AssertionError("moto did not start")
 
 
 @pytest.fixture

@@ -27,7 +27,7 @@ class SlowServer(asyncssh.SSHServer):
         return True
 
     async def validate_public_key(self, *_: Any) -> bool:
-        await asyncio.sleep(0.4)
+        await asyncio.sleep(0.4)  # the delay is what is tested; real sockets cannot use simulated time
         return True
 
 

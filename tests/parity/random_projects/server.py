@@ -86,7 +86,7 @@ def _wait(child: int, output: Path) -> int:
     """Return the exit code of `child`, which is killed if it hangs."""
     start = time.time()
     while not (ended := os.waitpid(child, os.WNOHANG))[0]:
-        time.sleep(0.02)
+        time.sleep(0.02)  # polls; this file runs under the oracle's Python, without the tests' helpers
         if time.time() - start > SILENCE and time.time() - output.stat().st_mtime > SILENCE:
             os.kill(child, signal.SIGKILL)
     return os.waitstatus_to_exitcode(ended[1])

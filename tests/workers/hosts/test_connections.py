@@ -68,7 +68,7 @@ class Network:
 
     async def start(self, connection: Any, destination: Destination) -> Any:
         del destination
-        await asyncio.sleep(self.pause)
+        await asyncio.sleep(self.pause)  # a slow start is what is tested
         error = self.trouble.pop(0) if self.trouble else None
         if error is not None:
             raise error

@@ -201,6 +201,7 @@ def test_few_are_under_way_however_many_are_named(
         most.append(len(lookahead._flying) + 1)
         return begun(lookahead, *about)
 
+    # Patched, only to watch: the number of tasks in flight is not visible from outside.
     monkeypatch.setattr(TaskLookAhead, "_begun", counted)
     told: list[str] = []
     text = "".join(f"- {{name: t{n}, {SAY.format(n=n)}, when: truth}}\n" for n in range(40))
@@ -262,6 +263,7 @@ def test_the_calls_of_one_task_go_side_by_side(tmp_path: Path, monkeypatch: pyte
         lanes.append((call.module.name, bool(place and place.lane)))
         return whole(session, call, place)
 
+    # Patched, only to watch: a call's lane is not visible from outside.
     monkeypatch.setattr(RunnerSession, "send", noted)
     (tmp_path / "tree").mkdir()
     for name in "ab":

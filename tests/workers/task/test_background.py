@@ -45,12 +45,12 @@ class Host:
 
 async def _hang(asked: int) -> dict[str, Any]:
     del asked
-    await asyncio.sleep(60)
+    await asyncio.Event().wait()
     return {}
 
 
 async def _away(asked: int) -> dict[str, Any]:
-    await asyncio.sleep(0.4)
+    await asyncio.sleep(0.4)  # the delay is what is tested; the job's time limit uses the real clock
     raise HostUnreachable("h", "a", f"no answer {asked}")
 
 
