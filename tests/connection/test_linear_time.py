@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from linear import is_linear
 
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
-from pyplay.connection.become.start import METHODS, _answer, _shown, _Talk
+from pyplay.connection.become.start import METHODS, _answer, _shown, _Transcript
 from pyplay.connection.engines.connection import _last, _until
 from pyplay.connection.openssh.askpass import Answers
 from pyplay.connection.openssh.faults import explain_end
@@ -55,7 +55,7 @@ def _become(method: str) -> Callable[[str], object]:
     options = BecomeOptions(method=method, password="x")
 
     def read(text: str) -> object:
-        said, talk = text.encode(), _Talk(b"MARK", ["python3"])
+        said, talk = text.encode(), _Transcript(b"MARK", ["python3"])
         for at in range(0, len(said), 512):
             for out in (True, False):
                 talk.hear(said[at : at + 512], out=out)

@@ -13,7 +13,7 @@ import tty
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.connection.stream import Brake, ByteQueue
+from pyplay.connection.stream import ByteQueue, FlowControl
 from pyplay.diagnostics.errors import HostUnreachable
 from pyplay.startup.dataclass import dataclass
 
@@ -33,7 +33,7 @@ class _Reader(asyncio.Protocol):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         assert isinstance(transport, asyncio.ReadTransport)  # noqa: S101  # what connect_read_pipe gives
-        self.queue.stop_with(Brake(transport.pause_reading, transport.resume_reading))
+        self.queue.stop_with(FlowControl(transport.pause_reading, transport.resume_reading))
 
     def data_received(self, data: bytes) -> None:
         self.queue.feed(data)
@@ -135,7 +135,7 @@ class LocalProcess:
 
 
 @dataclass(frozen=True, slots=True)
-class _Given:
+class _ProcessInputs:
     """The environment and file descriptors passed to a program."""
 
     environment: Mapping[str, str] | None
@@ -175,7 +175,7 @@ class LocalConnection:
         """
         if self._closed:
             raise HostUnreachable(self._options.host, "local", "the connection was closed")
-        setup = _Given(_environment(environment, self._options.directory), tuple(descriptors))
+        setup = _ProcessInputs(_environment(environment, self._options.directory), tuple(descriptors))
         process = await (self._start_pty(argv, setup) if pty else self._start_pipes(argv, setup))
         self._children = {child for child in self._children if not child.ended}
         self._children.add(process)
@@ -199,7 +199,7 @@ class LocalConnection:
             process.close()
         await asyncio.gather(*(process.reap() for process in children))
 
-    async def _start_pipes(self, argv: Sequence[str], setup: _Given) -> LocalProcess:
+    async def _start_pipes(self, argv: Sequence[str], setup: _ProcessInputs) -> LocalProcess:
         child = self._spawn(argv, setup, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         assert child.stdin is not None and child.stdout is not None and child.stderr is not None  # noqa: PT018, S101  # as said
         ends = [os.dup(stream.fileno()) for stream in (child.stdin, child.stdout, child.stderr)]
@@ -209,7 +209,7 @@ class LocalConnection:
         await process.connect(*ends)
         return process
 
-    async def _start_pty(self, argv: Sequence[str], setup: _Given) -> LocalProcess:
+    async def _start_pty(self, argv: Sequence[str], setup: _ProcessInputs) -> LocalProcess:
         near, far = os.openpty()
         tty.setraw(far)
         try:
@@ -223,7 +223,7 @@ class LocalConnection:
     def _spawn(
         self,
         argv: Sequence[str],
-        setup: _Given,
+        setup: _ProcessInputs,
         *,
         stdin: int,
         stdout: int,

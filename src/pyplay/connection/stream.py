@@ -30,7 +30,7 @@ def line_around(output: bytes, place: int) -> bytes:
     return output[output.rfind(b"\n", 0, place) + 1 : end if end >= 0 else len(output)]
 
 
-class Brake:
+class FlowControl:
     """Stops a transport while any of the queues that it fills is full."""
 
     __slots__ = ("_full", "_pause", "_resume")
@@ -66,10 +66,10 @@ class ByteQueue:
         self._ended = False
         self._error: Exception | None = None
         self._waiter: asyncio.Future[None] | None = None
-        self._brake: Brake | None = None
+        self._brake: FlowControl | None = None
         self._full = False
 
-    def stop_with(self, brake: Brake) -> None:
+    def stop_with(self, brake: FlowControl) -> None:
         """Set the brake that pauses the transport; the queues of one transport share it."""
         self._brake = brake
 

@@ -12,7 +12,15 @@ from ssh_targets import find_target
 
 from pyplay.connection.base import ConnectionOptions
 from pyplay.connection.login.arguments import parse_words
-from pyplay.connection.login.config import Answers, SshConfig, SshConfigError, expand, matches, parse_line, words_of
+from pyplay.connection.login.config import (
+    HostSettings,
+    SshConfig,
+    SshConfigError,
+    expand,
+    matches,
+    parse_line,
+    words_of,
+)
 from pyplay.connection.login.table import NeedsSsh
 from pyplay.connection.login.target import Jump, SshTarget, plan_login
 from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms
@@ -176,9 +184,9 @@ def test_ssh_itself_agrees_on_every_form(tmp_path: Path, host: str, monkeypatch:
     assert ("LANG" in given, "LC_PAPER" in given) == (host in ("web1", "web2"), False)
 
 
-def answers_of(found: SshTarget) -> Answers:
+def answers_of(found: SshTarget) -> HostSettings:
     """Return what tokens are made of."""
-    return Answers({"user": found.user, "hostname": found.address, "port": str(found.port)})
+    return HostSettings({"user": found.user, "hostname": found.address, "port": str(found.port)})
 
 
 @pytest.mark.parametrize(
@@ -430,7 +438,7 @@ def test_environment_and_known_hosts(tmp_path: Path, monkeypatch: pytest.MonkeyP
 
 
 def test_tokens() -> None:
-    answers = Answers(values={"hostname": "real", "port": "5", "user": "u"})
+    answers = HostSettings(values={"hostname": "real", "port": "5", "user": "u"})
     assert expand("%h %n %p %r %%", "alias", answers) == "real alias 5 u %"
 
 

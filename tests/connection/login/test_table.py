@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from pyplay.connection.login.table import ALIASES, FLAGS, WORDS, Way, rows
+from pyplay.connection.login.table import ALIASES, FLAGS, WORDS, Handling, rows
 
 DOCS = Path(__file__).parents[3] / "docs" / "connections.md"
 # Keywords that `ssh -G` shows only where they are set, each with a value that it takes.
@@ -49,7 +49,9 @@ def test_every_letter_of_the_installed_ssh_is_in_the_table() -> None:
 
 
 def test_rows_are_whole() -> None:
-    assert [word.name for word in WORDS.values() if not word.how or (word.harmless and word.way is not Way.SSH)] == []
+    assert [
+        word.name for word in WORDS.values() if not word.how or (word.harmless and word.way is not Handling.SSH)
+    ] == []
 
 
 def test_letters_and_old_names_mean_keywords_of_the_table() -> None:

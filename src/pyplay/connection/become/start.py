@@ -90,7 +90,7 @@ class Started:
 
 
 @dataclass(slots=True)
-class _Talk:
+class _Transcript:
     """The output received so far."""
 
     marker: bytes
@@ -203,7 +203,7 @@ async def _begin(  # noqa: PLR0917  # start_program, once or twice
     key = secrets.token_hex(8)
     words = method.command(options, argv, key) if method and options else list(argv)
     process = await connection.start(words, pty=pty)
-    talk = _Talk(marker.encode(), argv)
+    talk = _Transcript(marker.encode(), argv)
     try:
         if method is None:
             process.write(first)
@@ -221,7 +221,13 @@ async def _begin(  # noqa: PLR0917  # start_program, once or twice
 
 
 async def _converse(
-    process: Process, talk: _Talk, method: BecomeMethod | None, options: BecomeOptions | None, key: str, *, pty: bool
+    process: Process,
+    talk: _Transcript,
+    method: BecomeMethod | None,
+    options: BecomeOptions | None,
+    key: str,
+    *,
+    pty: bool,
 ) -> tuple[str, bytes]:
     """Listen on both streams until the marker is there; answer the one prompt."""
     out = asyncio.ensure_future(process.read(65536))
@@ -256,7 +262,7 @@ async def _converse(
 
 
 def _answer(
-    process: Process, talk: _Talk, method: BecomeMethod, options: BecomeOptions, key: str, *, pty: bool
+    process: Process, talk: _Transcript, method: BecomeMethod, options: BecomeOptions, key: str, *, pty: bool
 ) -> None:
     """Handle the method's output: a prompt, a refusal, or a demand for a terminal."""
     output = bytes(talk.unanswered)
@@ -276,7 +282,7 @@ def _answer(
     process.write(options.password.encode() + b"\n")
 
 
-def _ended(method: BecomeMethod | None, options: BecomeOptions | None, talk: _Talk, status: int) -> Exception:
+def _ended(method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, status: int) -> Exception:
     output = _shown(talk, options)
     if method is None or options is None or status in (0, 77) or talk.begun:
         return NotStarted(status, output)
@@ -294,12 +300,14 @@ def _ended(method: BecomeMethod | None, options: BecomeOptions | None, talk: _Ta
     )
 
 
-def _silence(method: BecomeMethod | None, options: BecomeOptions | None, talk: _Talk, seconds: float) -> Exception:
+def _silence(
+    method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, seconds: float
+) -> Exception:
     return _not_begun(method, options, talk, f"no answer within {seconds:g} s")
 
 
 def _not_begun(
-    method: BecomeMethod | None, options: BecomeOptions | None, talk: _Talk, reason: str
+    method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, reason: str
 ) -> NotStarted | BecomeError:
     """Return the error for a program that was given up for `reason`."""
     output = _shown(talk, options)
@@ -317,7 +325,7 @@ def _elided(text: str, words: Sequence[str]) -> str:
     return text
 
 
-def _shown(talk: _Talk, options: BecomeOptions | None, heard: bytearray | None = None) -> str:
+def _shown(talk: _Transcript, options: BecomeOptions | None, heard: bytearray | None = None) -> str:
     """Return the tail of the output (or of `heard`), without any echo of the password or of our command."""
     text = (talk.output if heard is None else heard)[-TAIL:].decode("utf-8", "replace")
     if options is not None and options.password:

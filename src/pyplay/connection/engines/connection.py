@@ -103,7 +103,7 @@ class EngineConnection:
         except TimeoutError:
             await _let_go(local)
             raise self._unreachable(f"no answer within {seconds:g} s{_last(output, '; last output: ')}") from None
-        except _TalksOn:
+        except _NoMarker:
             await _let_go(local)
             raise self._unreachable(f"it wrote more than {GREETING} bytes before the program started") from None
         except BaseException:
@@ -147,14 +147,14 @@ class EngineProcess(RelayedProcess):
         super().close()
 
 
-class _TalksOn(Exception):  # noqa: N818  # control flow, not an error
+class _NoMarker(Exception):  # noqa: N818  # control flow, not an error
     """A program produced too much output without the marker."""
 
 
 async def _until(local: LocalProcess, marker: bytes) -> tuple[bytes, bytes | None]:
     """Return the output before and after the marker's line; the latter is None if the marker never came.
 
-    Raises _TalksOn after more than GREETING bytes without the marker.
+    Raises _NoMarker after more than GREETING bytes without the marker.
     """
     out, heard, at = bytearray(), 0, -1
     while data := await local.read(65536):
@@ -162,7 +162,7 @@ async def _until(local: LocalProcess, marker: bytes) -> tuple[bytes, bytes | Non
         out += data
         heard += len(data)
         if heard > GREETING:
-            raise _TalksOn
+            raise _NoMarker
         if at < 0:
             at = out.find(marker)
             passed = at

@@ -10,21 +10,21 @@ from dataclasses import field
 from functools import lru_cache
 
 from pyplay.connection.login.config import Setting, SshConfigError, matches, parse_line
-from pyplay.connection.login.table import FLAGS, WORDS, Flag, NeedsSsh, Way
+from pyplay.connection.login.table import FLAGS, WORDS, Flag, Handling, NeedsSsh
 from pyplay.startup.dataclass import dataclass
 
 _KEPT = frozenset("goS")  # flags still passed to `ssh`, although they are not settings or have no effect here
 
 
 @dataclass(slots=True)
-class SshWords:
+class SshArguments:
     """Parsed ssh arguments: the settings in order, the -F file, and the arguments to pass on to `ssh`."""
 
     settings: list[Setting] = field(default_factory=list[Setting])
     config_file: str | None = None
     argv: list[str] = field(default_factory=list[str])
 
-    def take(self, other: SshWords) -> None:
+    def take(self, other: SshArguments) -> None:
         """Append the arguments of `other`."""
         self.settings += other.settings
         self.config_file = other.config_file or self.config_file
@@ -37,7 +37,7 @@ class SshWords:
 
 
 @lru_cache(256)
-def parse_words(line: str, name: str) -> SshWords:
+def parse_words(line: str, name: str) -> SshArguments:
     """Parse the arguments in one variable, called `name` in messages. Raises SshConfigError.
 
     Hosts with the same arguments share the result, so do not modify it.
@@ -46,7 +46,7 @@ def parse_words(line: str, name: str) -> SshWords:
         words = shlex.split(line)
     except ValueError as error:
         raise SshConfigError(f"{name}: {error}: {line}") from None
-    parsed = SshWords()
+    parsed = SshArguments()
     while words:
         word = words.pop(0)
         if not word.startswith("-") or word in ("-", "--"):
@@ -67,12 +67,12 @@ def _flag(letter: str, name: str) -> Flag:
     flag = FLAGS.get(letter)
     if flag is None:
         raise SshConfigError(f"{name}: ssh has no option -{letter}")
-    if flag.way is Way.REFUSED:
+    if flag.way is Handling.REFUSED:
         raise SshConfigError(f"{name}: the ssh option -{letter} is not supported: {flag.how}")
     return flag
 
 
-def _take(parsed: SshWords, flag: Flag, value: str, name: str) -> None:
+def _take(parsed: SshArguments, flag: Flag, value: str, name: str) -> None:
     if flag.letter == "F":
         parsed.config_file = value
     elif flag.letter == "o":
@@ -80,7 +80,7 @@ def _take(parsed: SshWords, flag: Flag, value: str, name: str) -> None:
         parsed.settings += [setting] if setting else []
     elif flag.keyword:
         parsed.settings.append(Setting(flag.keyword.lower(), value, f"{name} -{flag.letter}"))
-    honoured = flag.keyword and WORDS[flag.keyword.lower()].way is not Way.IDLE
+    honoured = flag.keyword and WORDS[flag.keyword.lower()].way is not Handling.IDLE
     if honoured or flag.letter in _KEPT:
         parsed.argv += [f"-{flag.letter}"] if flag.value is not None else [f"-{flag.letter}", value]
 
@@ -95,6 +95,6 @@ def judge_keyword(keyword: str, value: str, place: str, ignored: str = "") -> st
         if ignored and matches(keyword, [pattern.lower() for pattern in ignored.split(",")]):
             return None
         return f"{place}: unknown ssh option `{keyword}` is ignored"
-    if word.way is Way.SSH and value.lower() not in word.harmless:
+    if word.way is Handling.SSH and value.lower() not in word.harmless:
         raise NeedsSsh(f"{place}: {word.name} {value}: {word.how}")
     return None

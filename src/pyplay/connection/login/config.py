@@ -57,7 +57,7 @@ class Block:
 
 
 @dataclass(slots=True)
-class Answers:
+class HostSettings:
     """The settings collected for one host so far."""
 
     values: dict[str, str] = field(default_factory=dict[str, str])
@@ -159,7 +159,7 @@ class SshConfig:
         chosen = files if files is not None else ((USER_CONFIG, True), (SYSTEM_CONFIG, False))
         self._blocks = [block for path, user in chosen for block in read_blocks(path, user=user)]
 
-    def evaluate(self, host: str, answers: Answers) -> Answers:
+    def evaluate(self, host: str, answers: HostSettings) -> HostSettings:
         """Add the files' settings for `host`, as named in the inventory, to `answers`."""
         for final in (False, True):
             asked_final = False
@@ -188,7 +188,7 @@ class SshConfigs:
         return config
 
 
-def _holds(block: Block, host: str, answers: Answers, *, final: bool) -> bool:
+def _holds(block: Block, host: str, answers: HostSettings, *, final: bool) -> bool:
     if block.kind == "":
         return True
     if block.kind == "host":
@@ -213,7 +213,7 @@ def _plain(pattern: str) -> str:
     return pattern.lower().replace("[", "[[]")
 
 
-def _match(block: Block, host: str, answers: Answers, *, final: bool) -> bool:
+def _match(block: Block, host: str, answers: HostSettings, *, final: bool) -> bool:
     """Evaluate the criteria of a Match line. Raises NeedsSsh for those that only ssh knows."""
     values = answers.values
     local = getpass.getuser()
@@ -254,7 +254,7 @@ def _runs(command: str) -> bool:
     )
 
 
-def host_name(host: str, answers: Answers) -> str:
+def host_name(host: str, answers: HostSettings) -> str:
     """Return the name that HostName makes of `host`; it may hold the tokens %h and %% alone."""
     name = unquoted(answers.values.get("hostname", host))
     unknown = re.search(r"%(?![h%]).?", name.replace("%%", ""))
@@ -266,7 +266,7 @@ def host_name(host: str, answers: Answers) -> str:
 _IN_TOKENS = frozenset({"port", "user", "proxyjump", "hostkeyalias"})
 
 
-def expand(text: str, host: str, answers: Answers) -> str:
+def expand(text: str, host: str, answers: HostSettings) -> str:
     """Replace the tokens of ssh_config(5) in `text`. Raises SshConfigError for one that is not known."""
     if "%" not in text:
         return text

@@ -11,7 +11,7 @@ from enum import StrEnum
 from pyplay.startup.dataclass import dataclass
 
 
-class Way(StrEnum):
+class Handling(StrEnum):
     """How a keyword is handled."""
 
     HONOURED = "honoured"
@@ -28,7 +28,7 @@ class Word:
     """
 
     name: str
-    way: Way
+    way: Handling
     how: str
     harmless: tuple[str, ...] = ()
 
@@ -40,20 +40,20 @@ class Flag:
     letter: str
     keyword: str = ""
     value: str | None = None
-    way: Way = Way.IDLE
+    way: Handling = Handling.IDLE
     how: str = ""
 
 
 def _honoured(how: str, *names: str) -> list[Word]:
-    return [Word(name, Way.HONOURED, how) for name in names]
+    return [Word(name, Handling.HONOURED, how) for name in names]
 
 
 def _idle(how: str, *names: str) -> list[Word]:
-    return [Word(name, Way.IDLE, how) for name in names]
+    return [Word(name, Handling.IDLE, how) for name in names]
 
 
 def _ssh(how: str, *names: str, harmless: str = "") -> list[Word]:
-    return [Word(name, Way.SSH, how, tuple(harmless.split())) for name in names]
+    return [Word(name, Handling.SSH, how, tuple(harmless.split())) for name in names]
 
 
 _WORDS = (
@@ -178,7 +178,7 @@ FLAGS = {
         Flag("D", "DynamicForward"),
         Flag("E", how=_MESSAGES),
         Flag("e", "EscapeChar"),
-        Flag("F", way=Way.HONOURED, how="read only this file; `none` for no file"),
+        Flag("F", way=Handling.HONOURED, how="read only this file; `none` for no file"),
         Flag("f", "ForkAfterAuthentication", "yes"),
         Flag("G", value="", how=_NO_COMMAND),
         Flag("g", "GatewayPorts", "yes"),
@@ -193,11 +193,11 @@ FLAGS = {
         Flag("m", "MACs"),
         Flag("N", "SessionType", "none"),
         Flag("n", "StdinNull", "yes"),
-        Flag("O", way=Way.REFUSED, how="it controls another ssh process instead of running commands"),
-        Flag("o", way=Way.HONOURED, how="any keyword, as `X=Y` or `X Y`"),
+        Flag("O", way=Handling.REFUSED, how="it controls another ssh process instead of running commands"),
+        Flag("o", way=Handling.HONOURED, how="any keyword, as `X=Y` or `X Y`"),
         Flag("P", "Tag"),
         Flag("p", "Port"),
-        Flag("Q", way=Way.REFUSED, how="it lists algorithms instead of running commands"),
+        Flag("Q", way=Handling.REFUSED, how="it lists algorithms instead of running commands"),
         Flag("q", value="", how=_MESSAGES),
         Flag("R", "RemoteForward"),
         Flag("S", "ControlPath"),
@@ -206,7 +206,9 @@ FLAGS = {
         Flag("t", "RequestTTY", "yes"),
         Flag("V", value="", how=_NO_COMMAND),
         Flag("v", value="", how=_MESSAGES),
-        Flag("W", way=Way.REFUSED, how="it forwards a stream instead of running commands; meant for a ProxyCommand"),
+        Flag(
+            "W", way=Handling.REFUSED, how="it forwards a stream instead of running commands; meant for a ProxyCommand"
+        ),
         Flag("w", "Tunnel"),
         Flag("X", "ForwardX11", "yes"),
         Flag("x", "ForwardX11", "no"),

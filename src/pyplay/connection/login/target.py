@@ -12,9 +12,9 @@ import re
 import socket
 from typing import TYPE_CHECKING
 
-from pyplay.connection.login.arguments import SshWords, judge_keyword, parse_words
+from pyplay.connection.login.arguments import SshArguments, judge_keyword, parse_words
 from pyplay.connection.login.config import (
-    Answers,
+    HostSettings,
     SshConfig,
     SshConfigError,
     expand,
@@ -103,9 +103,9 @@ class SshTarget:
     environment: tuple[tuple[str, str], ...]
 
 
-def read_words(options: ConnectionOptions) -> SshWords:
+def read_words(options: ConnectionOptions) -> SshArguments:
     """Return the arguments from the three variables and of the inventory in ssh's order. Raises SshConfigError."""
-    words = SshWords()
+    words = SshArguments()
     words.take(parse_words(options.ssh_args, "ssh_args"))
     words.take(parse_words(options.ssh_common_args, "ssh_common_args"))
     if options.host_key_checking is False:
@@ -122,24 +122,24 @@ def read_words(options: ConnectionOptions) -> SshWords:
 
 
 @dataclass(frozen=True, slots=True)
-class Plan:
+class LoginPlan:
     """A planned login: `why` the system's ssh is needed, and `warnings` about unknown keywords."""
 
     target: SshTarget
     why: str | None
     warnings: tuple[str, ...]
-    answers: Answers
-    words: SshWords
+    answers: HostSettings
+    words: SshArguments
 
 
-def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> Plan:
+def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> LoginPlan:
     """Resolve the login that `options` describe. `config` supplies the files (-F or the default ones).
 
     Raises SshConfigError for an invalid keyword or value.
     """
     words = read_words(options)
     host = options.address or options.host
-    answers = Answers()
+    answers = HostSettings()
     for setting in words.settings:
         answers.take(setting)
     why: list[str] = []
@@ -160,13 +160,13 @@ def plan_login(options: ConnectionOptions, config: Callable[[str | None], SshCon
     reader = _Reader(host, answers)
     target = reader.target()
     why += reader.why
-    return Plan(target, why[0] if why else None, tuple(warnings), answers, words)
+    return LoginPlan(target, why[0] if why else None, tuple(warnings), answers, words)
 
 
 class _Reader:
     """Reads typed values from the collected settings."""
 
-    def __init__(self, host: str, answers: Answers) -> None:
+    def __init__(self, host: str, answers: HostSettings) -> None:
         self._host = host
         self._answers = answers
         self._values = answers.values

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.connection.base import ConnectionOptions
-    from pyplay.connection.login.target import Plan
+    from pyplay.connection.login.target import LoginPlan
 
 # Always set, so that no master process stays behind. An existing master is still used.
 _ALWAYS = ("ControlMaster=no", "ControlPersist=no", "EscapeChar=none")
@@ -30,7 +30,7 @@ _WHERE_KNOWN = {
 
 def ssh_command(
     options: ConnectionOptions,
-    plan: Plan,
+    plan: LoginPlan,
     log: Path,
     command: str,
     *,

@@ -28,7 +28,7 @@ _CHATTER = re.compile(
 
 
 @dataclass(frozen=True, slots=True)
-class Fault:
+class LoginFailure:
     """Why the connection failed. `passing`: the failure may be transient; `early`: the server sent no banner."""
 
     reason: str
@@ -42,7 +42,7 @@ def relevant_lines(lines: Sequence[str]) -> list[str]:
     return [line for line in stripped if line and not _CHATTER.match(line)]
 
 
-def explain_end(lines: Sequence[str], status: int, answers: Answers) -> Fault:
+def explain_end(lines: Sequence[str], status: int, answers: Answers) -> LoginFailure:
     """Return why ssh ended with `status` given `lines` (its log, then its standard error)."""
     relevant = relevant_lines(lines)
     text = "\n".join(relevant)
@@ -50,54 +50,56 @@ def explain_end(lines: Sequence[str], status: int, answers: Answers) -> Fault:
         match = re.search(pattern, text, re.MULTILINE)
         if match:
             return explain(match, answers)
-    return Fault("; ".join(relevant[-LAST:]) or f"ssh exited with status {status} and no output", passing=not relevant)
+    return LoginFailure(
+        "; ".join(relevant[-LAST:]) or f"ssh exited with status {status} and no output", passing=not relevant
+    )
 
 
-def _changed(match: re.Match[str], answers: Answers) -> Fault:
+def _changed(match: re.Match[str], answers: Answers) -> LoginFailure:
     offending = re.search(r"Offending (?:\S+ )?key in (\S+:\d+)", match.string)
     key = re.search(r"(SHA256:\S+?|MD5:\S+?)\.?$", match.string, re.MULTILINE)
     kind = re.search(r"for the (\S+) key", match.string)
     shown = " ".join(part[1] for part in (kind, key) if part) or match[0]
-    return Fault(changed_key(answers.target, offending[1] if offending else "known_hosts", shown))
+    return LoginFailure(changed_key(answers.target, offending[1] if offending else "known_hosts", shown))
 
 
-def _unknown(match: re.Match[str], answers: Answers) -> Fault:
+def _unknown(match: re.Match[str], answers: Answers) -> LoginFailure:
     if "revoked" in match.string.lower():
-        return Fault("the host key was REVOKED: someone may be intercepting the connection")
-    return Fault(unknown_key(answers.target, answers.key))
+        return LoginFailure("the host key was REVOKED: someone may be intercepting the connection")
+    return LoginFailure(unknown_key(answers.target, answers.key))
 
 
-def _denied(match: re.Match[str], answers: Answers) -> Fault:
+def _denied(match: re.Match[str], answers: Answers) -> LoginFailure:
     wrong = next(iter(sorted(answers.wrong or answers.answered)), "")
     more = f"; the {wrong} is wrong" if wrong else ""
     if not wrong and answers.unanswered:
         more = f"; cannot answer the prompt `{' '.join(answers.unanswered.split())}`"
     who = match["who"] or answers.target.user
-    return Fault(f"login as {who.partition('@')[0]} was refused (the server accepts {match['methods']}){more}")
+    return LoginFailure(f"login as {who.partition('@')[0]} was refused (the server accepts {match['methods']}){more}")
 
 
-def _no_port(match: re.Match[str], answers: Answers) -> Fault:
+def _no_port(match: re.Match[str], answers: Answers) -> LoginFailure:
     reason = match["why"].strip()
     port = match["port"]
     if "timed out" in reason:
-        return Fault(f"no answer from port {port} within {answers.target.connect_timeout:g} s", passing=True)
-    return Fault(f"port {port}: {reason}", passing=True)
+        return LoginFailure(f"no answer from port {port} within {answers.target.connect_timeout:g} s", passing=True)
+    return LoginFailure(f"port {port}: {reason}", passing=True)
 
 
-def _no_name(match: re.Match[str], _: Answers) -> Fault:
-    return Fault(f"the name {match['name']} cannot be resolved: {match['why']}")
+def _no_name(match: re.Match[str], _: Answers) -> LoginFailure:
+    return LoginFailure(f"the name {match['name']} cannot be resolved: {match['why']}")
 
 
-def _passing(match: re.Match[str], _: Answers) -> Fault:
+def _passing(match: re.Match[str], _: Answers) -> LoginFailure:
     early = "kex_exchange_identification" in match[0] and ("closed" in match[0] or "reset" in match[0])
-    return Fault(match[0].strip(), passing=True, early=early)
+    return LoginFailure(match[0].strip(), passing=True, early=early)
 
 
-def _too_many(match: re.Match[str], _: Answers) -> Fault:
-    return Fault(f"port {match['port']}: {TOO_MANY}; {FEWER_KEYS}")
+def _too_many(match: re.Match[str], _: Answers) -> LoginFailure:
+    return LoginFailure(f"port {match['port']}: {TOO_MANY}; {FEWER_KEYS}")
 
 
-_KNOWN: tuple[tuple[str, Callable[[re.Match[str], Answers], Fault]], ...] = (
+_KNOWN: tuple[tuple[str, Callable[[re.Match[str], Answers], LoginFailure]], ...] = (
     (r"REMOTE HOST IDENTIFICATION HAS CHANGED", _changed),
     (r"Host key verification failed|you have requested strict checking", _unknown),
     (r"^(?:(?P<who>[^\s@]+@[^\s@]+): )?Permission denied \((?P<methods>[^)\n]*)\)", _denied),

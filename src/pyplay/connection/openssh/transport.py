@@ -21,7 +21,7 @@ from pyplay.connection.login.shells import command_line
 from pyplay.connection.login.target import plan_login
 from pyplay.connection.openssh.askpass import Answers, Askpass, write_program
 from pyplay.connection.openssh.command import ssh_command
-from pyplay.connection.openssh.faults import FAILED, LAST, Fault, explain_end, relevant_lines
+from pyplay.connection.openssh.faults import FAILED, LAST, LoginFailure, explain_end, relevant_lines
 from pyplay.connection.openssh.log import SshLog
 from pyplay.connection.openssh.process import OpensshProcess, spawn
 from pyplay.connection.stream import GREETING
@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.connection.local import LocalProcess
     from pyplay.connection.login.config import SshConfig
     from pyplay.connection.login.host_key_texts import HostKeyQuestion
-    from pyplay.connection.login.target import Plan
+    from pyplay.connection.login.target import LoginPlan
     from pyplay.connection.login.texts import AskPassphrase
     from pyplay.connection.login_trace import LoginTrace
 
@@ -110,7 +110,7 @@ class OpensshTransport:
 class OpensshConnection:
     """Starts programs on one host, each by an ssh of its own."""
 
-    def __init__(self, options: ConnectionOptions, plan: Plan, transport: OpensshTransport, why: str) -> None:
+    def __init__(self, options: ConnectionOptions, plan: LoginPlan, transport: OpensshTransport, why: str) -> None:
         self._options, self._plan, self._transport, self._why = options, plan, transport, why
         self._running: set[OpensshProcess] = set()
         self._closed = False
@@ -138,12 +138,12 @@ class OpensshConnection:
             await asyncio.sleep(min(2**attempt, 30) * random.uniform(0.5, 1))  # noqa: S311  # jitter, not cryptography
         raise AssertionError
 
-    async def _log_in(self, command: str, *, pty: bool) -> OpensshProcess | Fault:
+    async def _log_in(self, command: str, *, pty: bool) -> OpensshProcess | LoginFailure:
         """Log in once. Raises HostUnreachable with TurnedAway as its cause."""
         async with self._transport.slots:
             logged_in = await _Login(self._options, self._plan, self._transport, self._lost).run(command, pty=pty)
         target = self._plan.target
-        if isinstance(logged_in, Fault) and logged_in.early and not target.jumps and not target.proxy_command:
+        if isinstance(logged_in, LoginFailure) and logged_in.early and not target.jumps and not target.proxy_command:
             turned = TurnedAway()
             raise self._unreachable(f"port {target.port}: {turned}") from turned
         return logged_in
@@ -175,7 +175,7 @@ class _Login:
     def __init__(
         self,
         options: ConnectionOptions,
-        plan: Plan,
+        plan: LoginPlan,
         transport: OpensshTransport,
         lost: Callable[[Sequence[str]], HostUnreachable],
     ) -> None:
@@ -183,7 +183,7 @@ class _Login:
         self._answers = Answers(options, plan.target, transport.ask, transport.ask_passphrase)
         self._early_errors = b""
 
-    async def run(self, command: str, *, pty: bool) -> OpensshProcess | Fault:
+    async def run(self, command: str, *, pty: bool) -> OpensshProcess | LoginFailure:
         """Return the program once ssh has logged in, else why it did not."""
         trace = self._transport.trace
         level = "VERBOSE" if trace is None else "DEBUG3" if trace.protocol else "DEBUG1"
@@ -200,7 +200,7 @@ class _Login:
         finally:
             await askpass.close()
 
-    async def _logged_in(self, local: LocalProcess, log: SshLog) -> OpensshProcess | Fault:
+    async def _logged_in(self, local: LocalProcess, log: SshLog) -> OpensshProcess | LoginFailure:
         """Wait until ssh says that it has logged in, until the program produces output, or until ssh ends."""
         if self._shared():
             log.authenticated.set()  # ssh reuses an open connection, so it reports no login
@@ -228,10 +228,12 @@ class _Login:
         await _let_go(local, log, first)
         return explain_end(self._lines(log), FAILED, self._answers)
 
-    async def _given_up(self, local: LocalProcess, log: SshLog, first: asyncio.Future[bytes], limit: float) -> Fault:
+    async def _given_up(
+        self, local: LocalProcess, log: SshLog, first: asyncio.Future[bytes], limit: float
+    ) -> LoginFailure:
         await _let_go(local, log, first)
         last = "; ".join(relevant_lines(self._lines(log))[-LAST:])
-        return Fault(f"the login did not finish within {limit:g} s" + (f"; last output: {last}" if last else ""))
+        return LoginFailure(f"the login did not finish within {limit:g} s" + (f"; last output: {last}" if last else ""))
 
     async def _hear(self, local: LocalProcess) -> None:
         while len(self._early_errors) < GREETING and (data := await local.read_error(65536)):

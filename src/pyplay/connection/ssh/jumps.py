@@ -34,7 +34,7 @@ class SharedJump:
 
 
 @dataclass(slots=True)
-class Ride:
+class JumpSlot:
     """One host's slot on a jump connection; it is released only once."""
 
     connection: asyncssh.SSHClientConnection
@@ -67,7 +67,7 @@ class JumpPool:
         default_factory=dict["ConnectionOptions", "list[SharedJump]"]
     )
 
-    async def ride(self, way: ConnectionOptions) -> Ride:
+    async def ride(self, way: ConnectionOptions) -> JumpSlot:
         """Return a slot on a connection to the jump host `way`. Errors from `login` propagate."""
         jumps = self._jumps[way] = [jump for jump in self._jumps.get(way, ()) if not jump.lost]
         jump = next((jump for jump in jumps if jump.carried < self.capacity), None)
@@ -76,7 +76,7 @@ class JumpPool:
             jumps.append(jump)
         jump.carried += 1
         try:
-            return Ride(await asyncio.shield(jump.login), jump)
+            return JumpSlot(await asyncio.shield(jump.login), jump)
         except BaseException:
             jump.carried -= 1
             raise

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
     from pyplay.connection.login.target import Jump
     from pyplay.connection.login.texts import AskPassphrase
     from pyplay.connection.login_trace import LoginTrace
-    from pyplay.connection.ssh.jumps import Ride
+    from pyplay.connection.ssh.jumps import JumpSlot
     from pyplay.connection.ssh.keys import Offered
 
 EXPIRED = "Login timeout expired"
@@ -193,7 +193,7 @@ class SshTransport:
         target: SshTarget,
         known: KnownKeys,
         offered: Offered,
-        ride: Ride | None,
+        ride: JumpSlot | None,
         client: Callable[[], _Client],
     ) -> asyncssh.SSHClientConnection:
         more: dict[str, Any] = {}
@@ -255,7 +255,7 @@ class SshTransport:
             known = self._known[target.known_hosts] = KnownHosts(target.known_hosts)
         return known
 
-    async def _ride(self, options: ConnectionOptions, target: SshTarget) -> Ride | None:
+    async def _ride(self, options: ConnectionOptions, target: SshTarget) -> JumpSlot | None:
         """Return a slot on the connection to the last jump host, shared by all hosts with the same route."""
         if not target.jumps:
             return None
@@ -299,7 +299,7 @@ class _UnknownKey(Exception):  # noqa: N818  # a question, not a fault
 class _Client(asyncssh.SSHClient):
     """Checks a host key that is not among the trusted ones, and records why it was rejected."""
 
-    def __init__(self, known: KnownKeys, target: SshTarget, ride: Ride | None, *, keys_first: bool) -> None:
+    def __init__(self, known: KnownKeys, target: SshTarget, ride: JumpSlot | None, *, keys_first: bool) -> None:
         self._known, self._target, self._ride = known, target, ride
         self._keys_first = keys_first
         self.fault: Exception | None = None
