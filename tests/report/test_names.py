@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from pyplay.report.assembly import Assembly
-from pyplay.report.look import Look
+from pyplay.report.look import OutputOptions
 from pyplay.report.names import BESIDE, LIVE, SHOWING, choose, is_ours
 from pyplay.report.output import Output
 from pyplay.source.settings import Settings
@@ -53,7 +53,7 @@ def test_a_reporter_that_shows_alone_goes_with_no_other() -> None:
 @pytest.mark.parametrize("name", sorted(SHOWING | BESIDE))
 def test_every_name_can_be_made(name: str) -> None:
     output = Output(str, str)
-    assert Assembly(output, Look(), Settings(), lambda _: None).make(name)
+    assert Assembly(output, OutputOptions(), Settings(), lambda _: None).make(name)
 
 
 def test_only_what_shows_a_run_has_a_progress_line() -> None:

@@ -8,7 +8,7 @@ import pytest
 
 from pyplay.engine.announcer import Announcer
 from pyplay.report.events import HostStats, PlayStart
-from pyplay.report.look import Look
+from pyplay.report.look import OutputOptions
 from pyplay.report.output import Output
 from pyplay.report.reporters.dense import DenseReporter
 from pyplay.report.reporters.text import TextReporter
@@ -67,7 +67,7 @@ def test_unixy_has_outputs_and_messages_behind_hosts() -> None:
 
 
 def test_unixy_leaves_out_what_settings_hide() -> None:
-    text = "\n".join(written(UnixyReporter, Look(skipped=False, ok=False, included=False)))
+    text = "\n".join(written(UnixyReporter, OutputOptions(skipped=False, ok=False, included=False)))
     assert "skipped\n" not in text
     assert "a ok |" not in text
     assert "included" not in text

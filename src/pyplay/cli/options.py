@@ -33,7 +33,7 @@ class Option(click.Option):
         self.help = help
 
 
-class Whole(click.IntRange):
+class PositiveInt(click.IntRange):
     """A positive integer."""
 
     def __init__(self) -> None:
@@ -195,7 +195,7 @@ PROJECT = (
 RUN = (
     option("-C", "--check", is_flag=True, help="Change nothing; predict what would change."),
     option("-D", "--diff", is_flag=True, help="Show how files change."),
-    option("-f", "--forks", type=Whole(), metavar="N", help="Maximum number of hosts at a time."),
+    option("-f", "--forks", type=PositiveInt(), metavar="N", help="Maximum number of hosts at a time."),
     *PROJECT,
 )
 VAULT = (

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.look import Look, ResultFormat
+from pyplay.report.look import OutputOptions, ResultFormat
 from pyplay.report.names import FOR_PROGRAMS
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -21,7 +21,7 @@ _NO_BREAK = 1_000_000  # columns
 # Reporter modules are imported on demand, because most runs need only one.
 
 
-def look_of(settings: Settings, output: Output, *, check: bool) -> Look:
+def look_of(settings: Settings, output: Output, *, check: bool) -> OutputOptions:
     """Return the display options from the settings; `check` means that the run is in check mode."""
     form = ResultFormat(
         yaml=settings.callback_result_format == "yaml",
@@ -29,7 +29,7 @@ def look_of(settings: Settings, output: Output, *, check: bool) -> Look:
         indent=max(1, settings.callback_result_indentation),
         yaml_width={"default": 80, "no-break": _NO_BREAK}.get(settings.callback_result_yaml_line_width, output.width),
     )
-    return Look(
+    return OutputOptions(
         format=form,
         skipped=settings.display_skipped_hosts,
         ok=settings.display_ok_hosts,
@@ -49,7 +49,7 @@ class Assembly:
     """Creates reporters that write to `output`. Reporters that write files report errors to `warn`."""
 
     output: Output
-    look: Look
+    look: OutputOptions
     settings: Settings
     warn: Callable[[Diagnostic], None]
 

@@ -23,7 +23,7 @@ class ResultFormat:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Look:
+class OutputOptions:
     """The choices that a user has. Source: the options of Ansible's callback `default`."""
 
     format: ResultFormat = field(default_factory=ResultFormat)

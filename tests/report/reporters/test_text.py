@@ -9,13 +9,13 @@ import pytest
 
 from pyplay.engine.announcer import Announcer
 from pyplay.report.events import HostStats, PlayStart
-from pyplay.report.look import Look, ResultFormat
+from pyplay.report.look import OutputOptions, ResultFormat
 from pyplay.report.output import Output
 from pyplay.report.reporters.text import TextReporter
 from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
 
 
-def reporter(look: Look = Look(), **options: Any) -> tuple[Announcer, list[str], list[str]]:  # noqa: B008  # frozen
+def reporter(look: OutputOptions = OutputOptions(), **options: Any) -> tuple[Announcer, list[str], list[str]]:  # noqa: B008  # frozen
     out: list[str] = []
     err: list[str] = []
     return Announcer(TextReporter(Output(out.append, err.append, **options), look)), out, err
@@ -329,7 +329,7 @@ def test_a_loop_has_no_line_of_its_own_though_another_host_was_shown_between(*, 
 
 
 def test_settings_of_the_default_reporter() -> None:
-    look = Look(
+    look = OutputOptions(
         included=False, failed_stderr=True, arguments=True, custom_stats=True, task_path_on_failure=True,
         check_mode_markers=True, host_start=True, dry_run=True, diffs=False,
     )  # fmt: skip
@@ -373,13 +373,13 @@ def test_settings_of_the_default_reporter() -> None:
     ],
 )
 def test_forms_of_results(form: ResultFormat, verbosity: int, expected: str) -> None:
-    text, out, _ = reporter(Look(format=form), verbosity=verbosity)
+    text, out, _ = reporter(OutputOptions(format=form), verbosity=verbosity)
     text.host_ended(result({"changed": True, "a": 1}), action="x")
     assert "".join(out) == f"changed: [h1]{expected}\n"
 
 
 def test_a_task_of_which_nothing_is_shown_has_no_banner() -> None:
-    text, out, _ = reporter(Look(ok=False))
+    text, out, _ = reporter(OutputOptions(ok=False))
     for _ in range(2):
         text.play_started(PlayStart(name="P"))
         text.task_started(name="quiet")

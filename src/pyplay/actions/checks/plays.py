@@ -38,7 +38,7 @@ if TYPE_CHECKING:
 _LEAVING = ("end_play", "end_host", "end_batch", "end_role")
 
 
-class Surroundings(Protocol):
+class CheckContext(Protocol):
     """The information that the checker needs about plays."""
 
     def has_hosts(self, play: Play) -> bool:
@@ -71,7 +71,7 @@ class TemplateFaults(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Seen:
+class VisitedTask:
     """A visited task. `covered` means that it may not be reached, or is allowed to fail."""
 
     task: Task
@@ -85,7 +85,7 @@ class EarlyCheck:
         self,
         tables: OptionTables,
         options: RunOptions,
-        around: Surroundings,
+        around: CheckContext,
         *,
         missing_handlers_fail: bool = True,
         templates: TemplateFaults | None = None,
@@ -135,7 +135,7 @@ class EarlyCheck:
             self._registered.update(registered_names(task))
         self._before.append(play)
 
-    def _template_faults(self, seen: Seen, play: Play, templates: TemplateFaults) -> None:
+    def _template_faults(self, seen: VisitedTask, play: Play, templates: TemplateFaults) -> None:
         """Check a task's templates without rendering them, allowing for variables that are never read."""
         task = seen.task
         variables = (task.vars, *task.block_vars, play.vars)
@@ -161,7 +161,7 @@ class EarlyCheck:
             for fault in templates.of_value(value):
                 self._note(fault, task, covered=may_have_no_items or self._is_covered(seen, play))
 
-    def _task(self, seen: Seen, play: Play) -> None:
+    def _task(self, seen: VisitedTask, play: Play) -> None:
         table = self._tables.of(seen.task)
         faults = option_faults(seen.task, table) if table is not None else []
         for fault in faults:
@@ -173,7 +173,7 @@ class EarlyCheck:
         for fault in mode_faults(seen.task):
             self._note(fault, seen.task, covered=True)
 
-    def _role(self, seen: Seen, play: Play, role: Role) -> None:
+    def _role(self, seen: VisitedTask, play: Play, role: Role) -> None:
         """Check the values passed to a role that has an argument specification."""
         asked = {str(prompt.get("name")) for prompt in play.vars_prompt}
 
@@ -186,7 +186,7 @@ class EarlyCheck:
             changes = may_change and (self._variables_may_come or str(fault.key) in self._registered)
             self._note(fault, seen.task, covered=changes or self._is_covered(seen, play))
 
-    def _file(self, seen: Seen, play: Play) -> None:
+    def _file(self, seen: VisitedTask, play: Play) -> None:
         fault = missing_source(seen.task, self._around.search_path(play, seen.task), play.basedir)
         if fault is None:
             return
@@ -208,10 +208,10 @@ class EarlyCheck:
         if key not in self._diagnostics or fault.severity is Severity.ERROR:
             self._diagnostics[key] = fault
 
-    def _is_covered(self, seen: Seen, play: Play) -> bool:
+    def _is_covered(self, seen: VisitedTask, play: Play) -> bool:
         return may_pass(seen.task) or self._may_be_unreached(seen, play)
 
-    def _may_be_unreached(self, seen: Seen, play: Play) -> bool:
+    def _may_be_unreached(self, seen: VisitedTask, play: Play) -> bool:
         return seen.covered or not self._selected(seen.task) or not self._around.has_hosts(play)
 
     def _selected(self, task: Task) -> bool:
@@ -238,12 +238,12 @@ def may_pass(task: Task) -> bool:
     return task.loop is not None and not (is_list(task.loop) and task.loop and task.loop_with in (None, "items"))
 
 
-def _walk(blocks: Iterable[Task | Block], covered: bool) -> Iterator[Seen]:  # noqa: FBT001  # its only argument
+def _walk(blocks: Iterable[Task | Block], covered: bool) -> Iterator[VisitedTask]:  # noqa: FBT001  # its only argument
     """Yield the tasks in written order. All tasks after one that may end the play or host count as covered."""
     left = covered
     for item in blocks:
         if not isinstance(item, Block):
-            yield Seen(item, left)
+            yield VisitedTask(item, left)
             if item.lifecycle is not None:
                 yield from _walk(item.lifecycle.actions, left or may_pass(item))
             left = left or _may_leave(item)

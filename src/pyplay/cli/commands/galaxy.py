@@ -17,7 +17,7 @@ import click
 from pyplay.cli import options as o
 from pyplay.cli.about import version_option
 from pyplay.cli.tools.download_progress import watcher
-from pyplay.cli.tools.install_places import Home, home_of_process
+from pyplay.cli.tools.install_places import InstallPlaces, home_of_process
 from pyplay.content import installed
 from pyplay.content.collections import Collections
 from pyplay.content.faults import ContentError
@@ -80,7 +80,7 @@ _REFUSED: dict[str, dict[str, str]] = {
 }
 
 
-class _Words(click.Group):
+class _ContentGroup(click.Group):
     """The command group for roles or collections. It suggests alternatives for unsupported subcommands."""
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
@@ -115,13 +115,13 @@ def command(**_flags: Any) -> None:
     """
 
 
-@command.group(cls=_Words, context_settings=HELP)
+@command.group(cls=_ContentGroup, context_settings=HELP)
 @o.shared(o.COMMON)
 def collection(**_flags: Any) -> None:
     """Manage collections."""
 
 
-@command.group(cls=_Words, context_settings=HELP)
+@command.group(cls=_ContentGroup, context_settings=HELP)
 @o.shared(o.COMMON)
 def role(**_flags: Any) -> None:
     """Manage roles; the word `role` may be left out."""
@@ -215,13 +215,13 @@ def _tell_placed(locked: Locked, target: Path) -> None:
         _say(f"- {locked.name} ({locked.version}) was installed successfully")
 
 
-def _home(flags: Mapping[str, Any]) -> Home:
+def _home(flags: Mapping[str, Any]) -> InstallPlaces:
     return home_of_process(
         timeout=flags.get("timeout"), insecure=bool(flags.get("ignore_certs")), token=flags.get("token") or ""
     )
 
 
-def _work(home: Home, flags: Mapping[str, Any], *, force: bool = False) -> Work:
+def _work(home: InstallPlaces, flags: Mapping[str, Any], *, force: bool = False) -> Work:
     keys = home.keys(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
     keys = replace(
         keys, required=flags.get("required") or keys.required,
@@ -376,7 +376,7 @@ def verify(names: tuple[str, ...], **flags: Any) -> int:
     return code
 
 
-def _faults(wanted: Wanted, home: Home, flags: Mapping[str, Any]) -> list[str]:
+def _faults(wanted: Wanted, home: InstallPlaces, flags: Mapping[str, Any]) -> list[str]:
     present = installed.find(wanted.name, Kind.COLLECTION, home.collections(flags["path"]))
     faults = installed.verify(present)
     if faults or flags["offline"]:

@@ -21,7 +21,9 @@ TAGS = (
 )
 PLAYBOOK = (
     o.option("--force-handlers", is_flag=True, help="Run handlers even on failed hosts."),
-    o.option("--parallelism", type=o.Whole(), metavar="N", help="Maximum concurrent tasks under the graph strategy."),
+    o.option(
+        "--parallelism", type=o.PositiveInt(), metavar="N", help="Maximum concurrent tasks under the graph strategy."
+    ),
     o.option("--start-at-task", metavar="NAME", help="Start at the task with this name."),
     o.option("--step", is_flag=True, help="Ask before each task."),
 )

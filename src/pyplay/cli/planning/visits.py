@@ -29,7 +29,7 @@ _SELECTING = ("limit", "tags", "skip_tags", "start_at_task", "step", "check", "f
 
 
 @dataclass(frozen=True, slots=True)
-class Missed:
+class VisitFailure:
     """The answer of a visit that raised. `reason` may hold text from the host."""
 
     reason: str
@@ -44,7 +44,7 @@ def visit_hosts(
     on_answer: Callable[[str, Any], None] | None = None,
     early: Zygote | None = None,
 ) -> dict[str, Any]:
-    """Run the visit of each host in a worker, and return its answer or `Missed`. Answers must be picklable.
+    """Run the visit of each host in a worker, and return its answer or `VisitFailure`. Answers must be picklable.
 
     `words` are the connection variables of hosts that the inventory does not have. `on_answer` is called as each visit
     ends. `--limit` is left to the caller. Raises AuthorError as a run does, and KeyboardInterrupt.
@@ -73,7 +73,7 @@ def visit_hosts(
     mode = VisitMode({host: visits[name] for host, name in names.items()})
     if run_playbooks(own, [("", plays)], early, mode=mode, observer=collector) == INTERRUPTED:
         raise KeyboardInterrupt
-    return {name: collector.answers.get(name, Missed("the host did not answer")) for name in visits}
+    return {name: collector.answers.get(name, VisitFailure("the host did not answer")) for name in visits}
 
 
 def _quiet_session(session: Session) -> Session:
@@ -102,6 +102,6 @@ class _Collector(Observer):
         """Take the answer of a result; the session has no reporter that would show it."""
         del iterator, task
         name, reason = self._names[result.host], str(result.result.get("msg")).removeprefix("Task failed: ")
-        self.answers[name] = result.result.get(ANSWER, Missed(reason, result.unreachable))
+        self.answers[name] = result.result.get(ANSWER, VisitFailure(reason, result.unreachable))
         if self._on_answer is not None:
             self._on_answer(name, self.answers[name])

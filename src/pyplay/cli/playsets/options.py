@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
-from pyplay.cli.options import Whole, option
+from pyplay.cli.options import PositiveInt, option
 from pyplay.cli.planning.ledger.options import WORKSPACE
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ HOSTS = (
     option("--private-key", metavar="FILE", help="Private key to log in with."),
     option("--connection-password-file", metavar="FILE", help="File (or script) with the connection password."),
     option("--become-password-file", metavar="FILE", help="File (or script) with the become password."),
-    option("-f", "--forks", type=Whole(), metavar="N", help="Maximum number of hosts at a time per application."),
+    option("-f", "--forks", type=PositiveInt(), metavar="N", help="Maximum number of hosts at a time per application."),
 )
 WINDOWS = (option("--ignore-windows", is_flag=True, help="Ignore the playset's sync windows."),)
 SECRET_FILES = ("vault_id", "vault_password_file", "private_key", "connection_password_file", "become_password_file")

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True)
-class Words:
+class CommandValues:
     """The values of the command line, as click gives them."""
 
     params: Mapping[str, Any]
@@ -30,7 +30,7 @@ class Words:
 
 
 def run_options(
-    words: Words,
+    words: CommandValues,
     settings: Settings,
     extra_vars: Mapping[str, Any],
     secrets: SecretTexts,
@@ -77,7 +77,7 @@ def _passwords_of(options: RunOptions) -> dict[str, Any]:
     return {"connection_password": options.connection_password, "become_password": options.become_password}
 
 
-def _passwords(words: Words, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:
+def _passwords(words: CommandValues, settings: Settings, secrets: SecretTexts) -> dict[str, str | None]:
     """Read the requested passwords. An empty answer for the become password selects the login password."""
     login_file = words.connection_password_file or settings.connection_password_file
     become_file = words.become_password_file or settings.become_password_file

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.cli.options import deprecations, running_program
 from pyplay.cli.running.extra_vars import parse_extra_vars
 from pyplay.cli.running.loader_services import InstalledServices
-from pyplay.cli.running.run_options import Words, run_options
+from pyplay.cli.running.run_options import CommandValues, run_options
 from pyplay.cli.running.screen import Screen
 from pyplay.cli.vault_secrets import vault_secrets
 from pyplay.diagnostics.errors import AuthorError, InventoryError, PlaybookError
@@ -60,7 +60,7 @@ class Session:
         choose_reporters: Callable[[Settings], Choice] | None = None,
         earlier: Session | None = None,
     ) -> None:
-        self.words = Words(params)
+        self.words = CommandValues(params)
         environ = dict(os.environ) if outside.view().is_live else outside.environ()  # a dict is faster to query
         self.settings: Settings = load_settings(environ, outside.getcwd())
         self.secrets: SecretTexts = earlier.secrets if earlier else SecretTexts()

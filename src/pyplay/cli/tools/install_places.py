@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 _REFUSED_OPTIONS = ("username", "password", "auth_url", "client_id", "client_secret")
 
 
-class Home:
+class InstallPlaces:
     """The settings, and the directories and servers that they name.
 
     `timeout` (seconds) and `insecure` (accept any certificate) override the settings. `token` is for the server named
@@ -224,10 +224,10 @@ def _plain(path: str) -> Path:
     return directory.parent if directory.name == installed.HOME else directory
 
 
-def home_of_process(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> Home:
+def home_of_process(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallPlaces:
     """Return the Home for this process's environment and working directory.
 
     `timeout` (seconds), `insecure` (accept any certificate) and the server's `token` come from the command line.
     """
     cwd = os.getcwd()  # noqa: PTH109  # str paths
-    return Home(os.environ, cwd, timeout=timeout, insecure=insecure, token=token)
+    return InstallPlaces(os.environ, cwd, timeout=timeout, insecure=insecure, token=token)

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.blame import Blame
 from pyplay.report.events import HostEnd, Reporter, Warned
-from pyplay.report.look import Look
+from pyplay.report.look import OutputOptions
 from pyplay.report.result_text import result_text
 from pyplay.report.shown import censored
 from pyplay.report.warner import Warner
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 class MinimalReporter(Reporter):
     """Writes `host | STATE => {...}`, or `host | STATE | rc=N >>` and the output for commands."""
 
-    def __init__(self, output: Output, look: Look = Look()) -> None:  # noqa: B008  # a frozen value
+    def __init__(self, output: Output, look: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
         self._output, self._look = output, look
         self._warner, self._blame = Warner(output), Blame(output.safe)
         self._path = ""

@@ -22,7 +22,7 @@ from pyplay.report.events import (
     Warned,
 )
 from pyplay.report.lines import has_failed_items, host_and_delegate, item_label, without_item
-from pyplay.report.look import Look
+from pyplay.report.look import OutputOptions
 from pyplay.report.meta_lines import meta_lines
 from pyplay.report.output import banner
 from pyplay.report.places import line_of
@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 class TextReporter(Reporter):
     """Writes the run as text to `output`, in the forms that `look` says."""
 
-    def __init__(self, output: Output, look: Look = Look()) -> None:  # noqa: B008  # a frozen value
+    def __init__(self, output: Output, look: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
         self._output, self._look = output, look
         self._warner = Warner(output)
         self._blame = Blame(output.safe_error if look.failed_stderr else output.safe)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from pyplay.report.blame import Blame
 from pyplay.report.dump import dump
 from pyplay.report.events import CENSORED_ITEM
-from pyplay.report.look import Look
+from pyplay.report.look import OutputOptions
 from pyplay.report.recap import recap_line
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.report.shown import clean, is_verbose
@@ -24,7 +24,7 @@ _NAMED = 4  # the maximum number of a play's hosts to name
 class UnixyReporter(QuietReporter):
     """Writes `task...`, and `  host ok|done|skipped|failed | msg: … | stdout: …` below it."""
 
-    def __init__(self, output: Output, look: Look = Look()) -> None:  # noqa: B008  # a frozen value
+    def __init__(self, output: Output, look: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
         super().__init__(output)
         self._look, self._blame = look, Blame(output.safe)
 

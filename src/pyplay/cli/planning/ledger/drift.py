@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning.ledger.hosts import known_machines, settle_intents
 from pyplay.cli.planning.ledger.opening import locks_of
-from pyplay.cli.planning.visits import Missed, visit_hosts
+from pyplay.cli.planning.visits import VisitFailure, visit_hosts
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.base import Batch, Ledger
@@ -43,7 +43,7 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
         raise LedgerError.of("empty-ledger", message, help=mend)
     known, machines = known_machines(ledger), dict[str, dict[str, Any]]()
 
-    def judge(machine: str, answer: Surveyed | Missed) -> None:
+    def judge(machine: str, answer: Surveyed | VisitFailure) -> None:
         machines[machine] = _machine(ledger, scopes[machine], known.get(machine), answer, accepts=accepts)
 
     with locks_of(session, ledger, "drift --accept") as locks:
@@ -79,11 +79,16 @@ def _scopes_by_machine(
 
 
 def _machine(
-    ledger: Ledger, scopes: Sequence[str], known: Mapping[str, Any] | None, answer: Surveyed | Missed, *, accepts: bool
+    ledger: Ledger,
+    scopes: Sequence[str],
+    known: Mapping[str, Any] | None,
+    answer: Surveyed | VisitFailure,
+    *,
+    accepts: bool,
 ) -> dict[str, Any]:
     """Return the part of the document for one machine."""
     part: dict[str, Any] = {"status": "probed", "reason": "", "unchanged": 0, "drifted": [], "not_probed": []}
-    if isinstance(answer, Missed):
+    if isinstance(answer, VisitFailure):
         return part | {"status": "unreachable" if answer.unreachable else "failed", "reason": answer.reason}
     if is_unproven(known, answer.marks):
         part |= {

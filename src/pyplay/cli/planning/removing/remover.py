@@ -7,7 +7,7 @@ from collections import Counter, defaultdict
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.planning.visits import Missed, visit_hosts
+from pyplay.cli.planning.visits import VisitFailure, visit_hosts
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import MACHINE, new_run, update
@@ -137,8 +137,10 @@ class Remover:
         asked = grouped((each for each in removals if each.changes), lambda each: each.machine)
         known: dict[str, Mapping[str, Any]] = {name: self.ledger.document(MACHINE, name).body or {} for name in asked}
 
-        def on_answer(machine: str, answer: Missed | Sequence[Outcome]) -> None:
-            take(asked[machine], [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, Missed) else answer)
+        def on_answer(machine: str, answer: VisitFailure | Sequence[Outcome]) -> None:
+            take(
+                asked[machine], [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, VisitFailure) else answer
+            )
 
         visits = {name: TakingBack(self.ledger, each, check=check, machine=known[name]) for name, each in asked.items()}
         words = {name: body.get("words", {}) for name, body in known.items()}
