@@ -15,7 +15,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 from tls_site import Answer, TlsSite, certificate, serving
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.credentials import Credentials, read_credentials
 from pyplay.content.network.patience import ATTEMPTS, LONGEST_WAIT
 from pyplay.content.network.urls import checked_url, host_key, shown
@@ -160,7 +160,7 @@ def test_documents_that_are_refused(site: TlsSite, answer: Answer, why: str) -> 
     site.answers["/document"] = answer
     with pytest.raises(ContentError, match=why) as error:
         web().json(site.base + "document")
-    assert isinstance(error.value, NotThereError) == (why == NOT_FOUND)
+    assert isinstance(error.value, NotFoundError) == (why == NOT_FOUND)
     assert "secret" not in str(error.value)
 
 

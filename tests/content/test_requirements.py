@@ -5,14 +5,14 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from pyplay.content.faults import ContentError
-from pyplay.content.names import Kind, Origins, Wanted
+from pyplay.content.names import Kind, Origins, Requirement
 from pyplay.content.requirements import read_requirements
 
 if TYPE_CHECKING:
     from pathlib import Path
 
 
-def read(tmp_path: Path, text: str) -> list[Wanted]:
+def read(tmp_path: Path, text: str) -> list[Requirement]:
     path = tmp_path / "requirements.yml"
     path.write_text(text)
     return read_requirements(path)

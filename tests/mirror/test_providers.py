@@ -16,7 +16,7 @@ from origin_registry import OriginRegistry, Signer
 from provider_zips import packed
 from tls_site import Answer, TlsSite, certificate, serving
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.credentials import Credentials
 from pyplay.content.network.watcher import Watcher
 from pyplay.content.network.web import HttpWeb
@@ -143,7 +143,7 @@ def test_credentials_go_with_documents_and_never_with_archives(site: TlsSite, tm
 
 
 def test_a_mirror_without_the_provider_is_no_failure(site: TlsSite) -> None:
-    with pytest.raises(NotThereError, match=r"does not have example\.com/acme/demo"):
+    with pytest.raises(NotFoundError, match=r"does not have example\.com/acme/demo"):
         mirror(site).versions(DEMO)
 
 
@@ -241,10 +241,10 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
     del origin.site.answers["/.well-known/terraform.json"]
     source = Registry(web(), services={"example.com": origin.site.base + "v1/providers/"})
     assert source.versions(DEMO) == ["1.0.0"]
-    with pytest.raises(NotThereError, match="is not a provider registry"):
+    with pytest.raises(NotFoundError, match="is not a provider registry"):
         registry(origin.site).versions(DEMO)
     origin.site.json("/.well-known/terraform.json", '{"modules.v1": "/m/"}')
-    with pytest.raises(NotThereError, match=r"has no `providers.v1`"):
+    with pytest.raises(NotFoundError, match=r"has no `providers.v1`"):
         registry(origin.site).versions(DEMO)
 
 

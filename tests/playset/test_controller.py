@@ -15,7 +15,7 @@ from playset_site import numbered
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Outcome
 from pyplay.playset.rollout.transitions import recover, refresh
-from pyplay.playset.sync.controller import Controller, Managed
+from pyplay.playset.sync.controller import Controller, ManagedPlayset
 from pyplay.playset.sync.store import Store
 
 
@@ -37,7 +37,9 @@ class Jobs:
 
 def controller_of(project, jobs, names=("shop",)):
     stores = {name: Store(project.ledger, name) for name in names}
-    managed = [Managed(replace(project.playsets[0], name=name), store, store.read()) for name, store in stores.items()]
+    managed = [
+        ManagedPlayset(replace(project.playsets[0], name=name), store, store.read()) for name, store in stores.items()
+    ]
     controller = Controller(managed, jobs, lambda *_: None)
     for each in managed:
         controller.change(each, partial(recover, now=time.time()))

@@ -23,7 +23,7 @@ from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.schedule import schedule
 from pyplay.playset.rollout.state import Health, Job, Outcome, Override, Phase, Rollout
 from pyplay.playset.rollout.transitions import desire, finish, recover, refresh, remove
-from pyplay.playset.rollout.verdict import Standing, verdict
+from pyplay.playset.rollout.verdict import OverallStatus, verdict
 from pyplay.playset.sync import store
 
 OK, BAD, AWAY = Health.HEALTHY, Health.DEGRADED, Health.UNKNOWN
@@ -150,7 +150,7 @@ def test_gates_open_without_waiting_for_an_interval():
 def test_a_bad_revision_stops_after_max_update_and_is_rolled_back(health):
     world = deployed(b={"max_update": ONE})
     assert world.push("v2").settle(check={"b1": health}) == "a1 a2 b1"
-    assert world.verdict == (Standing.FAILED, f"b1: {health}: why")
+    assert world.verdict == (OverallStatus.FAILED, f"b1: {health}: why")
     assert world.order("rollback").settle() == "a1 a2 b1"
     assert set(world.on_hosts.values()) == {"v1"}
     assert world.push("v2").settle() == ""
@@ -221,7 +221,7 @@ def test_retries_back_off():
 def test_applications_in_no_step_are_named_and_synced_only_by_name():
     world = World().push("v1", ["a1", "x1"])
     assert world.settle() == "a1"
-    assert world.verdict == (Standing.COMPLETE, "1 healthy; in no step: x1")
+    assert world.verdict == (OverallStatus.COMPLETE, "1 healthy; in no step: x1")
     world.only = ["x1"]
     assert world.settle() == "x1"
 
@@ -335,9 +335,9 @@ class Model(RuleBasedStateMachine):
     def complete(self, revision):
         world = self.world
         world.order("pause").order("resume").push(revision).settle()
-        while world.verdict.standing is Standing.WAITING:
+        while world.verdict.standing is OverallStatus.WAITING:
             world.order("promote").settle()
-        assert world.verdict == (Standing.COMPLETE, "6 healthy")
+        assert world.verdict == (OverallStatus.COMPLETE, "6 healthy")
         assert world.on_hosts == dict.fromkeys(NAMES, revision)
 
     def teardown(self):
@@ -345,8 +345,8 @@ class Model(RuleBasedStateMachine):
         if self.world:
             self.world.settle()
             standing, reason = self.world.verdict
-            assert standing is not Standing.PROGRESSING
-            assert standing is Standing.COMPLETE or reason.startswith(NAMES)
+            assert standing is not OverallStatus.PROGRESSING
+            assert standing is OverallStatus.COMPLETE or reason.startswith(NAMES)
             self.complete("good")
 
 

@@ -16,23 +16,27 @@ if TYPE_CHECKING:
 
     from pyplay.content.installed import Installed
     from pyplay.content.lock import Locked, Locks
-    from pyplay.content.names import Wanted
-    from pyplay.content.work import Ready, Work
+    from pyplay.content.names import Requirement
+    from pyplay.content.work import FetchContext, Staged
 
 
 @dataclass(frozen=True, slots=True)
 class Choice:
     """The fetched content, and the lock entries of both fetched and already installed content."""
 
-    fetched: list[Ready]
+    fetched: list[Staged]
     entries: list[Locked]
 
 
 def choose(
-    work: Work, wanted: Sequence[Wanted], locks: Locks, scratch: Mapping[Kind, Path], present: Sequence[Installed] = ()
+    work: FetchContext,
+    wanted: Sequence[Requirement],
+    locks: Locks,
+    scratch: Mapping[Kind, Path],
+    present: Sequence[Installed] = (),
 ) -> Choice:
     """Fetch the requirements that are not `present` into their scratch directories, and check them against `locks`."""
-    options, fetched, entries = work.options, list["Ready"](), list["Locked"]()
+    options, fetched, entries = work.options, list["Staged"](), list["Locked"]()
     for kind, chooser in ((Kind.COLLECTION, Collections), (Kind.ROLE, Roles)):
         parts = [each for each in wanted if each.kind is kind]
         if not parts:

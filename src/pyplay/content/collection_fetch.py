@@ -19,18 +19,18 @@ from pyplay.content.metadata import (
     sha256_of,
     tree_hash,
 )
-from pyplay.content.names import Kind, Origins, Wanted
+from pyplay.content.names import Kind, Origins, Requirement
 from pyplay.content.pack import pack_collection
 from pyplay.content.signatures import check
 from pyplay.content.unpack import unpack
 from pyplay.content.versions import Range
-from pyplay.content.work import Ready, check_announced
+from pyplay.content.work import Staged, check_announced
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from pyplay.content.work import Work
+    from pyplay.content.work import FetchContext
 
 _ARCHIVE_NAME = re.compile(r"(\w+)-(\w+)-([\w.+-]+)\.tar\.gz", re.ASCII)
 
@@ -38,10 +38,10 @@ _ARCHIVE_NAME = re.compile(r"(\w+)-(\w+)-([\w.+-]+)\.tar\.gz", re.ASCII)
 class CollectionFetcher:
     """Fetches collections into `scratch`. Its methods may run in several threads; `position` is for progress."""
 
-    def __init__(self, work: Work, scratch: Path) -> None:
+    def __init__(self, work: FetchContext, scratch: Path) -> None:
         self._work, self._scratch = work, scratch
 
-    def by_name(self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]) -> Ready:
+    def by_name(self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]) -> Staged:
         """Return a version from the first source that has the collection."""
         work = self._work
         release, server = work.sources.release(name, version), work.sources.server(name)
@@ -55,7 +55,7 @@ class CollectionFetcher:
         check(name, ready.directory, signatures, release.signatures, keys=work.options.keys, web=work.web)
         return replace(ready, signatures=release.signatures)
 
-    def by_place(self, wanted: Wanted, locked: Sequence[Locked], position: tuple[int, int]) -> list[Ready]:
+    def by_place(self, wanted: Requirement, locked: Sequence[Locked], position: tuple[int, int]) -> list[Staged]:
         """Return the collections at the place that `wanted` names; `locked` are the lock's entries for that place."""
         collections = self._mirrored(locked, position)
         if not collections and wanted.type in {Origins.FILE, Origins.URL}:
@@ -74,9 +74,9 @@ class CollectionFetcher:
             )
         return collections
 
-    def _mirrored(self, locked: Sequence[Locked], position: tuple[int, int]) -> list[Ready]:
+    def _mirrored(self, locked: Sequence[Locked], position: tuple[int, int]) -> list[Staged]:
         """Return the locked collections from mirrors; none unless mirrors have all of them."""
-        collections: list[Ready] = []
+        collections: list[Staged] = []
         for entry in locked:
             archive = self._work.mirrored(entry, self._new_path(f"{entry.name}.tar.gz"), position)
             if archive is None:
@@ -87,14 +87,14 @@ class CollectionFetcher:
                 raise ContentError.of("wrong-hash", message, help="run `pyplay mirror verify` on the mirror")
         return collections
 
-    def _archive(self, wanted: Wanted, position: tuple[int, int]) -> Path:
+    def _archive(self, wanted: Requirement, position: tuple[int, int]) -> Path:
         match = _ARCHIVE_NAME.fullmatch(wanted.place.rpartition("/")[2])
         stored = None
         if match and wanted.type is Origins.URL:
             stored = self._work.stored(Kind.COLLECTION, f"{match[1]}.{match[2]}", match[3])
         return stored or self._work.get(wanted, self._new_path(match[0] if match else "collection.tar.gz"), position)
 
-    def _built(self, wanted: Wanted, commit: str) -> list[Ready]:
+    def _built(self, wanted: Requirement, commit: str) -> list[Staged]:
         source, root = self._work.source_of(wanted), Path(wanted.place)
         if wanted.type is Origins.GIT:
             clone = self._new_path("clone")
@@ -111,7 +111,7 @@ class CollectionFetcher:
             help="specify the directory that contains it; for a repository, add #/DIRECTORY to the URL",
         )  # fmt: skip
 
-    def _unpacked(self, archive: Path, source: str) -> Ready:
+    def _unpacked(self, archive: Path, source: str) -> Staged:
         directory = self._new_path("unpacked")
         unpack(archive, directory)
         if not (directory / MANIFEST).is_file() or not (directory / FILES).is_file():
@@ -122,7 +122,7 @@ class CollectionFetcher:
             message = f"{archive.name} does not match its own checksums: {'; '.join(faults[:5])}"
             raise ContentError.of("wrong-hash", message, help="download or build it again")
         info, hashes = read_collection(directory), (tree_hash(directory), f"zh:{sha256_of(archive)}")
-        return Ready(
+        return Staged(
             Locked(Kind.COLLECTION, info.name, info.version, source, hashes), directory, archive, info.dependencies
         )
 
@@ -130,7 +130,7 @@ class CollectionFetcher:
         return Path(tempfile.mkdtemp(dir=self._scratch), name)
 
 
-def check_requirement(wanted: Wanted, entry: Locked) -> None:
+def check_requirement(wanted: Requirement, entry: Locked) -> None:
     """Raise ContentError if the collection at the place of `wanted` has another name or version than it requires."""
     if wanted.name and wanted.name != entry.name:
         message = f"{wanted.place} contains {entry.name}, not {wanted.name}"

@@ -6,15 +6,15 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.content.collection_fetch import CollectionFetcher, check_requirement
-from pyplay.content.faults import NotThereError
+from pyplay.content.faults import NotFoundError
 from pyplay.content.lock import INSTALLED, Locked
 from pyplay.content.lock_update import not_locked
 from pyplay.content.metadata import read_collection, tree_hash
-from pyplay.content.names import Kind, Origins, Wanted
+from pyplay.content.names import Kind, Origins, Requirement
 from pyplay.content.requirements import placed_collection
 from pyplay.content.resolve import ConflictError, Need, resolve
 from pyplay.content.versions import ANY, Range
-from pyplay.content.work import Ready, side_by_side
+from pyplay.content.work import Staged, side_by_side
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
     from pyplay.content.installed import Installed
     from pyplay.content.sources import Sources
-    from pyplay.content.work import Work
+    from pyplay.content.work import FetchContext
 
 _REPOSITORY = ("git+", "git@")
 
@@ -32,7 +32,7 @@ _REPOSITORY = ("git+", "git@")
 class _Index:
     """Answers the resolver. For the names that are `settled`, only the installed version counts."""
 
-    placed: Mapping[str, Ready]
+    placed: Mapping[str, Staged]
     installed: Mapping[str, Installed]
     sources: Sources
     settled: frozenset[str]
@@ -59,12 +59,12 @@ class Collections:
     """Chooses collections and fetches them into `scratch`. `locked` and `installed` are by name."""
 
     def __init__(
-        self, work: Work, scratch: Path, locked: Mapping[str, Locked], installed: Mapping[str, Installed]
+        self, work: FetchContext, scratch: Path, locked: Mapping[str, Locked], installed: Mapping[str, Installed]
     ) -> None:
         self._work, self._locked, self._fetcher = work, locked, CollectionFetcher(work, scratch)
         self._installed = {name: each for name, each in installed.items() if each.version}
 
-    def choose(self, wanted: Sequence[Wanted]) -> tuple[list[Ready], list[Locked]]:
+    def choose(self, wanted: Sequence[Requirement]) -> tuple[list[Staged], list[Locked]]:
         """Return the collections to install, and the lock entries of those that stay."""
         placed = self._placed([each for each in wanted if each.type is not Origins.GALAXY])
         named = [each for each in wanted if each.type is Origins.GALAXY]
@@ -84,9 +84,9 @@ class Collections:
             self._work.say(f"{entry.name} {entry.version} is already installed")
         return [each for each in chosen if each.archive is not None], kept
 
-    def _placed(self, wanted: Sequence[Wanted]) -> dict[str, Ready]:
+    def _placed(self, wanted: Sequence[Requirement]) -> dict[str, Staged]:
         """Return the collections at the wanted places, and in the repositories that those depend on."""
-        placed: dict[str, Ready] = {}
+        placed: dict[str, Staged] = {}
         while wanted:
             level = [each for group in side_by_side(self._by_place, wanted) for each in group]
             new = [each for each in level if placed.setdefault(each.locked.name, each) is each]
@@ -98,7 +98,7 @@ class Collections:
             ]
         return placed
 
-    def _by_place(self, wanted: Wanted, position: tuple[int, int]) -> list[Ready]:
+    def _by_place(self, wanted: Requirement, position: tuple[int, int]) -> list[Staged]:
         source = self._work.source_of(wanted)
         locked = [each for each in self._locked.values() if each.place == source]
         if not locked and self._work.options.frozen:
@@ -109,13 +109,13 @@ class Collections:
             check_requirement(wanted, each)
         return [self._kept(each) for each in locked]
 
-    def _by_name(self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]) -> Ready:
+    def _by_name(self, name: str, version: str, signatures: Sequence[str], position: tuple[int, int]) -> Staged:
         old, locked = self._installed.get(name), self._locked.get(name)
         if locked and locked.version == version:
             if locked.by_name and self._is_installed(locked):
                 return self._kept(locked)
         elif old and old.version == version:
-            with suppress(NotThereError):  # lock what the source has: the installed files may have been edited
+            with suppress(NotFoundError):  # lock what the source has: the installed files may have been edited
                 if self._work.project and version in self._work.sources.versions(name):
                     entry = self._fetcher.by_name(name, version, signatures, position).locked
                     self._work.warn_if_edited(entry, tree_hash(old.path))
@@ -127,12 +127,12 @@ class Collections:
         old = self._installed.get(entry.name)
         return old is not None and tree_hash(old.path) in entry.hashes
 
-    def _kept(self, entry: Locked) -> Ready:
+    def _kept(self, entry: Locked) -> Staged:
         """Return an installed collection that stays; it has no archive."""
         path = self._installed[entry.name].path
-        return Ready(entry, path, None, read_collection(path).dependencies)
+        return Staged(entry, path, None, read_collection(path).dependencies)
 
-    def _versions(self, named: Sequence[Wanted], placed: Mapping[str, Ready]) -> dict[str, str]:
+    def _versions(self, named: Sequence[Requirement], placed: Mapping[str, Staged]) -> dict[str, str]:
         """Return the version of each collection. No server is asked if the installed ones meet everything."""
         options, locked = self._work.options, {name: each.version for name, each in self._locked.items()}
         needs = [Need(each.name, each.version or ANY, str(each.origin or "the command line")) for each in named]

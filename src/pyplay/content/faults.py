@@ -9,5 +9,5 @@ class ContentError(AuthorError):
     """A role or collection, or the file that asks for it, is at fault."""
 
 
-class NotThereError(ContentError):
+class NotFoundError(ContentError):
     """A source does not have the requested item; the next source may."""

@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, urlencode, urljoin
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.urls import origin_of_url, resolved, shown
 from pyplay.content.server import Release
 from pyplay.content.versions import newest_role
@@ -42,7 +42,7 @@ class GalaxyServer:
         for base in bases:
             try:
                 answer, where = self._json(base)
-            except NotThereError:
+            except NotFoundError:
                 continue
             known = _table(answer).get("available_versions")
             if is_map(known):
@@ -51,10 +51,10 @@ class GalaxyServer:
         raise ContentError.of("bad-answer", message, help="use the URL that ends in /api/")
 
     def versions(self, address: Address) -> list[str]:
-        """Return the versions of a collection. Raises NotThereError if the server does not have it."""
+        """Return the versions of a collection. Raises NotFoundError if the server does not have it."""
         base = self._interfaces.get("v3")
         if base is None:
-            raise NotThereError.of("not-found", f"{self.url} does not serve collections (no v3 API)")
+            raise NotFoundError.of("not-found", f"{self.url} does not serve collections (no v3 API)")
         url = urljoin(base, f"collections/{address.namespace}/{address.name}/versions/?limit=100")
         return [str(each.get("version")) for each in self._pages(url)]
 
@@ -102,22 +102,22 @@ class GalaxyServer:
         )
 
     def role(self, address: Address, version: str) -> Release:
-        """Return a role in `version`, "" for its newest. Raises NotThereError if it is missing."""
+        """Return a role in `version`, "" for its newest. Raises NotFoundError if it is missing."""
         base = self._interfaces.get("v1")
         if base is None:
-            raise NotThereError.of("not-found", f"{self.url} does not serve roles (no v1 API)")
+            raise NotFoundError.of("not-found", f"{self.url} does not serve roles (no v1 API)")
         url = urljoin(base, "roles/?" + urlencode({"owner__username": address.namespace, "name": address.name}))
         answer, _ = self._json(url)
         for role in _maps(_table(answer).get("results")):
             if str(role.get("name")) == address.name:
                 return self._role_release(str(address), role, version)
-        raise NotThereError.of("not-found", f"{self.url} has no role {address}", help="check the name")
+        raise NotFoundError.of("not-found", f"{self.url} has no role {address}", help="check the name")
 
     def _role_release(self, name: str, role: dict[Any, Any], version: str) -> Release:
         known = {str(each.get("name")): each for each in _maps(_table(role.get("summary_fields")).get("versions"))}
         if version not in known:  # the summary may list only some of the versions
             listing = urljoin(self._interfaces["v1"], f"roles/{quote(str(role.get('id')), safe='')}/versions/")
-            with suppress(NotThereError):
+            with suppress(NotFoundError):
                 known |= {str(each.get("name")): each for each in self._pages(f"{listing}?page_size=50")}
         branch = str(role.get("github_branch") or "master")
         chosen = version or newest_role(known) or branch

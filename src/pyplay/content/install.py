@@ -20,8 +20,8 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from pyplay.content.lock import Locked, Locks
-    from pyplay.content.names import Wanted
-    from pyplay.content.work import Ready, Work
+    from pyplay.content.names import Requirement
+    from pyplay.content.work import FetchContext, Staged
 
 
 class Installer:
@@ -32,13 +32,13 @@ class Installer:
     """
 
     def __init__(
-        self, work: Work, collections_root: Path, roles_root: Path, *, search: Sequence[Path],
+        self, work: FetchContext, collections_root: Path, roles_root: Path, *, search: Sequence[Path],
         placed: Callable[[Locked, Path], None],
     ) -> None:  # fmt: skip
         self._work, self._search, self._placed = work, search, placed
         self._roots = {Kind.COLLECTION: collections_root, Kind.ROLE: roles_root}
 
-    def install(self, wanted: Sequence[Wanted], locks: Locks) -> list[Locked]:
+    def install(self, wanted: Sequence[Requirement], locks: Locks) -> list[Locked]:
         """Install everything that is wanted, or nothing; return the entries of the new lock."""
         roots = {each.kind: self._roots[each.kind].resolve() for each in wanted}
         with ExitStack() as stack:
@@ -57,7 +57,7 @@ class Installer:
             self._placed(each.locked, targets[each.directory])
         return choice.entries
 
-    def _prepare(self, ready: Ready) -> Path:
+    def _prepare(self, ready: Staged) -> Path:
         """Finish the directory of `ready` and return where it goes."""
         entry = ready.locked
         if entry.kind is Kind.COLLECTION:

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from pyplay.content.faults import ContentError
-from pyplay.content.names import Origins, Wanted, is_collection_name
+from pyplay.content.names import Origins, Requirement, is_collection_name
 from pyplay.content.requirements import role_of_text
 from pyplay.content.versions import Version
 from pyplay.source.shapes import is_list, is_map
@@ -165,9 +165,9 @@ def role_root(directory: Path) -> Path:
     )
 
 
-def role_dependencies(directory: Path) -> list[Wanted]:
+def role_dependencies(directory: Path) -> list[Requirement]:
     """Return the roles that the role in `directory` names in `meta/main.yml` and `meta/requirements.yml`."""
-    wanted: list[Wanted] = []
+    wanted: list[Requirement] = []
     for name in (*_META, "requirements.yml", "requirements.yaml"):
         path = directory / "meta" / name
         data = load_file(path) if path.is_file() else None
@@ -177,7 +177,7 @@ def role_dependencies(directory: Path) -> list[Wanted]:
     return wanted
 
 
-def _dependency(entry: Any, base: Path) -> list[Wanted]:
+def _dependency(entry: Any, base: Path) -> list[Requirement]:
     if isinstance(entry, str):
         text = entry
     elif is_map(entry):

@@ -33,7 +33,7 @@ class Origins(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Wanted:
+class Requirement:
     """One requirement. `name` is empty if only its place determines it; `place` is a URL or path, `server` a Galaxy.
 
     `version` is a range for collections of a Galaxy, and a branch, tag or commit for a repository. The type of every

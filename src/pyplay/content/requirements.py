@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.faults import ContentError
-from pyplay.content.names import Kind, Origins, Wanted, is_collection_name, is_role_name
+from pyplay.content.names import Kind, Origins, Requirement, is_collection_name, is_role_name
 from pyplay.content.versions import Range
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
@@ -30,7 +30,7 @@ _ARCHIVES = (".tar.gz", ".tgz", ".tar", ".tar.bz2", ".tar.xz")
 _MAX_INCLUDES = 20
 
 
-def read_requirements(path: Path) -> list[Wanted]:
+def read_requirements(path: Path) -> list[Requirement]:
     """Return the requirements in the file at `path`, in order.
 
     Raises ContentError with every error and its location.
@@ -42,50 +42,54 @@ def read_requirements(path: Path) -> list[Wanted]:
     return wanted
 
 
-def collection_of_text(text: str, base: Path, origin: Origin | None = None) -> Wanted:
+def collection_of_text(text: str, base: Path, origin: Origin | None = None) -> Requirement:
     """Return the collection that a command line or a short entry names: NAME, NAME:RANGE, a URL, a path."""
     if _is_place(text, base):
         return placed_collection(text, base, "", None, origin)
     name, _, version = text.partition(":")
-    return Wanted(Kind.COLLECTION, name.strip(), Origins.GALAXY, version=version.strip(), origin=origin)
+    return Requirement(Kind.COLLECTION, name.strip(), Origins.GALAXY, version=version.strip(), origin=origin)
 
 
-def placed_collection(text: str, base: Path, version: str, type_: Origins | None, origin: Origin | None) -> Wanted:
+def placed_collection(text: str, base: Path, version: str, type_: Origins | None, origin: Origin | None) -> Requirement:
     """Return the collection at `text`, a URL or a path below `base`; `type_` is inferred if it is None."""
     kind = type_ or _type_of(text, base)
     if kind is Origins.GIT:
         url, _, fragment = text.removeprefix("git+").partition("#")
         (url, _, short), (fragment, _, behind) = url.partition(","), fragment.partition(",")
-        return Wanted(
+        return Requirement(
             Kind.COLLECTION, "", kind, _local(url, base), version or short or behind, "", fragment.strip("/"),
             origin=origin,
         )  # fmt: skip
     place = text if kind is Origins.URL else _path(text, base)
-    return Wanted(Kind.COLLECTION, "", kind, place, version, origin=origin)
+    return Requirement(Kind.COLLECTION, "", kind, place, version, origin=origin)
 
 
-def role_of_text(text: str, base: Path, origin: Origin | None = None) -> Wanted:
+def role_of_text(text: str, base: Path, origin: Origin | None = None) -> Requirement:
     """Return the role that a command line or a short entry names: SRC[,VERSION[,NAME]]."""
     src, version, name = ([part.strip() for part in text.split(",")] + ["", ""])[:3]
     return _role(src, version, name, base, origin)
 
 
-def _role(src: str, version: str, name: str, base: Path, origin: Origin | None, *, scm: str = "") -> Wanted:
+def _role(src: str, version: str, name: str, base: Path, origin: Origin | None, *, scm: str = "") -> Requirement:
     if src.startswith(("git+", "hg+")):
         scm, _, src = src.partition("+")
     is_repository = src.startswith(("git@", "ssh://", "git://", "file://")) or src.endswith(".git")
     if scm or (is_repository and not src.endswith(_ARCHIVES)):
         url = _local(src, base)
-        return Wanted(Kind.ROLE, name or _repository(src), Origins.GIT, url, version, origin=origin, scm=scm or "git")
+        return Requirement(
+            Kind.ROLE, name or _repository(src), Origins.GIT, url, version, origin=origin, scm=scm or "git"
+        )
     if src.startswith(_WEB):
         is_archive = src.endswith(_ARCHIVES)
         kind = Origins.URL if is_archive or "github.com" not in src else Origins.GIT
-        return Wanted(Kind.ROLE, name or _repository(src), kind, src, version, origin=origin)
+        return Requirement(Kind.ROLE, name or _repository(src), kind, src, version, origin=origin)
     if src.endswith(_ARCHIVES) or src.startswith((".", "/", "~")):
         place = Path(_path(src, base))
         kind = Origins.DIR if place.is_dir() else Origins.FILE
-        return Wanted(Kind.ROLE, name or _repository(src), kind, str(place), version, origin=origin)
-    return Wanted(Kind.ROLE, name or src, Origins.GALAXY, src if name not in {"", src} else "", version, origin=origin)
+        return Requirement(Kind.ROLE, name or _repository(src), kind, str(place), version, origin=origin)
+    return Requirement(
+        Kind.ROLE, name or src, Origins.GALAXY, src if name not in {"", src} else "", version, origin=origin
+    )
 
 
 def _repository(src: str) -> str:
@@ -127,7 +131,7 @@ class _Reader:
     def __init__(self) -> None:
         self.faults: list[Diagnostic] = []
 
-    def file(self, path: Path, depth: int) -> Iterable[Wanted]:
+    def file(self, path: Path, depth: int) -> Iterable[Requirement]:
         data = load_file(path)
         origin = origin_of(data) or Origin(str(path))
         if depth > _MAX_INCLUDES:
@@ -142,7 +146,7 @@ class _Reader:
                 origin, "write `collections:` followed by a list of names",
             )  # fmt: skip
 
-    def table(self, data: dict[Any, Any], path: Path, depth: int) -> Iterable[Wanted]:
+    def table(self, data: dict[Any, Any], path: Path, depth: int) -> Iterable[Requirement]:
         self.unknown(data, TOP, path)
         for key, read in (("collections", self.collection), ("roles", self.role)):
             entries = data.get(key)
@@ -154,15 +158,15 @@ class _Reader:
             yield from self.entries(entries, path, depth, read)
 
     def entries(
-        self, entries: list[Any], path: Path, depth: int, read: Callable[[Any, Path, int], Iterable[Wanted]]
-    ) -> Iterable[Wanted]:
+        self, entries: list[Any], path: Path, depth: int, read: Callable[[Any, Path, int], Iterable[Requirement]]
+    ) -> Iterable[Requirement]:
         for entry in entries:
             try:
                 yield from read(entry, path, depth)
             except ContentError as error:
                 self.faults.extend(error.placed(origin_of(entry) or Origin(str(path))).diagnostics)
 
-    def collection(self, entry: Any, path: Path, _depth: int) -> Iterable[Wanted]:
+    def collection(self, entry: Any, path: Path, _depth: int) -> Iterable[Requirement]:
         base, origin = path.parent, origin_of(entry) or Origin(str(path))
         if isinstance(entry, str):
             yield checked(collection_of_text(str(entry), base, origin))
@@ -195,7 +199,7 @@ class _Reader:
             wanted = replace(wanted, name=name if is_collection_name(name) else "")
         yield checked(replace(wanted, signatures=signatures), _key_origin(entry, "version", path))
 
-    def role(self, entry: Any, path: Path, depth: int) -> Iterable[Wanted]:
+    def role(self, entry: Any, path: Path, depth: int) -> Iterable[Requirement]:
         base, origin = path.parent, origin_of(entry) or Origin(str(path))
         if isinstance(entry, str):
             yield checked(role_of_text(str(entry), base, origin))
@@ -225,7 +229,7 @@ class _Reader:
         self.faults.append(Diagnostic("requirements", message, origin, help=help_, length=length))
 
 
-def checked(wanted: Wanted, version_origin: Origin | None = None) -> Wanted:
+def checked(wanted: Requirement, version_origin: Origin | None = None) -> Requirement:
     """Return `wanted`. Raises ContentError for an invalid name or range."""
     if wanted.kind is Kind.COLLECTION and wanted.type is Origins.GALAXY:
         if not is_collection_name(wanted.name):

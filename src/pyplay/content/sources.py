@@ -7,7 +7,7 @@ from fnmatch import fnmatchcase
 from typing import TYPE_CHECKING, TypeVar
 from urllib.parse import urlsplit
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.mirror_names import mirror_name, mirror_versions
 from pyplay.content.names import DEFAULT_HOST, Kind, address_of
 from pyplay.startup.dataclass import dataclass, replace
@@ -94,16 +94,16 @@ class Sources:
             for version in mirror_versions(entry):
                 if entry.kind is Kind.COLLECTION and version not in server.versions(address):
                     break
-                with suppress(NotThereError):
+                with suppress(NotFoundError):
                     release = (server.role if entry.kind is Kind.ROLE else server.release)(address, version)
                     if entry.content_hash in release.hashes:
                         return release
-            raise NotThereError.of("not-found", f"{server.url} does not have the {entry}")
+            raise NotFoundError.of("not-found", f"{server.url} does not have the {entry}")
 
         return self.ask_mirrors(str(address), ask)
 
     def ask_mirrors(self, name: str, ask: Callable[[Server], _T]) -> tuple[Server, _T] | None:
-        """Return the first mirror for `name` for which `ask` does not raise NotThereError, and the answer."""
+        """Return the first mirror for `name` for which `ask` does not raise NotFoundError, and the answer."""
         return self._ask([each for each in self._of(name) if not each.direct], ask)
 
     def role(self, name: str, version: str) -> tuple[Server, Release]:
@@ -122,9 +122,9 @@ class Sources:
             return answer
         if self._offline:
             message = f"the {kind} {name} is not installed, and --offline prevents downloading it"
-            raise NotThereError.of("offline", message, help="install it once without --offline")
+            raise NotFoundError.of("offline", message, help="install it once without --offline")
         asked = ", ".join(each.server.url for each in sources) or "any source, because no source is configured for it"
-        raise NotThereError.of(
+        raise NotFoundError.of(
             "not-found", f"the {kind} {name} was not found at {asked}", help="check its name and version"
         )
 
@@ -134,7 +134,7 @@ class Sources:
                 continue
             try:
                 return source.server, ask(source.server)
-            except NotThereError:
+            except NotFoundError:
                 continue
             except ContentError as error:
                 if not source.next_on_error:

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
     from pyplay.content.lock import Locked
-    from pyplay.content.names import Address, Kind, Wanted
+    from pyplay.content.names import Address, Kind, Requirement
     from pyplay.content.network.watcher import Watcher
     from pyplay.content.network.web import Web
     from pyplay.content.server import Progress, Release, Server
@@ -51,7 +51,7 @@ class Options:
 
 
 @dataclass(frozen=True, slots=True)
-class Ready:
+class Staged:
     """A role or collection that is unpacked and checked in `directory`, with its lock entry.
 
     `served_as` is a role's name on its server, which a requirement may install under another.
@@ -78,7 +78,7 @@ class Store(Protocol):
 
 
 @dataclass(frozen=True, slots=True)
-class Work:
+class FetchContext:
     """The services for fetching. `project` is the directory of the lock, or None if no lock is used."""
 
     sources: Sources
@@ -97,7 +97,7 @@ class Work:
         if installed_hash not in entry.hashes:
             self.say(f"warning: the installed {entry} differs from its source; the next install will replace it")
 
-    def source_of(self, wanted: Wanted) -> str:
+    def source_of(self, wanted: Requirement) -> str:
         """Return the place of `wanted` as the lock names it: paths relative to the project, and no passwords."""
         place = _LOGIN.sub(r"\1", wanted.place).rstrip("/")
         path = Path(place).absolute()
@@ -131,7 +131,7 @@ class Work:
                 server.fetch(release, target, progress)
         return target
 
-    def get(self, wanted: Wanted, target: Path, position: tuple[int, int]) -> Path:
+    def get(self, wanted: Requirement, target: Path, position: tuple[int, int]) -> Path:
         """Return the archive that a URL or path names, copied to the store or to `target`."""
         if wanted.type is Origins.URL:
             self._check_online(wanted)
@@ -145,7 +145,7 @@ class Work:
             message = f"{wanted.place} cannot be read: {error.strerror}"
             raise ContentError.of("no-file", message, wanted.origin, help="correct the path") from error
 
-    def clone(self, wanted: Wanted, commit: str, target: Path) -> str:
+    def clone(self, wanted: Requirement, commit: str, target: Path) -> str:
         """Clone the repository of `wanted` at `commit`, or else at the wanted version; return the commit."""
         self._check_online(wanted)
         self.say(f"cloning {shown(wanted.place)}")
@@ -160,14 +160,14 @@ class Work:
         finally:
             self.watcher.end(name)
 
-    def _check_online(self, wanted: Wanted) -> None:
+    def _check_online(self, wanted: Requirement) -> None:
         """Raise ContentError if fetching `wanted` is impossible because the install is offline."""
         if self.options.offline:
             message = f"{shown(wanted.place)} is remote, and --offline prevents downloading it"
             raise ContentError.of("offline", message, wanted.origin, help="install it without --offline")
 
 
-def check_announced(ready: Ready, release: Release) -> None:
+def check_announced(ready: Staged, release: Release) -> None:
     """Raise ContentError unless the download matches every announced hash of a known scheme."""
     known = {each.partition(":")[0] for each in ready.locked.hashes}
     for each in release.hashes:

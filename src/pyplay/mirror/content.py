@@ -31,8 +31,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.content.lock import Locked, Locks
-    from pyplay.content.names import Wanted
-    from pyplay.content.work import Ready, Work
+    from pyplay.content.names import Requirement
+    from pyplay.content.work import FetchContext, Staged
 
 _API = "api/index.json"
 
@@ -77,7 +77,7 @@ class ContentMirror:
         """Return where to download `url` as the file `name`, so that a later build can resume."""
         return download_path(self.root, CONTENT, url, name)
 
-    def publish(self, wanted: Sequence[Wanted], locks: Locks, work: Work) -> None:
+    def publish(self, wanted: Sequence[Requirement], locks: Locks, work: FetchContext) -> None:
         """Fetch the requirements and their dependencies, and add them to the mirror."""
         with alone(self.root), tempfile.TemporaryDirectory() as name:
             fetched = choose(work, wanted, locks, dict.fromkeys(Kind, Path(name))).fetched
@@ -188,7 +188,7 @@ class ContentMirror:
             elif f"zh:{sha256_of(archive)}" not in hashes:
                 yield f"{archive} does not match its entry in {path}"
 
-    def _add(self, ready: Ready, work: Work, scratch: Path) -> str:
+    def _add(self, ready: Staged, work: FetchContext, scratch: Path) -> str:
         """Publish a role or collection; return its kind, name and version, or "" if it was published already."""
         entry = ready.locked
         address = work.sources.address(mirror_name(ready.served_as or entry.name))
@@ -257,11 +257,11 @@ def _package(path: Path) -> tuple[Path, tuple[str, ...]]:
     return archive, package.hashes
 
 
-def _needs(user: Ready, other: Ready) -> bool:
+def _needs(user: Staged, other: Staged) -> bool:
     return user.locked.kind is other.locked.kind and other.locked.name in user.dependencies
 
 
-def _dependencies_first(fetched: Sequence[Ready]) -> Iterator[Ready]:
+def _dependencies_first(fetched: Sequence[Staged]) -> Iterator[Staged]:
     """Yield each one after those that it needs, so that readers can install whatever they see; cycles in any order."""
     left = list(fetched)
     while left:

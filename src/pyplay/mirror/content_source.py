@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, unquote, urljoin, urlsplit
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.metadata import sha256_of
 from pyplay.content.names import Kind
 from pyplay.content.network.urls import resolved, shown
@@ -57,9 +57,9 @@ class MirrorServer:
         versions = self._versions(Kind.ROLE, address)
         if version and version not in versions:
             message = f"{self.url} has no version {version} of the role {address}"
-            raise NotThereError.of("not-found", message, help=f"available versions: {', '.join(versions) or 'none'}")
+            raise NotFoundError.of("not-found", message, help=f"available versions: {', '.join(versions) or 'none'}")
         if not versions:
-            raise NotThereError.of("not-found", f"{self.url} has no version of the role {address}")
+            raise NotFoundError.of("not-found", f"{self.url} has no version of the role {address}")
         return self._release(Kind.ROLE, address, version or newest_role(versions))
 
     def fetch(self, release: Release, target: Path, progress: Progress) -> None:
@@ -85,7 +85,7 @@ class MirrorServer:
         url = urljoin(self.url, f"{directory_of(kind, address)}/{quote(version, safe='+')}.json")
         try:
             answer, where = self._web.json(url)
-        except NotThereError as error:
+        except NotFoundError as error:
             message = f"{self.url} lists {address} {version}, but does not have it"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
         package = read_packages(answer, where).get(PLATFORM)
@@ -131,13 +131,13 @@ class DirectoryWeb:
         self._root = root.resolve()
 
     def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
-        """Return the JSON document at `url`, and `url`. Raises NotThereError if there is no file."""
+        """Return the JSON document at `url`, and `url`. Raises NotFoundError if there is no file."""
         del headers
         path = self._path(url)
         try:
             return json.loads(path.read_bytes()), url
         except (FileNotFoundError, NotADirectoryError) as error:
-            raise NotThereError.of("not-found", f"{path} not found") from error
+            raise NotFoundError.of("not-found", f"{path} not found") from error
         except (OSError, ValueError, RecursionError) as error:
             message = f"{path} cannot be read: {error}"
             raise ContentError.of("bad-mirror", message, help="see `pyplay mirror verify`") from error

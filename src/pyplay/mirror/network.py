@@ -9,7 +9,7 @@ from functools import cache
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.urls import checked_url, resolved, shown
 from pyplay.mirror.documents import Package, read_index, read_packages
 from pyplay.mirror.hashes import check_hashes, check_listed
@@ -38,12 +38,12 @@ class NetworkMirror:
         self._packages = cache(self._ask)
 
     def versions(self, address: Address) -> list[str]:
-        """Return the versions that the mirror lists. Raises NotThereError if it has no such provider."""
+        """Return the versions that the mirror lists. Raises NotFoundError if it has no such provider."""
         try:
             answer, where = self._web.json(resolved(self.url, f"{address}/index.json"))
-        except NotThereError as error:
+        except NotFoundError as error:
             message = f"the mirror {self.shown} does not have {address}"
-            raise NotThereError.of("not-found", message, help="check the address and the mirror") from error
+            raise NotFoundError.of("not-found", message, help="check the address and the mirror") from error
         return read_index(answer, shown(where))
 
     def packages(self, address: Address, version: str) -> dict[str, Package]:
@@ -72,7 +72,7 @@ class NetworkMirror:
     def _ask(self, address: Address, version: str) -> dict[str, Package]:
         try:
             answer, where = self._web.json(resolved(self.url, f"{address}/{version}.json"))
-        except NotThereError as error:
+        except NotFoundError as error:
             message = f"the mirror {self.shown} lists {address} {version}, but does not have it"
             raise ContentError.of("bad-mirror", message, help="report this to the mirror's maintainer") from error
         packages = read_packages(answer, shown(where))

@@ -10,7 +10,7 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.urls import checked_url, resolved, shown
 from pyplay.content.versions import is_version
 from pyplay.mirror.address import is_platform
@@ -62,7 +62,7 @@ class Registry:
         self._base, self._known, self._sums = cache(self._discover), cache(self._ask), cache(self._checked_sums)
 
     def versions(self, address: Address) -> list[str]:
-        """Return the versions that the registry has. Raises NotThereError if it has no such provider."""
+        """Return the versions that the registry has. Raises NotFoundError if it has no such provider."""
         return list(self._known(address))
 
     def platforms(self, address: Address, version: str) -> list[str]:
@@ -92,13 +92,13 @@ class Registry:
         where = resolved(self._url or f"https://{host}/", "/.well-known/terraform.json")
         try:
             answer, where = self._web.json(checked_url(where, https_only=True))
-        except NotThereError as error:
+        except NotFoundError as error:
             message = f"{host} is not a provider registry: {error}"
-            raise NotThereError.of("no-registry", message, help="specify another source for this provider") from error
+            raise NotFoundError.of("no-registry", message, help="specify another source for this provider") from error
         link: Any = answer.get(_SERVICE) if is_map(answer) else None
         if not isinstance(link, str) or not link:
             message = f"{host} is not a provider registry: {shown(where)} has no `{_SERVICE}`"
-            raise NotThereError.of("no-registry", message, help="specify another source for this provider")
+            raise NotFoundError.of("no-registry", message, help="specify another source for this provider")
         base = checked_url(resolved(where, link), https_only=True)
         return base if base.endswith("/") else base + "/"
 
@@ -107,9 +107,9 @@ class Registry:
         url = resolved(self._base(address.hostname), f"{address.namespace}/{address.type}/versions")
         try:
             answer, where = self._web.json(url)
-        except NotThereError as error:
+        except NotFoundError as error:
             message = f"the registry {self._place(address)} does not have {address}"
-            raise NotThereError.of("not-found", message, help="check the address") from error
+            raise NotFoundError.of("not-found", message, help="check the address") from error
         versions: Any = answer.get("versions") if is_map(answer) else None
         if not is_list(versions):
             raise _fault(where, "has no `versions` list")
@@ -127,7 +127,7 @@ class Registry:
         tail = f"{address.namespace}/{address.type}/{quote(version, safe='+')}/download/{system}/{machine}"
         try:
             answer, where = self._web.json(resolved(self._base(address.hostname), tail))
-        except NotThereError as error:
+        except NotFoundError as error:
             message = f"the registry lists {address} {version} for {platform}, but does not have it"
             raise ContentError.of("bad-registry", message, help=_HELP) from error
         table = answer if is_map(answer) else {}

@@ -21,7 +21,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from pyplay.content.names import Wanted
+    from pyplay.content.names import Requirement
 
 _T = TypeVar("_T")
 KEY, ALL = "providers", "all"
@@ -69,7 +69,7 @@ def read_providers(path: Path) -> list[WantedProvider]:
     return wanted
 
 
-def read_all(path: Path) -> tuple[list[Wanted], list[WantedProvider]]:
+def read_all(path: Path) -> tuple[list[Requirement], list[WantedProvider]]:
     """Return the roles and collections, and the providers, that a file wants. Raises ContentError with all faults."""
     faults: list[Diagnostic] = []
 

@@ -6,7 +6,7 @@ import shutil
 from functools import cache
 from typing import TYPE_CHECKING
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.mirror.address import read_archive_name
 from pyplay.mirror.provider_source import no_platform
 
@@ -25,11 +25,11 @@ class ZipDirectory:
         self._of = cache(self._scan)
 
     def versions(self, address: Address) -> list[str]:
-        """Return the versions that there are archives of. Raises NotThereError if there is none."""
+        """Return the versions that there are archives of. Raises NotFoundError if there is none."""
         versions = list(self._of(address))
         if not versions:
             message = f"no zip of {address} was found in {self.root} or {self.root / str(address)}"
-            raise NotThereError.of(
+            raise NotFoundError.of(
                 "no-archives", message, help="name the files terraform-provider-TYPE_VERSION_OS_ARCH.zip"
             )
         return versions

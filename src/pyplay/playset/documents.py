@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playset.generators.generate import kind_of
-from pyplay.playset.rollout.gates import Survey, survey
+from pyplay.playset.rollout.gates import RolloutStatus, survey
 from pyplay.playset.rollout.state import Health, Member, Phase, Rollout
 from pyplay.playset.rollout.verdict import verdict
 from pyplay.playset.sync.events import timestamp
@@ -71,7 +71,7 @@ def status_document(rollout: Rollout, playset: Playset, now: float) -> dict[str,
     }
 
 
-def _member(member: Member, gates: Survey, *, paused: bool) -> dict[str, Any]:
+def _member(member: Member, gates: RolloutStatus, *, paused: bool) -> dict[str, Any]:
     wait = gates.waits.get(member.name)
     return {
         "name": member.name,

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 import pytest
 from galaxy_site import Galaxy
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.patience import ATTEMPTS
 from pyplay.content.network.web import HttpWeb
 
@@ -54,7 +54,7 @@ def test_a_closed_port_is_told_at_once(galaxy: Galaxy) -> None:
     with pytest.raises(ContentError, match="Connection refused"):
         web.json(f"http://127.0.0.1:{port}/")
     assert waits == []
-    with pytest.raises(NotThereError):
+    with pytest.raises(NotFoundError):
         web.json(f"{galaxy.base}nothing/")
 
 

@@ -23,11 +23,11 @@ from pyplay.content.collections import Collections
 from pyplay.content.faults import ContentError
 from pyplay.content.install import Installer
 from pyplay.content.metadata import read_collection
-from pyplay.content.names import Kind, Wanted
+from pyplay.content.names import Kind, Requirement
 from pyplay.content.pack import build_collection
 from pyplay.content.requirements import checked, collection_of_text, read_requirements, role_of_text
 from pyplay.content.skeleton import new_collection, new_role
-from pyplay.content.work import Options, Work
+from pyplay.content.work import FetchContext, Options
 from pyplay.diagnostics.render import escape
 from pyplay.startup.dataclass import replace
 from pyplay.startup.yaml_library import yaml
@@ -174,7 +174,7 @@ def install_collections(names: tuple[str, ...], **flags: Any) -> int:
     return _install(parts, flags)
 
 
-def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted]:
+def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Requirement]:
     if bool(names) == bool(file):
         raise click.UsageError("give either names or -r FILE, not both")
     if file:
@@ -183,7 +183,7 @@ def _wanted(names: tuple[str, ...], file: str | None, kind: Kind) -> list[Wanted
     return [checked(read(name, Path())) for name in names]
 
 
-def _install(wanted: Sequence[Wanted], flags: Mapping[str, Any]) -> int:
+def _install(wanted: Sequence[Requirement], flags: Mapping[str, Any]) -> int:
     if flags.get("keep_scm_meta"):
         raise click.UsageError("git metadata is never installed: clone the role's repository if you need it")
     home = _home(flags)
@@ -221,7 +221,7 @@ def _home(flags: Mapping[str, Any]) -> InstallPlaces:
     )
 
 
-def _work(home: InstallPlaces, flags: Mapping[str, Any], *, force: bool = False) -> Work:
+def _work(home: InstallPlaces, flags: Mapping[str, Any], *, force: bool = False) -> FetchContext:
     keys = home.keys(flags.get("keyring"), disabled=flags.get("disable_gpg_verify", False))
     keys = replace(
         keys, required=flags.get("required") or keys.required,
@@ -232,7 +232,9 @@ def _work(home: InstallPlaces, flags: Mapping[str, Any], *, force: bool = False)
         force=force, upgrade=flags.get("upgrade", False), dependencies=not flags.get("no_deps", False),
         pre=flags.get("pre", False), offline=offline, keys=keys,
     )  # fmt: skip
-    return Work(home.sources(flags.get("server"), offline=offline, say=_say), home.web(), options, watcher(_say))
+    return FetchContext(
+        home.sources(flags.get("server"), offline=offline, say=_say), home.web(), options, watcher(_say)
+    )
 
 
 @collection.command("download", cls=o.Command, context_settings=HELP)
@@ -376,7 +378,7 @@ def verify(names: tuple[str, ...], **flags: Any) -> int:
     return code
 
 
-def _faults(wanted: Wanted, home: InstallPlaces, flags: Mapping[str, Any]) -> list[str]:
+def _faults(wanted: Requirement, home: InstallPlaces, flags: Mapping[str, Any]) -> list[str]:
     present = installed.find(wanted.name, Kind.COLLECTION, home.collections(flags["path"]))
     faults = installed.verify(present)
     if faults or flags["offline"]:

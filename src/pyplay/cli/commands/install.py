@@ -17,10 +17,10 @@ from pyplay.content import installed
 from pyplay.content.install import Installer
 from pyplay.content.lock import write_lock
 from pyplay.content.metadata import read_collection
-from pyplay.content.names import Kind, Wanted
+from pyplay.content.names import Kind, Requirement
 from pyplay.content.pack import build_collection
 from pyplay.content.requirements import checked, collection_of_text, role_of_text
-from pyplay.content.work import Options, Work
+from pyplay.content.work import FetchContext, Options
 from pyplay.diagnostics.render import escape
 from pyplay.mirror.provider_lock import ProviderLock
 from pyplay.mirror.requirements import WantedProvider, read_all
@@ -84,7 +84,7 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
         keys=home.keys(flags["keyring"], disabled=flags["disable_gpg_verify"]),
     )
     sources = home.sources(flags["server"], offline=options.offline, say=_say)
-    work = Work(sources, home.web(), options, watcher(_say), path.parent if path else None)
+    work = FetchContext(sources, home.web(), options, watcher(_say), path.parent if path else None)
     provider_lock, locked_providers = ProviderLock(lock.providers, upgrade=options.upgrade), lock.providers
     if options.locked:
         provider_lock.check_requirements(providers)
@@ -103,7 +103,7 @@ def add(names: tuple[str, ...], **flags: Any) -> int:
     return 0
 
 
-def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> tuple[list[Wanted], list[WantedProvider]]:
+def _wanted(names: tuple[str, ...], file: str | None, *, role: bool) -> tuple[list[Requirement], list[WantedProvider]]:
     if bool(names) == bool(file):
         raise click.UsageError("give either names or -r FILE, not both")
     if file:

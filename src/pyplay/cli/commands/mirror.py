@@ -19,7 +19,7 @@ from pyplay.content.choice import choose
 from pyplay.content.lock import Lock, read_lock, write_lock
 from pyplay.content.names import Kind
 from pyplay.content.sources import Source, Sources
-from pyplay.content.work import Options, Work
+from pyplay.content.work import FetchContext, Options
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.render import escape
 from pyplay.mirror.build import ProviderBuild
@@ -115,7 +115,9 @@ def _publish(content: ContentMirror, lock_file: Path | None, lock: Lock, flags: 
     provider_build.publish(providers, frozen=options.frozen)
     if wanted or lock.content:
         sources = home.sources(flags["server"], offline=False, say=_say, building=content)
-        work = Work(sources, home.web(), options, watcher(_say), lock_file.parent if lock_file else None, content)
+        work = FetchContext(
+            sources, home.web(), options, watcher(_say), lock_file.parent if lock_file else None, content
+        )
         content.publish(wanted, lock.content, work)
 
 
@@ -135,7 +137,7 @@ def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> in
     locked_providers = provider_lock.updated(providers, lambda _: server.providers, refresh=True)
     sources = Sources([Source(server)], make=home.server, offline=False, say=_say)
     options = Options(upgrade=upgrade, keys=home.keys(None, disabled=False))
-    work = Work(sources, home.web(), options, watcher(_say), path.parent)
+    work = FetchContext(sources, home.web(), options, watcher(_say), path.parent)
     with tempfile.TemporaryDirectory() as scratch:
         entries = choose(work, wanted, lock.content, dict.fromkeys(Kind, Path(scratch))).entries
     _say(f"wrote {path}" if write_lock(path, [*entries, *locked_providers]) else f"{path} is up to date")

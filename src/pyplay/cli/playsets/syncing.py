@@ -24,9 +24,9 @@ from pyplay.playset.errors import PlaysetError, summary
 from pyplay.playset.rollout.gates import survey
 from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.transitions import recover, refresh, remove
-from pyplay.playset.rollout.verdict import Standing, verdict
+from pyplay.playset.rollout.verdict import OverallStatus, verdict
 from pyplay.playset.snapshots import remove_unused
-from pyplay.playset.sync.controller import Controller, Managed
+from pyplay.playset.sync.controller import Controller, ManagedPlayset
 from pyplay.playset.sync.notifier import Notifier
 from pyplay.playset.sync.store import lock_name
 from pyplay.playset.text import Line, event_line, reconcile_lines
@@ -47,7 +47,8 @@ class Syncer:
     def __init__(self, project: Project, only: Collection[str] | None, interval: float | None = None) -> None:
         self._project, self._only, self._interval = project, only, interval
         managed = [
-            Managed(each, project.stores[each.name], project.stores[each.name].read()) for each in project.playsets
+            ManagedPlayset(each, project.stores[each.name], project.stores[each.name].read())
+            for each in project.playsets
         ]
         self._controller = Controller(managed, project.jobs, self._emit, only)
         self._locks = Locks(project.ledger, "playset sync")
@@ -115,7 +116,7 @@ class Syncer:
             )
         elif stalled:
             _warn("Continue with a new revision, or with `pyplay rollout retry`, `rollback` or `skip`.")
-        return 1 if Standing.FAILED in standings else 0 if standings == {Standing.COMPLETE} else WAITING
+        return 1 if OverallStatus.FAILED in standings else 0 if standings == {OverallStatus.COMPLETE} else WAITING
 
     def _stop(self, *_: object) -> None:
         if self._controller.stopping:
@@ -153,7 +154,7 @@ class Syncer:
                 self._controller.change(managed, partial(replace, error=message))
         self._next_reconcile = time.monotonic() + self._interval if self._interval else None
 
-    def _reconcile(self, managed: Managed, *, first: bool) -> None:
+    def _reconcile(self, managed: ManagedPlayset, *, first: bool) -> None:
         project, playset = self._project, managed.playset
         reconciled = project.reconcile(playset)
         is_news = any(
@@ -179,7 +180,7 @@ class Syncer:
             self._notifier.notify(playset, event)
 
 
-def _reason(managed: Managed, only: Collection[str] | None) -> str:
+def _reason(managed: ManagedPlayset, only: Collection[str] | None) -> str:
     return verdict(managed.seen, survey(managed.seen, managed.playset, time.time(), only), only).reason
 
 

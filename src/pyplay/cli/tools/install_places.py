@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content import installed
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.galaxy import GalaxyServer
 from pyplay.content.names import DEFAULT_HOST, Kind
 from pyplay.content.network.credentials import read_credentials
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.content.server import Server
-    from pyplay.content.work import Work
+    from pyplay.content.work import FetchContext
     from pyplay.mirror.content import ContentMirror
     from pyplay.mirror.provider_source import ProviderSource
     from pyplay.mirror.requirements import Place, WantedProvider
@@ -126,12 +126,12 @@ class InstallPlaces:
             raise ContentError.of("sources", f"{root} is not a directory", help="specify a mirror's directory")
         return MirrorServer(root.resolve().as_uri(), DirectoryWeb(root), unverified=unverified)
 
-    def provider_mirror(self, wanted: WantedProvider, work: Work) -> NetworkMirror | None:
+    def provider_mirror(self, wanted: WantedProvider, work: FetchContext) -> NetworkMirror | None:
         """Return the first mirror of the sources that has a provider, else the mirror that its requirement names."""
 
         def ask(server: Server) -> NetworkMirror:
             if not isinstance(server, MirrorServer) or not server.providers.versions(wanted.address):
-                raise NotThereError.of("not-found", f"{server.url} does not have {wanted.address}")
+                raise NotFoundError.of("not-found", f"{server.url} does not have {wanted.address}")
             return server.providers
 
         if answer := work.sources.ask_mirrors(str(wanted.address), ask):

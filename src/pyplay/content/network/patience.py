@@ -13,7 +13,7 @@ import urllib.error
 from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, TypeVar
 
-from pyplay.content.faults import ContentError, NotThereError
+from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.urls import host_key, shown
 from pyplay.startup.dataclass import dataclass
 
@@ -34,7 +34,7 @@ class SlowError(TimeoutError):
 
 
 @dataclass(frozen=True, slots=True)
-class Patience:
+class RetryPolicy:
     """The retry policy. `sleep` waits, and `now` returns the Unix time."""
 
     sleep: Callable[[float], None] = time.sleep
@@ -132,7 +132,7 @@ def _words(reason: BaseException) -> str:
 def _refused(url: str, code: int) -> ContentError:
     message = f"{shown(url)} returned {code} {http.client.responses.get(code, '')}".rstrip()
     if code == 404:
-        return NotThereError.of("not-found", message, help="check the name and the server")
+        return NotFoundError.of("not-found", message, help="check the name and the server")
     if code in {401, 403}:
         return ContentError.of("refused", message, help=f"provide a valid token for {host_key(url)}")
     return ContentError.of("server", message, help="try again later, or contact the server's maintainer")

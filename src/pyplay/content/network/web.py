@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.content.faults import ContentError
 from pyplay.content.network.download import Download, chunks
-from pyplay.content.network.patience import Patience
+from pyplay.content.network.patience import RetryPolicy
 from pyplay.content.network.transport import Transport
 from pyplay.content.network.urls import shown
 from pyplay.diagnostics.render import escape
@@ -60,7 +60,7 @@ class HttpWeb:
         self.timeout, self.verify = timeout, verify
         self._json_type, self._credentials, self._clock = json_type, credentials, clock
         self._transport = Transport(timeout, verify=verify, https_only=https_only)
-        self._patience = Patience(sleep, now)
+        self._patience = RetryPolicy(sleep, now)
 
     def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
         """Return the JSON document at `url`, and its URL after redirects. Raises NotThereError for 404."""

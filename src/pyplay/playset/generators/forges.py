@@ -7,7 +7,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any, TypeVar
 from urllib.parse import quote
 
-from pyplay.content.faults import NotThereError
+from pyplay.content.faults import NotFoundError
 from pyplay.playset.definition.selector import value_at
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.limits import Limits
@@ -156,7 +156,7 @@ class Forge:
     def _optional(self, route: str) -> Any:
         try:
             return self._get(route)
-        except NotThereError:
+        except NotFoundError:
             return None
 
     def _get(self, route: str) -> Any:

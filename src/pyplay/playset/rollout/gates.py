@@ -23,7 +23,7 @@ OUTSIDE_WINDOWS = "outside its sync windows"
 
 
 @dataclass(slots=True)
-class Survey:
+class RolloutStatus:
     """The status of a rollout.
 
     Attributes:
@@ -45,7 +45,7 @@ class Survey:
     unpromoted: bool = False
 
 
-def survey(rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None) -> Survey:
+def survey(rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None) -> RolloutStatus:
     """Return the rollout's status at `now`. With `only`, no other applications are admitted."""
     return _Surveyor(rollout, playset, now, only).run()
 
@@ -60,12 +60,12 @@ class _Surveyor:
     def __init__(self, rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None) -> None:
         self.rollout, self.playset, self.only = rollout, playset, only
         self.windows = [(window, window.covers(now)) for window in playset.windows]
-        self.result = Survey({index: [] for index in (*range(len(playset.steps)), None)})
+        self.result = RolloutStatus({index: [] for index in (*range(len(playset.steps)), None)})
         self.leaving_hosts: dict[str, str] = {}
         for _, member in sorted(rollout.members.items()):
             self.result.steps[playset.step_of(member.desired.labels)].append(member)
 
-    def run(self) -> Survey:
+    def run(self) -> RolloutStatus:
         self._admit_removals()
         steps = [self._staying(index) for index in range(len(self.playset.steps))]
         needed = [any(each.phase in _QUEUED and not each.override for each in members) for members in steps]

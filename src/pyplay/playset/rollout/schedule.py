@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.playset.rollout.gates import Survey, survey
+from pyplay.playset.rollout.gates import RolloutStatus, survey
 from pyplay.playset.rollout.state import QUEUED, Health, Job, Member, Override, Phase, Rollout
 from pyplay.startup.dataclass import dataclass, replace
 
@@ -57,7 +57,7 @@ def _is_settled(member: Member) -> bool:
     return (member.phase is Phase.HEALTHY or member.stalled) and not member.due
 
 
-def _queued(rollout: Rollout, gates: Survey, now: float) -> Iterator[Member]:
+def _queued(rollout: Rollout, gates: RolloutStatus, now: float) -> Iterator[Member]:
     for member in gates.admitted:
         if member.phase is Phase.WAITING:
             yield member.moved(Phase.PENDING, QUEUED, now)
@@ -66,7 +66,7 @@ def _queued(rollout: Rollout, gates: Survey, now: float) -> Iterator[Member]:
             yield rollout.members[name].moved(Phase.WAITING, wait, now)
 
 
-def _wanted(rollout: Rollout, gates: Survey) -> Iterator[tuple[Member, Job, float]]:
+def _wanted(rollout: Rollout, gates: RolloutStatus) -> Iterator[tuple[Member, Job, float]]:
     """Yield the jobs to run and when each is due, the most urgent first."""
     synced = [each for each in rollout.members.values() if each.synced_at is not None and not each.removal]
     # The longest wait first: checks that keep failing must not starve the others.

@@ -5,14 +5,14 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import TYPE_CHECKING, NamedTuple
 
-from pyplay.playset.rollout.gates import UNMATCHED, Survey, names_of
+from pyplay.playset.rollout.gates import UNMATCHED, RolloutStatus, names_of
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN, Override, Phase, Rollout
 
 if TYPE_CHECKING:
     from collections.abc import Collection
 
 
-class Standing(StrEnum):
+class OverallStatus(StrEnum):
     """The overall status of a rollout."""
 
     COMPLETE = "Complete"
@@ -24,11 +24,11 @@ class Standing(StrEnum):
 class Verdict(NamedTuple):
     """A rollout's status, and what it is waiting for."""
 
-    standing: Standing
+    standing: OverallStatus
     reason: str
 
 
-def verdict(rollout: Rollout, gates: Survey, only: Collection[str] | None = None) -> Verdict:
+def verdict(rollout: Rollout, gates: RolloutStatus, only: Collection[str] | None = None) -> Verdict:
     """Return the verdict on all applications, or `only` on some."""
     members = [member for step in gates.steps.values() for member in step if only is None or member.name in only]
     unmatched = [member for member in members if gates.waits.get(member.name) == UNMATCHED]
@@ -38,19 +38,21 @@ def verdict(rollout: Rollout, gates: Survey, only: Collection[str] | None = None
     alarms = [f"{name}: {reason}" for name, reason in rollout.alarms.items() if only is None or name in only]
     behind = [member for member in members if member.phase is not Phase.HEALTHY]
     if rollout.error:
-        return Verdict(Standing.FAILED, rollout.error)
+        return Verdict(OverallStatus.FAILED, rollout.error)
     if stalled := [member for member in members if member.stalled]:
-        return Verdict(Standing.FAILED, f"{names_of(stalled)}: {stalled[0].health}: {stalled[0].reason}")
+        return Verdict(OverallStatus.FAILED, f"{names_of(stalled)}: {stalled[0].health}: {stalled[0].reason}")
     if active := [member for member in behind if member.name not in gates.waits]:
-        return Verdict(Standing.PROGRESSING, f"waiting for {names_of(active)}")
+        return Verdict(OverallStatus.PROGRESSING, f"waiting for {names_of(active)}")
     if gates.soaking and only is None:
-        return Verdict(Standing.PROGRESSING, f"waiting for step {min(gates.soaking) + 1} to soak")
+        return Verdict(OverallStatus.PROGRESSING, f"waiting for step {min(gates.soaking) + 1} to soak")
     if alarms:
-        return Verdict(Standing.FAILED, alarms[0] + f" (and {len(alarms) - 1} more)" * (len(alarms) > 1))
+        return Verdict(OverallStatus.FAILED, alarms[0] + f" (and {len(alarms) - 1} more)" * (len(alarms) > 1))
     if behind:
         wait = gates.waits[behind[0].name]
         alike = [member for member in behind if gates.waits[member.name] == wait]
-        return Verdict(Standing.PROGRESSING if gates.checks else Standing.WAITING, f"{names_of(alike)}: {wait}")
+        return Verdict(
+            OverallStatus.PROGRESSING if gates.checks else OverallStatus.WAITING, f"{names_of(alike)}: {wait}"
+        )
     others = {
         "rolled back": [each for each in members if each.is_rolled_back],
         DRIFT_UNKNOWN: [each for each in members if each.reason.startswith(DRIFT_UNKNOWN)],
@@ -58,4 +60,4 @@ def verdict(rollout: Rollout, gates: Survey, only: Collection[str] | None = None
         "in no step": unmatched,
     }
     notes = "".join(f"; {word}: {names_of(group)}" for word, group in others.items() if group)
-    return Verdict(Standing.COMPLETE, f"{len(members)} healthy{notes}" if rollout.members else "no applications")
+    return Verdict(OverallStatus.COMPLETE, f"{len(members)} healthy{notes}" if rollout.members else "no applications")

@@ -17,7 +17,7 @@ from pyplay.playset.definition.model import EventKind, Playset
 from pyplay.playset.rollout.gates import survey
 from pyplay.playset.rollout.schedule import busy_hosts, schedule
 from pyplay.playset.rollout.transitions import finish
-from pyplay.playset.rollout.verdict import Standing, Verdict, verdict
+from pyplay.playset.rollout.verdict import OverallStatus, Verdict, verdict
 from pyplay.playset.sync.events import Event, events_between
 from pyplay.startup.dataclass import dataclass
 
@@ -44,7 +44,7 @@ class Jobs(Protocol):
 
 
 @dataclass
-class Managed:
+class ManagedPlayset:
     """A controlled playset: its last `seen` and `announced` state, its `running` jobs, and its next wake-up time."""
 
     playset: Playset
@@ -60,7 +60,7 @@ class Controller:
 
     def __init__(
         self,
-        managed: Sequence[Managed],
+        managed: Sequence[ManagedPlayset],
         jobs: Jobs,
         emit: Callable[[Playset, Event], None],
         only: Collection[str] | None = None,
@@ -84,7 +84,7 @@ class Controller:
         for managed in self.managed:
             managed.playset = by_name[managed.playset.name]
 
-    def change(self, managed: Managed, transition: Callable[[Rollout], Rollout]) -> None:
+    def change(self, managed: ManagedPlayset, transition: Callable[[Rollout], Rollout]) -> None:
         """Store a transition, and emit the events since the last one."""
         old, managed.seen = managed.seen, managed.store.change(transition)
         for event in events_between(old, managed.seen, managed.playset, self._clock()):
@@ -107,7 +107,7 @@ class Controller:
                 self._jobs.cancel()
                 raise
 
-    def _advance(self, managed: Managed, threads: ThreadPoolExecutor) -> None:
+    def _advance(self, managed: ManagedPlayset, threads: ThreadPoolExecutor) -> None:
         playset, now = managed.playset, self._clock()
         taken = {host for other in self.managed if other is not managed for host in busy_hosts(other.seen)}
 
@@ -124,18 +124,18 @@ class Controller:
         if not managed.running:
             self._announce(managed, now)
 
-    def _ended(self, managed: Managed, name: str, future: Future[Outcome]) -> None:
+    def _ended(self, managed: ManagedPlayset, name: str, future: Future[Outcome]) -> None:
         def record() -> None:
             self.change(managed, lambda rollout: finish(rollout, managed.playset, name, future.result(), self._clock()))
             managed.running.remove(name)
 
         self.call_soon(record)
 
-    def _announce(self, managed: Managed, now: float) -> None:
+    def _announce(self, managed: ManagedPlayset, now: float) -> None:
         current = verdict(managed.seen, survey(managed.seen, managed.playset, now, self._only), self._only)
         if current != managed.announced:
             managed.announced = current
-            kinds = {Standing.COMPLETE: EventKind.COMPLETED, Standing.PROGRESSING: EventKind.PROGRESSING}
+            kinds = {OverallStatus.COMPLETE: EventKind.COMPLETED, OverallStatus.PROGRESSING: EventKind.PROGRESSING}
             kind = EventKind.ERROR if managed.seen.error else kinds.get(current.standing, EventKind.HELD)
             self._emit(managed.playset, Event(now, managed.playset.name, kind, current.reason))
 
