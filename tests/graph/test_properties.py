@@ -13,7 +13,7 @@ from pyplay.graph.algorithms import cycles, essential_edges, sort
 from pyplay.graph.build import Draft, Item, Orphan, build
 from pyplay.graph.model import Dependency, Reason
 from pyplay.graph.reverse import in_reverse
-from pyplay.graph.slots import Claim, Job, Slots
+from pyplay.graph.slots import Job, SlotRequest, Slots
 from pyplay.graph.walk import FINE, HostWalk, Route
 from pyplay.ledger import model as ledger
 from pyplay.plan.removals.model import Fate, Removal
@@ -51,7 +51,7 @@ def test_the_walk_keeps_edges_and_bounds_and_isolates_failures(
     needs: Needs, failing: set[int], limit: int, data: st.DataObject
 ) -> None:
     walk, slots = HostWalk(Route(build(draft(needs)))), Slots(limit)
-    claims = st.lists(st.sampled_from([Claim("a", 1), Claim("b", 1), Claim("host", 2)]), unique=True)
+    claims = st.lists(st.sampled_from([SlotRequest("a", 1), SlotRequest("b", 1), SlotRequest("host", 2)]), unique=True)
     due, waiting, running, ended, skipped = walk.begin(), [], [], [], []
     while True:
         for node, cause in due:

@@ -38,7 +38,7 @@ _INCLUDES = (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 
 @dataclass(slots=True)
-class _Plan:
+class _Prediction:
     """A host's upcoming tasks, each with its expected state, and the roles seen since the prediction began.
 
     Whether a repeated use of such a role is skipped depends on which of its tasks run.
@@ -61,7 +61,7 @@ class UpcomingTasks:
         self._batch, self._is_foretold = batch, context.is_foretold
         self._on = allowed and context.settings.send_ahead and not context.stepper.active
         self._on = self._on and not context.settings.enable_task_debugger and not (files and files.varying)
-        self._plans: dict[str, _Plan] = {}
+        self._plans: dict[str, _Prediction] = {}
         self._skip_only: dict[int, bool] = {}
 
     def rounds(self, task: Task, hosts: Sequence[str], position: int) -> list[Round]:
@@ -79,7 +79,7 @@ class UpcomingTasks:
         if plan and plan.steps and self._is_next(plan, task, state):
             plan.steps.popleft()
         else:
-            plan = self._plans[host] = _Plan()
+            plan = self._plans[host] = _Prediction()
             plan.meets(task)
         if self._is_foretold is not None and self._is_foretold(host, task.id):
             return NOTHING  # nothing will be sent
@@ -91,12 +91,12 @@ class UpcomingTasks:
         return (ids, tuple([number for number in (task.id, *ids) if self._skip_only.get(number)]))
 
     @staticmethod
-    def _is_next(plan: _Plan, task: Task, state: HostState) -> bool:
+    def _is_next(plan: _Prediction, task: Task, state: HostState) -> bool:
         """Whether the prediction held. Frames are compared because a failure can lead to the same `always` task."""
         planned, following = plan.steps[0]
         return following is task and planned.frames == state.frames
 
-    def _extend(self, plan: _Plan, task: Task, state: HostState) -> None:
+    def _extend(self, plan: _Prediction, task: Task, state: HostState) -> None:
         if state.in_handlers or not self._knows(task):
             return
         step, steps = self._batch.iterator.step, plan.steps

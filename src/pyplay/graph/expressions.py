@@ -30,7 +30,7 @@ _BRANCHES = (nodes.If, nodes.CondExpr, nodes.And, nodes.Or, nodes.For, nodes.Mac
 _IMPORTS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 
 
-class Reading(NamedTuple):
+class TextReads(NamedTuple):
     """What a text reads.
 
     Attributes:
@@ -50,19 +50,19 @@ class Reading(NamedTuple):
     any_name: bool = False
 
 
-def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> Reading:
+def reading_of(jinja: jinja2.Environment, text: str, *, bare: bool = False) -> TextReads:
     """Return what the template `text` reads; `bare` says that it is an expression without delimiters."""
     try:
         parts = list((parse_expression(jinja, text) if bare else jinja.parse(text)).find_all(nodes.Node))
     except (jinja2.TemplateSyntaxError, RecursionError):
-        return Reading(opaque="one of its templates cannot be parsed")
+        return TextReads(opaque="one of its templates cannot be parsed")
     names = [part.name for part in parts if isinstance(part, nodes.Name) and part.ctx == "load"]
     calls = {part.name.rpartition(".")[2] for part in parts if isinstance(part, nodes.Filter | nodes.Test)}
     calls.update(_constant(each).rpartition(".")[2] for part in parts for each in _named_call(part))
     by_name = not _BY_NAME.isdisjoint(names)
     if by_name:
         names += _words(parts)
-    return Reading(
+    return TextReads(
         names=tuple(dict.fromkeys(names)),
         files=tuple(name for part in parts if (name := _file(part))),
         opaque="it reads files on the controller" if calls & _FILE_CALLS else next(_opaque(parts), ""),

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
 
 
-class Meetings:
+class HostBarriers:
     """Holds jobs back from `slots` until all `hosts` are done with what they need. A failure skips nothing here."""
 
     def __init__(self, dependencies: Iterable[Dependency], hosts: int, slots: Slots) -> None:

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 PER_HOST = 10
 
 
-class Claim(NamedTuple):
+class SlotRequest(NamedTuple):
     """One of the `capacity` slots of `key`: of a host, a throttled task or a lock."""
 
     key: Hashable
@@ -25,7 +25,7 @@ class Job(NamedTuple):
     rank: int
     node: int
     host: int
-    claims: tuple[Claim, ...] = ()
+    claims: tuple[SlotRequest, ...] = ()
 
 
 class Slots:

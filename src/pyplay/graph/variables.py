@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.graph.expressions import Reading, reading_of
+from pyplay.graph.expressions import TextReads, reading_of
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.source.shapes import is_map
 from pyplay.source.text import Trusted, may_be_evaluated, origin_of
@@ -33,7 +33,7 @@ _ROUTE = ("ansible_connection", "ansible_host", "ansible_port", "ansible_ssh_com
 
 @dataclass(slots=True)
 class Reads:
-    """The union of several `Reading`s. `names` maps variables to origins; `required` ones must be defined."""
+    """The union of several `TextReads`s. `names` maps variables to origins; `required` ones must be defined."""
 
     names: dict[str, Origin | None] = field(default_factory=dict[str, "Origin | None"])
     required: set[str] = field(default_factory=set[str])
@@ -53,7 +53,7 @@ class PlayVariables:
     def __init__(self, templars: Templars, play: Play, hosts: Sequence[str] = ()) -> None:
         self._templars, self.play = templars, play
         self.hosts: Sequence[str | None] = hosts or (None,)
-        self._readings: dict[tuple[str, bool], Reading] = {}
+        self._readings: dict[tuple[str, bool], TextReads] = {}
         self._scopes: dict[tuple[str | None, Task | None], Scope] = {}
         self._values: dict[str, list[Any]] = {}
         self._of_hosts: dict[str, list[Trusted]] = {}
@@ -136,7 +136,7 @@ class PlayVariables:
             self._scopes[host, task] = self.templar(host, task).scope
         return self._scopes[host, task]
 
-    def _reading(self, text: str, *, bare: bool = False) -> Reading:
+    def _reading(self, text: str, *, bare: bool = False) -> TextReads:
         if (text, bare) not in self._readings:
             self._readings[text, bare] = reading_of(self.templar(None, None).environment.jinja, text, bare=bare)
         return self._readings[text, bare]

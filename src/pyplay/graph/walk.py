@@ -22,7 +22,7 @@ class Route:
         self.graph, self.dependents, self.heights = graph, dependents(graph.needs), heights(graph.needs)
 
 
-class Due(NamedTuple):
+class ReadyNode(NamedTuple):
     """A node with a task, all of whose dependencies have a result. It runs if its `cause` is `FINE`."""
 
     node: int
@@ -38,23 +38,23 @@ class HostWalk:
         self._causes: dict[int, int] = {}
         self._sections: dict[int, tuple[bool, int]] = {}  # whether the block was entered, and its open failure
 
-    def begin(self) -> list[Due]:
+    def begin(self) -> list[ReadyNode]:
         """Return the nodes that wait for no task."""
         return self._pass([node for node, count in enumerate(self._missing) if not count])
 
-    def end(self, node: int, *, failed: bool) -> list[Due]:
+    def end(self, node: int, *, failed: bool) -> list[ReadyNode]:
         """Process a node's result, and return the nodes that are now due."""
         return self._pass(list(self._release(node, node if failed else FINE)))
 
-    def _pass(self, pending: list[int]) -> list[Due]:
-        due: list[Due] = []
+    def _pass(self, pending: list[int]) -> list[ReadyNode]:
+        due: list[ReadyNode] = []
         while pending:
             node = pending.pop()
             cause = self._causes.pop(node, FINE)
             if self.route.graph.nodes[node].task is None:
                 pending += self._release(node, self._through(node, cause))
                 continue
-            due.append(Due(node, cause))
+            due.append(ReadyNode(node, cause))
             if cause != FINE:
                 pending += self._release(node, cause)
         return due

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
 
 
-class Noting:
+class FaultCollector:
     """Collects the diagnostics of an AuthorError in `faults`. A class for speed, since each task needs one."""
 
     __slots__ = ("_faults",)
@@ -115,9 +115,9 @@ class Workspace:
         """Report a deprecated spelling; see `diagnostics.deprecated`."""
         self.services.warn(deprecated(code, words, origin, length))
 
-    def noting(self) -> Noting:
+    def noting(self) -> FaultCollector:
         """Return a context manager that records and suppresses an AuthorError."""
-        return Noting(self._faults)
+        return FaultCollector(self._faults)
 
     # files
 

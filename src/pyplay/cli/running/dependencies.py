@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.cli.running.variables import LateVariables
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.graph.survey import Survey
+from pyplay.engine.graph.survey import PlaySurvey
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
@@ -16,10 +16,10 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
 
 
-def survey_of(session: Session, plays: Sequence[Play], variables: Variables | None = None) -> Survey:
+def survey_of(session: Session, plays: Sequence[Play], variables: Variables | None = None) -> PlaySurvey:
     """Return the survey of `plays`."""
     variables = variables or LateVariables(session, plays)
-    return Survey(plays, variables, session.inventory, session.options, session.settings.strategy)
+    return PlaySurvey(plays, variables, session.inventory, session.options, session.settings.strategy)
 
 
 def dependency_faults(session: Session, plays: Sequence[Play], variables: Variables) -> Iterator[Diagnostic]:

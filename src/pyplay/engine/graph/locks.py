@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.graph.footprints import footprint_of
 from pyplay.graph.preview import Preview
-from pyplay.graph.slots import Claim
+from pyplay.graph.slots import SlotRequest
 from pyplay.graph.variables import HERE
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.playbook.footprint import PACKAGES
@@ -26,7 +26,7 @@ class Locks:
         self._variables, self._changing, self._finishes = variables, changing, finishes
         self._databases: dict[Task, str] = {}
 
-    def claims(self, task: Task, host: str, group: HostGroup) -> list[Claim]:
+    def claims(self, task: Task, host: str, group: HostGroup) -> list[SlotRequest]:
         """Return the locks that `task` holds while it runs for `host`."""
         if task not in self._databases:
             footprint = footprint_of(task)
@@ -36,7 +36,9 @@ class Locks:
         keys = {use.key for use in group.uses[task] if use.writes and not use.assumed}
         if self._databases[task]:
             keys.add((self._databases[task],))
-        return [Claim((machine, key), 1) for machine in self._machines(task, host) for key in keys] if keys else []
+        return (
+            [SlotRequest((machine, key), 1) for machine in self._machines(task, host) for key in keys] if keys else []
+        )
 
     def _machines(self, task: Task, host: str) -> set[str | None]:
         names = Preview(self._variables, host, self._changing).texts(task.delegate_to, task) if task.delegate_to else ()

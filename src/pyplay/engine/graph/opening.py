@@ -17,7 +17,7 @@ from pyplay.playbook.model import Block, Play, Task, TaskKind
 
 if TYPE_CHECKING:
     from pyplay.engine.context import Loader
-    from pyplay.engine.graph.survey import Survey
+    from pyplay.engine.graph.survey import PlaySurvey
 
 _ROLE_FILES = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
 
@@ -31,7 +31,7 @@ class OpenedPlay:
         closed: The includes whose tasks are known only in the run.
     """
 
-    def __init__(self, survey: Survey, play: Play, loader: Loader) -> None:
+    def __init__(self, survey: PlaySurvey, play: Play, loader: Loader) -> None:
         self._loader, self._profiles = loader, survey.profiles(play)
         blocks = compile_play(play)
         self.names = TaskNames(blocks)

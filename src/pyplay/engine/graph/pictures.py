@@ -24,14 +24,14 @@ if TYPE_CHECKING:
     from collections.abc import Hashable, Iterator, Sequence
 
     from pyplay.engine.context import Loader
-    from pyplay.engine.graph.survey import Survey
+    from pyplay.engine.graph.survey import PlaySurvey
     from pyplay.engine.handlers import Handlers
     from pyplay.graph.analysis import Analysis, HostGroup
     from pyplay.graph.links import Links
 
 
 def pictures(
-    survey: Survey, plan: Plan | None = None, only: str | None = None, *, auditing: Loader | None = None
+    survey: PlaySurvey, plan: Plan | None = None, only: str | None = None, *, auditing: Loader | None = None
 ) -> list[Picture]:
     """Return the graphs of all plays, and of the orphans of `plan`; with `only`, those of that host.
 
@@ -50,7 +50,7 @@ def pictures(
 
 
 def _of_play(
-    survey: Survey,
+    survey: PlaySurvey,
     play: Play,
     plan: Plan | None,
     only: str | None,

@@ -13,9 +13,9 @@ from pyplay.engine.graph.output import OrderedOutput
 from pyplay.engine.outcome import author_failure, worker_failure
 from pyplay.engine.results import Results
 from pyplay.graph.build import Draft, build
-from pyplay.graph.meetings import Meetings
-from pyplay.graph.slots import PER_HOST, Claim, Job, Slots
-from pyplay.graph.walk import FINE, UNUSED, Due, HostWalk, Route
+from pyplay.graph.meetings import HostBarriers
+from pyplay.graph.slots import PER_HOST, Job, SlotRequest, Slots
+from pyplay.graph.walk import FINE, UNUSED, HostWalk, ReadyNode, Route
 from pyplay.startup.dataclass import replace
 from pyplay.workers.contract.executor import Notice, Progress, WorkerLost
 from pyplay.workers.contract.messages import ItemResult, JobReport, Round, TaskResult
@@ -64,7 +64,7 @@ class StageRun:
         self._slots = Slots(self._parallelism)
         self._locks = Locks(analysis.profiles.variables, analysis.profiles.changing, walk.context.finishes)
         groups = list(analysis.groups())
-        self._meetings = Meetings(analysis.across_hosts(groups), len(hosts), self._slots)
+        self._meetings = HostBarriers(analysis.across_hosts(groups), len(hosts), self._slots)
         self._hosts = _hosts_of(analysis, groups, hosts)
         nodes = self._hosts[0].walk.route.graph.nodes  # hosts differ only in their edges
         self._tasks = {number: node.task for number, node in enumerate(nodes) if node.task is not None}
@@ -85,7 +85,7 @@ class StageRun:
             self._show_running(())
         self._results.settle()
 
-    def _queue(self, host: _Host, nodes: list[Due]) -> None:
+    def _queue(self, host: _Host, nodes: list[ReadyNode]) -> None:
         while nodes:
             node, cause = nodes.pop()
             task = self._tasks[node]
@@ -100,9 +100,9 @@ class StageRun:
 
     def _job(self, host: _Host, node: int) -> Job:
         task = self._tasks[node]
-        claims = [Claim(host.number, PER_HOST), *self._locks.claims(task, host.name, host.group)]
+        claims = [SlotRequest(host.number, PER_HOST), *self._locks.claims(task, host.name, host.group)]
         if task.throttle is not None:
-            claims.append(Claim(task, self._walk.limit(task, host.name)))
+            claims.append(SlotRequest(task, self._walk.limit(task, host.name)))
         rank = 0 if self._parallelism == 1 else -host.walk.route.heights[node]  # start the longest chains first
         return Job(rank, node, host.number, tuple(claims))
 
@@ -178,7 +178,7 @@ class StageRun:
             return partial(reporter.job_asked, answer)
         return partial(reporter.host_started, answer.host, answer.task_id)
 
-    def _end(self, host: _Host, node: int, result: TaskResult) -> list[Due]:
+    def _end(self, host: _Host, node: int, result: TaskResult) -> list[ReadyNode]:
         """Process a node's result, and return the nodes that are now due."""
         task = self._tasks[node]
         self._announce(task, host.name)

@@ -48,7 +48,7 @@ class _WithVarsFiles(OverlayScope):
 
 
 @dataclass(frozen=True, slots=True)
-class Survey:
+class PlaySurvey:
     """Analyses the `plays` of one command. `strategy` is the default strategy."""
 
     plays: Sequence[Play]

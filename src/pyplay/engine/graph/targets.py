@@ -19,14 +19,14 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
     from pyplay.engine.context import Loader
-    from pyplay.engine.graph.survey import Survey
+    from pyplay.engine.graph.survey import PlaySurvey
     from pyplay.graph.names import TaskNames
 
 
 class Targets:
     """Finds targets and their dependencies. It expands includes with `loader`, which must not be the run's."""
 
-    def __init__(self, survey: Survey, loader: Loader) -> None:
+    def __init__(self, survey: PlaySurvey, loader: Loader) -> None:
         self._survey, self._loader = survey, loader
         self._tasks: list[Task] = []
         self._names: list[TaskNames] = []

@@ -14,12 +14,14 @@ if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
     from pyplay.ledger.model import Key
-    from pyplay.plan.replacements.grounds import Grounds
+    from pyplay.plan.replacements.grounds import ReplacementInputs
     from pyplay.plan.replacements.model import Replacement
     from pyplay.resources.model import Change
 
 
-def with_chosen(grounds: Grounds, host: str, steps: Sequence[Step], taken: dict[Key, Change]) -> Iterator[Step]:
+def with_chosen(
+    grounds: ReplacementInputs, host: str, steps: Sequence[Step], taken: dict[Key, Change]
+) -> Iterator[Step]:
     """Yield `steps` with their replacements, and add what they remove to `taken`. Nothing is probed yet."""
     successors, renewals = Successors(grounds, host, steps, taken), Renewals(grounds, host, steps, taken)
     for number, step in enumerate(steps):

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
-class Grounds:
+class ReplacementInputs:
     """The parts of the ledger and the playbook that replacements depend on.
 
     Attributes:

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.plan.model import Step
-    from pyplay.plan.replacements.grounds import Grounds
+    from pyplay.plan.replacements.grounds import ReplacementInputs
 
 
 def applied_again(replacement: Replacement, why: str) -> Replacement:
@@ -33,7 +33,9 @@ def applied_again(replacement: Replacement, why: str) -> Replacement:
 class Renewals:
     """Decides the forced replacements among the `steps` of `host`. `taken` holds the removals already chosen."""
 
-    def __init__(self, grounds: Grounds, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]) -> None:
+    def __init__(
+        self, grounds: ReplacementInputs, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]
+    ) -> None:
         self._grounds, self._host, self._steps, self._taken = grounds, host, steps, taken
         self._claimants = [claimant_of(grounds.stack, host, step) for step in steps]
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
 
     from pyplay.plan.model import Step
-    from pyplay.plan.replacements.grounds import Grounds
+    from pyplay.plan.replacements.grounds import ReplacementInputs
 
 _NAMING = frozenset({"all", "dest", "path", "name"})
 
@@ -26,7 +26,9 @@ _NAMING = frozenset({"all", "dest", "path", "name"})
 class Successors:
     """Finds the `steps` of `host` whose resource has a new identity. `taken` holds the removals already chosen."""
 
-    def __init__(self, grounds: Grounds, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]) -> None:
+    def __init__(
+        self, grounds: ReplacementInputs, host: str, steps: Sequence[Step], taken: Mapping[Key, Change]
+    ) -> None:
         self._grounds, self._steps, self._taken = grounds, steps, taken
         self._claimants = [claimant_of(grounds.stack, host, step) for step in steps]
         self._made: dict[str, Mapping[tuple[str, ...], list[Entry]]] = {}

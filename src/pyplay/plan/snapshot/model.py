@@ -41,7 +41,7 @@ class Failure(NamedTuple):
     errno: int
 
 
-class Large(NamedTuple):
+class LargeFile(NamedTuple):
     """A file whose content is not kept, with its SHA-256 once that is known."""
 
     status: Status

@@ -19,7 +19,7 @@ from pyplay.plan.snapshot.model import (
     STAT,
     VARIABLE,
     Failure,
-    Large,
+    LargeFile,
     Snapshot,
     Status,
     file_digest,
@@ -67,11 +67,11 @@ class Recorder(SnapshotView):
                 self._add(key, Failure(error.errno or errno.EIO))
         return self.records[key]
 
-    def _read(self, path: str) -> bytes | Large:
+    def _read(self, path: str) -> bytes | LargeFile:
         with Path(path).open("rb") as file:
             status = Status.of(os.fstat(file.fileno()))
             if status.st_size > min(_AT_ONCE, MAX_TOTAL - self._size):
-                return Large(status)
+                return LargeFile(status)
             self._size += status.st_size
             return file.read()
 
@@ -104,9 +104,9 @@ class Recorder(SnapshotView):
         contents = dict(records_of(self.records, CONTENT))
         room = MAX_TOTAL - sum(len(content) for content in contents.values() if isinstance(content, bytes))
         for path, content in contents.items():
-            if isinstance(content, Large) and not paths.exists(path):  # a temporary file of a plugin
+            if isinstance(content, LargeFile) and not paths.exists(path):  # a temporary file of a plugin
                 del self.records[f"{CONTENT} {path}"]
-            elif isinstance(content, Large):
+            elif isinstance(content, LargeFile):
                 fits = content.status.st_size <= min(MAX_FILE, room)
                 self.records[f"{CONTENT} {path}"] = _completed(path, content, whole=fits)
                 room -= content.status.st_size if fits else 0
@@ -117,9 +117,9 @@ class Recorder(SnapshotView):
         return replace(self.blank, records=self.records, projects=tuple(projects), roles=tuple(roles), secrets=held)
 
 
-def _completed(path: str, large: Large, *, whole: bool) -> bytes | Large:
+def _completed(path: str, large: LargeFile, *, whole: bool) -> bytes | LargeFile:
     with suppress(OSError):
-        record = Path(path).read_bytes() if whole else Large(large.status, file_digest(path))
+        record = Path(path).read_bytes() if whole else LargeFile(large.status, file_digest(path))
         if Status.of(Path(path).stat()) == large.status:
             return record
     raise AuthorError.of("plan-source", f"{path} changed during planning; make a new plan")

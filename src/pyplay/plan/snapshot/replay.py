@@ -18,7 +18,7 @@ from pyplay.plan.snapshot.model import (
     STAT,
     VARIABLE,
     Failure,
-    Large,
+    LargeFile,
     Snapshot,
     file_digest,
     records_of,
@@ -47,7 +47,7 @@ class Replay(SnapshotView):
         self._stamps = {path: _stamp(path) for path in dict(records_of(watched, *OF_PATHS))}
         self._names = {path: _names(path) for path, _ in records_of(watched, LISTING)}
         for path, content in records_of(self.records, CONTENT):
-            if isinstance(content, Large):
+            if isinstance(content, LargeFile):
                 self._stamps[path] = _stamp(path)
                 _check_unchanged(path, content.digest)
 

@@ -19,7 +19,7 @@ from pyplay.workers.contract import outcome
 from pyplay.workers.contract.doubts import OpenRound
 from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.ledger import late_intents
-from pyplay.workers.planning.leeway import Leeway
+from pyplay.workers.planning.leeway import PlanExemption
 from pyplay.workers.planning.lifecycle.applied import ReplacingItem, after_removal
 from pyplay.workers.planning.recording import RecordedItem, RecordedTask, may_manage, stored, talks
 from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
@@ -78,7 +78,7 @@ class ApplyMode(RunMode):
         work = self._open.get((host, task.id))
         if work is None:
             return RecordedTask(context, task, host, gate, item)
-        leeway = Leeway(() if self._options.strict else work.variables, unseen=work.unseen)
+        leeway = PlanExemption(() if self._options.strict else work.variables, unseen=work.unseen)
         if task.lifecycle:
             item = partial(item, mode=_TriggerMode(self, leeway))
         return _OpenTask(context, task, host, gate, partial(item, leeway=leeway), leeway=leeway)
@@ -87,7 +87,7 @@ class ApplyMode(RunMode):
 class _TriggerMode(RunMode):
     """Runs the actions that a task triggers: they are checked against the plan only if the task is."""
 
-    def __init__(self, guarded: RunMode, leeway: Leeway) -> None:
+    def __init__(self, guarded: RunMode, leeway: PlanExemption) -> None:
         self._guarded, self._leeway = guarded, leeway
 
     def task_run(self, context: TaskContext, task: Task, host: str, gate: TaskGate = OPEN) -> TaskRun:
@@ -99,7 +99,7 @@ class _TriggerMode(RunMode):
 class _OpenTask(RecordedTask):
     """A task on a host whose plan is open-ended. If it gets `leeway`, an open-ended step tells the engine so."""
 
-    def __init__(self, *args: Any, leeway: Leeway) -> None:
+    def __init__(self, *args: Any, leeway: PlanExemption) -> None:
         super().__init__(*args)
         self._leeway, self._base = leeway, leeway.watching(self._base)
 
@@ -134,10 +134,10 @@ class AppliedItem(RecordedItem):
     """One item of an apply."""
 
     def __init__(
-        self, *args: Any, approvals: Approvals, how: ApplyOptions, leeway: Leeway | None = None, **options: Any
+        self, *args: Any, approvals: Approvals, how: ApplyOptions, leeway: PlanExemption | None = None, **options: Any
     ) -> None:
         super().__init__(*args, **options)
-        self._approvals, self._how, self._leeway = approvals, how, leeway or Leeway()
+        self._approvals, self._how, self._leeway = approvals, how, leeway or PlanExemption()
         self._unmade: dict[tuple[str, str], Call] = {}  # planned calls; each guards one call
         self._guarding: Call | None = None
         self._held_to: Step | None = None

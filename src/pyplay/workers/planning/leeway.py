@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pyplay.templating.templar import Templar
 
 
-class Leeway:
+class PlanExemption:
     """Exempts a task from the plan's checks: at once if it is `unseen`, or when it reads one of `variables`."""
 
     def __init__(self, variables: Collection[str] = (), *, unseen: bool = False) -> None:
@@ -37,7 +37,7 @@ class Leeway:
 class _WatchedScope:
     """A proxy for a scope. It reports the scope's class, because callers check that to find its layers."""
 
-    def __init__(self, base: Scope, leeway: Leeway) -> None:
+    def __init__(self, base: Scope, leeway: PlanExemption) -> None:
         self._base, self._leeway = base, leeway
 
     @property

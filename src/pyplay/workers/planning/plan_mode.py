@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round, TaskResult
-    from pyplay.workers.planning.ledger.witness import Witness
+    from pyplay.workers.planning.ledger.witness import StackObserver
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.item_run import ItemOutcome, ItemRun
     from pyplay.workers.task.loops import Loop
@@ -73,7 +73,7 @@ class PlanMode(RunMode):
         return _PlannedTask(context, task, host, gate, item, journal=self._journal, work=self._rounds[host])
 
 
-def _is_ruled(task: Task, host: str, witness: Witness | None) -> bool:
+def _is_ruled(task: Task, host: str, witness: StackObserver | None) -> bool:
     """Whether `task` has rules, or may have to replace something."""
     if witness is None or not talks(task):
         return bool(task.lifecycle)

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from pyplay.resources.model import Resource
     from pyplay.templating.templar import Templar
     from pyplay.workers.planning.journal import Journal
-    from pyplay.workers.planning.ledger.witness import Witness
+    from pyplay.workers.planning.ledger.witness import StackObserver
     from pyplay.workers.task.background import Background
 
 _FILE_OPTIONS = ("dest", "owner", "group", "mode", "force", "follow")
@@ -131,7 +131,7 @@ class ProbedItem(RecordedItem):
             fields["secret"] = True  # it never reaches the ledger, so it need not be searched for secrets
         return super()._step(verdict, **fields)
 
-    def _for_ledger(self, witness: Witness, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
+    def _for_ledger(self, witness: StackObserver, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
         needed = not self._only_shown or any(each.changes for each in call.resources)  # a change shows its cause
         return super()._for_ledger(witness, call, finding, how) if needed else call
 

@@ -11,7 +11,7 @@ from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.planning.recording import stored
 from pyplay.workers.planning.traits import disturbance, is_held_back, is_read
-from pyplay.workers.task.predictions import LACKS, Made
+from pyplay.workers.task.predictions import LACKS, PossibleObjects
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -131,5 +131,5 @@ def _provider(lacks: Any, forecast: Forecast) -> str:
 
 def _is_predicted(needed: ResourceId, forecast: Forecast) -> bool:
     if needed.kind in ("unit", "program", "package"):  # files bring these
-        return Made(paths={path.rstrip("/") for path in forecast.paths}).holds(*needed)
+        return PossibleObjects(paths={path.rstrip("/") for path in forecast.paths}).holds(*needed)
     return forecast.provides(needed)

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.templating.templar import Templar
     from pyplay.workers.contract.messages import TaskResult
-    from pyplay.workers.planning.ledger.witness import Witness
+    from pyplay.workers.planning.ledger.witness import StackObserver
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
@@ -110,7 +110,7 @@ class RecordedItem(ItemRun):
         self._position = position
         self._calls: list[Call] = []
         self._job: Check | None = None  # if the last call started one
-        self._witness: Witness | None = self._context.witness
+        self._witness: StackObserver | None = self._context.witness
         self._route: Mapping[str, Any] = {}
         self._environment: Mapping[str, str] = {}
         self._ran_on = ""
@@ -220,7 +220,7 @@ class RecordedItem(ItemRun):
         self._calls.append(call if self._witness is None else self._for_ledger(self._witness, call, finding, how))
 
     async def _witnessed(
-        self, witness: Witness, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
+        self, witness: StackObserver, remote: Remote, name: str, args: Mapping[str, Any], how: Mapping[str, Any]
     ) -> Finding:
         """Make a call, and note where and as whom it ran, and whether it was interrupted."""
         connection, become = await remote.route()
@@ -240,7 +240,7 @@ class RecordedItem(ItemRun):
         witness.meet(self._ran_on, finding.marks, connection, self._base.environment.secrets)
         return finding
 
-    def _take_route(self, witness: Witness, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
+    def _take_route(self, witness: StackObserver, connection: ConnectionOptions, become: BecomeOptions | None) -> None:
         self._route = witness.route_of(self._task, connection, become)
         self._ran_on = CONTROLLER if connection.kind == "local" else str.__str__(self._target)
 
@@ -254,7 +254,7 @@ class RecordedItem(ItemRun):
         return witness.has_receipt(self._ran_on, caller, name, args)
 
     def _intended(
-        self, witness: Witness, name: str, args: Mapping[str, Any], probe: Finding, how: Mapping[str, Any]
+        self, witness: StackObserver, name: str, args: Mapping[str, Any], probe: Finding, how: Mapping[str, Any]
     ) -> Step:
         """Return the step that the `probe` of a call predicts."""
         return self._step(Verdict.CHANGE, calls=(self._for_ledger(witness, _call_of(name, args, probe), probe, how),))
@@ -270,7 +270,7 @@ class RecordedItem(ItemRun):
             overlay=self._overlay(), check_mode=True, diff=False, private=self._outcome.private, gate=OPEN,
         )  # fmt: skip
 
-    def _for_ledger(self, witness: Witness, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
+    def _for_ledger(self, witness: StackObserver, call: Call, finding: Finding, how: Mapping[str, Any]) -> Call:
         """Return `call` with its secrets marked; without resources if it ran in check mode."""
         if witness.records and (self._pretends or how.get("check_mode")):
             return replace(call, resources=())
@@ -303,7 +303,7 @@ class RecordedTask(TaskRun):
         super().__init__(context, task, host, gate)
         self._make_item = make_item
         self._positions: dict[int, tuple[int, Mapping[str, Any]]] = {}  # by identity: an item may be begun twice
-        self._witness: Witness | None = context.witness
+        self._witness: StackObserver | None = context.witness
         if self._witness is not None:
             self._witness.begin(self._play, self._base)
             self._witness.lifecycle.tasks[task.play_id][task] = None

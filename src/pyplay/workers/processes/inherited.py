@@ -40,7 +40,7 @@ class WorkerSetup:
     interactive: bool = False
     progress: bool = False
     mode: RunMode = PLAIN
-    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
+    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
     plugins: UserPlugins = field(default_factory=UserPlugins)
     notices: Notices = field(default_factory=Notices)
 

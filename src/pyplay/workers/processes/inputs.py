@@ -41,6 +41,6 @@ class WorkerInputs:
     interactive: bool = False
     progress: bool = False
     mode: RunMode | None = None  # None: a plain run
-    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
+    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
     view: outside.View = field(default_factory=outside.view)
     vars_plugins: VarsPlugins | None = None  # inherited by fork, with their answers so far

@@ -91,7 +91,7 @@ class TaskContext:
     engines: EngineSettings = field(default_factory=EngineSettings)
     destinations: Destinations = field(default_factory=Destinations)
     predictions: Predictions = field(default_factory=Predictions)
-    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.Witness`
+    witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
     unsure: dict[Task, bool] = field(default_factory=dict["Task", bool])  # cache for `needs_value_check`
 
     def needs_value_check(self, task: Task) -> bool:

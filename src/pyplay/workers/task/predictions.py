@@ -26,7 +26,7 @@ _SOURCES = ("/etc/apt/", "/etc/yum.repos.d/", "/etc/zypp/repos.d/", "/usr/share/
 
 
 @dataclass(slots=True)
-class Made:
+class PossibleObjects:
     """The objects that may exist on one host by now. With `unknown`, anything may exist."""
 
     users: set[str] = field(default_factory=set[str])
@@ -78,7 +78,7 @@ class Predictions:
     """The objects that check-mode tasks would have created so far, by the host that they ran on."""
 
     def __init__(self) -> None:
-        self._hosts: dict[str, Made] = {}
+        self._hosts: dict[str, PossibleObjects] = {}
 
     def settle(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
         """Return a check-mode result, without its failure if the missing object may exist by now.
@@ -89,7 +89,7 @@ class Predictions:
         if result.get("failed") and _is_pair(lacks):
             result = self._forgiven(host, module, result, lacks)
         if result.get("changed") or result.get("skipped"):
-            self._hosts.setdefault(host, Made()).note(traits_of(module), args)
+            self._hosts.setdefault(host, PossibleObjects()).note(traits_of(module), args)
         return result
 
     def may_hold(self, host: str, kind: str, name: str) -> bool:

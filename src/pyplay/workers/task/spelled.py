@@ -8,7 +8,7 @@ from typing import Any
 _WORDS = {"true": True, "false": False, "null": None}
 
 
-class _JsonWords(ast.NodeTransformer):
+class _JsonConstants(ast.NodeTransformer):
     """Accepts JSON's constants in addition to Python's."""
 
     def visit_Name(self, node: ast.Name) -> ast.expr:  # the name that ast calls
@@ -18,7 +18,7 @@ class _JsonWords(ast.NodeTransformer):
 def literal(text: str) -> list[Any] | dict[Any, Any] | None:
     """Parse `text` as a Python or JSON list or mapping; return None if it is neither."""
     try:
-        value = ast.literal_eval(_JsonWords().visit(ast.parse(text, mode="eval")))
+        value = ast.literal_eval(_JsonConstants().visit(ast.parse(text, mode="eval")))
     except (ValueError, TypeError, SyntaxError, MemoryError, RecursionError):
         return None
     return value if isinstance(value, (list, dict)) else None  # pyright: ignore[reportUnknownVariableType]  # any

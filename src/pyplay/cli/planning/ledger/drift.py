@@ -20,7 +20,7 @@ from pyplay.ledger.model import Entry, Ownership, Unreadable
 from pyplay.ledger.shown import attributes_of
 from pyplay.plan.model import CONTROLLER
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.ledger.survey import SECRET, Survey, Surveyed, deciding_claim
+from pyplay.workers.planning.ledger.survey import SECRET, LedgerSurvey, Surveyed, deciding_claim
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -53,7 +53,7 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
         elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
             mend = "its changes may show up as drift"
             session.warn(Diagnostic("ledger-locked", describe(busy), help=mend, severity=Severity.WARNING))
-        visits = {machine: Survey(ledger, machine, each, stack, hosts) for machine, each in scopes.items()}
+        visits = {machine: LedgerSurvey(ledger, machine, each, stack, hosts) for machine, each in scopes.items()}
         words = {machine: known.get(machine, {}).get("words", {}) for machine in scopes}
         for machine, answer in visit_hosts(session, visits, words=words, on_answer=judge, early=early).items():
             if machine not in machines:

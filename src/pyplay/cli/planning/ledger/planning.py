@@ -15,7 +15,7 @@ from pyplay.plan.basis import compared
 from pyplay.plan.model import Basis, Plan
 from pyplay.plan.removals.protection import against_tasks, refuse
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.ledger.witness import Witness
+from pyplay.workers.planning.ledger.witness import StackObserver
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -33,7 +33,7 @@ def plan_with_ledger(session: Session, walk: Callable[[Follower | None, Mapping[
     with closing(open_ledger(session)) as ledger:
         settle_intents(session, ledger)
         stack = stack_of(session)
-        follower = Follower(Witness(ledger, stack, records=False, trusts=bool(session.words.no_refresh)))
+        follower = Follower(StackObserver(ledger, stack, records=False, trusts=bool(session.words.no_refresh)))
         owed = read_owed(ledger, stack)
         plan, met, known = walk(follower, owed), follower.machines, known_machines(ledger)
         replaced = {name for name in met if is_another(known.get(name), met[name])}

@@ -13,7 +13,7 @@ from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.locks import Locks, now
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.ledger.witness import Witness
+from pyplay.workers.planning.ledger.witness import StackObserver
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -34,7 +34,7 @@ class Recording:
         ledger.write(Batch(put=[document]))
         self.ledger, self.stack, self.run = ledger, stack, document.name
         self.bookkeeper = Bookkeeper(
-            Witness(ledger, stack, records=True, run=self.run), ledger, self.run, session.warn, locks
+            StackObserver(ledger, stack, records=True, run=self.run), ledger, self.run, session.warn, locks
         )
 
     def end(self) -> None:

@@ -10,7 +10,7 @@ from pyplay.ledger import intents
 from pyplay.ledger.documents import INTENT, MACHINE
 from pyplay.ledger.locks import is_dead, is_this_process, scope_lock
 from pyplay.ledger.machines import is_unproven
-from pyplay.workers.planning.ledger.survey import Survey, Surveyed
+from pyplay.workers.planning.ledger.survey import LedgerSurvey, Surveyed
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -33,7 +33,7 @@ def recover(session: Session, ledger: Ledger, hosts: Collection[str] | None = No
             if wanted is None or claim.host in wanted or claim.machine in wanted or claim.stack == stack:
                 runs[claim.machine][document.name].add(intent.entry.run)
     known: dict[str, Any] = {machine: ledger.document(MACHINE, machine).body or {} for machine in runs}
-    visits = {machine: Survey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}
+    visits = {machine: LedgerSurvey(ledger, machine, list(scopes), of_intents=True) for machine, scopes in runs.items()}
     words = {machine: body.get("words", {}) for machine, body in known.items()}
     for machine, answer in visit_hosts(session, visits, words=words).items():
         for scope, names in runs[machine].items():

@@ -25,7 +25,7 @@ from pyplay.resources.declarations import Declarations
 from pyplay.resources.kept import has_lost_original
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.removals.rules import rule_of
-from pyplay.workers.planning.removals.taking_back import TakingBack
+from pyplay.workers.planning.removals.taking_back import RemovalVisit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -142,7 +142,9 @@ class Remover:
                 asked[machine], [Outcome(Status.FAILED, answer.reason)] if isinstance(answer, VisitFailure) else answer
             )
 
-        visits = {name: TakingBack(self.ledger, each, check=check, machine=known[name]) for name, each in asked.items()}
+        visits = {
+            name: RemovalVisit(self.ledger, each, check=check, machine=known[name]) for name, each in asked.items()
+        }
         words = {name: body.get("words", {}) for name, body in known.items()}
         visit_hosts(self.session, visits, words=words, on_answer=on_answer)
 

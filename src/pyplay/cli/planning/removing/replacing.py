@@ -13,7 +13,7 @@ from pyplay.plan.basis import planned_hosts
 from pyplay.plan.removals.protection import RULE, refuse
 from pyplay.plan.replacements.choosing import with_chosen
 from pyplay.plan.replacements.confirming import against_replacement, confirmed
-from pyplay.plan.replacements.grounds import Grounds
+from pyplay.plan.replacements.grounds import ReplacementInputs
 from pyplay.plan.replacements.model import CREATE_FIRST
 from pyplay.plan.replacements.renewals import applied_again
 from pyplay.plan.replacements.spreading import spread
@@ -84,7 +84,7 @@ def with_replacements(remover: Remover, plan: Plan, basis: Basis, orphans: Seque
     """Return `plan` with the removals that its replacements need, which may be `orphans`. Raises AuthorError."""
     tasks, taken, hosts = _Tasks(remover.session), dict[Key, Change](), dict(plan.hosts)
     entries = lru_cache(8)(remover.ledger.entries)
-    grounds = Grounds(
+    grounds = ReplacementInputs(
         stack=basis.stack,
         entries=lambda scope: {} if scope in basis.void else entries(scope),
         orphans=grouped(orphans, lambda each: each.key.scope),

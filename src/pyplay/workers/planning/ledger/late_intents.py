@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from pyplay.plan.model import Step
-    from pyplay.workers.planning.ledger.witness import Witness
+    from pyplay.workers.planning.ledger.witness import StackObserver
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
 
@@ -33,6 +33,6 @@ async def probe(
     return finding if any(each.changes for each in finding.resources) else None
 
 
-def announce(witness: Witness, host: str, step: Step) -> None:
+def announce(witness: StackObserver, host: str, step: Step) -> None:
     """Write the intents of `step`. Raises LedgerError."""
     intents.add(witness.ledger, reports_of(witness.stack, host, step, witness.ledger.codec), witness.run)

@@ -53,7 +53,7 @@ def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Survey:
+class LedgerSurvey:
     """Observes the entries of `scopes` whose calls ran on `machine`, or with `of_intents`, the open intents.
 
     If `hosts` are given, only their own resources and those that they claim elsewhere are observed.

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from pyplay.workers.planning.lifecycle.records import Records
 
 
-class Witness:
+class StackObserver:
     """Follows the tasks of `stack`. The controller makes it, and every worker gets a copy.
 
     `records` is false in a plan. With `trusts`, a plan may rely on the ledger instead of probing (`--no-refresh`).

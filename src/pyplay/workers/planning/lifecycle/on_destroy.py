@@ -15,7 +15,7 @@ from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.keywords import delegate_of, environment_of, first_false, flag, timeout_of
 
 if TYPE_CHECKING:
-    from pyplay.workers.planning.ledger.witness import Witness
+    from pyplay.workers.planning.ledger.witness import StackObserver
     from pyplay.workers.task.context import RemoteRequest, TaskContext
 
 
@@ -38,7 +38,7 @@ async def rendered_actions(context: TaskContext, request: RemoteRequest) -> dict
 
 async def _rendered(context: TaskContext, request: RemoteRequest) -> dict[str, Any]:
     task, templar, evaluate = request.task, request.templar, context.evaluator.run
-    witness: Witness = context.witness
+    witness: StackObserver = context.witness
     target = await evaluate(delegate_of, templar, task) or request.owner
     action = {
         "name": task.label,

@@ -9,7 +9,7 @@ from pyplay.plan.removals.document import shown_reason
 from pyplay.plan.removals.fates import describe
 from pyplay.plan.removals.model import Outcome, Removal, Status
 from pyplay.plan.removals.outcomes import batch_of
-from pyplay.workers.planning.removals.taking_back import TakingBack
+from pyplay.workers.planning.removals.taking_back import RemovalVisit
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -26,9 +26,9 @@ async def remove_replaced(ledger: Ledger, removals: Sequence[Removal], connect: 
         now, then = entries.get(removal.key), removal.entry
         if now is None or (now.claims, now.ownership, now.tainted) != (then.claims, then.ownership, then.tainted):
             return Outcome(Status.LEFT, f"{describe(then)} has been recorded again since the plan")
-    if stop := _stop(asked, await TakingBack(ledger, asked, check=True, machine=machine)(connect)):
+    if stop := _stop(asked, await RemovalVisit(ledger, asked, check=True, machine=machine)(connect)):
         return stop
-    outcomes = await TakingBack(ledger, asked, check=False)(connect)
+    outcomes = await RemovalVisit(ledger, asked, check=False)(connect)
     made = [pair for pair in zip(asked, outcomes, strict=False) if pair[1].status in (Status.DONE, Status.GONE)]
     if len(made) == len(asked):
         made += [(each, Outcome(Status.DONE)) for each in removals if not each.changes]

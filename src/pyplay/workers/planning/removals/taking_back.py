@@ -33,7 +33,7 @@ _MOST_BYTES = 4_000_000  # of items in one call
 _STOPS = (Status.LEFT, Status.FAILED)
 
 
-class TakingBack:
+class RemovalVisit:
     """The visit that carries out `removals`, or with `check` predicts their outcomes.
 
     `machine` is the ledger's record of the machine. A different machine with the same name is not touched.
