@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.source.yaml_mends import Edit, Slip, find_edit, requoted
+from pyplay.source.yaml_mends import Edit, Typo, find_edit, requoted
 from pyplay.startup.dataclass import replace
 from pyplay.startup.patterns import late_pattern
 from pyplay.startup.yaml_library import yaml
@@ -85,25 +85,25 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
     width = len(new) - len(new.lstrip(" "))
     mend = f"write: {new.strip()}"
     column, label = edit.column, ""
-    if edit.slip is Slip.UNQUOTED:
+    if edit.slip is Typo.UNQUOTED:
         code, message, label = _of_value(old[edit.column :])
     else:
         code, message, label = _SLIPS[edit.slip]
-    if edit.slip in (Slip.INDENT, Slip.SHIFT, Slip.TAB):
-        if edit.slip is not Slip.TAB:
+    if edit.slip in (Typo.INDENT, Typo.SHIFT, Typo.TAB):
+        if edit.slip is not Typo.TAB:
             message = f"this line is indented by {_spaces(edit.column)}, which matches none of the lines around it"
             label = f"column {edit.column + 1}"
         if old.lstrip() == new.lstrip():
             mend = f"indent it by {_spaces(width)}" if width else "do not indent it"
-            mend += ", and move its nested lines with it" if edit.slip is Slip.SHIFT else ""
-    elif edit.slip is Slip.DASH and width != len(old) - len(old.lstrip(" ")):
+            mend += ", and move its nested lines with it" if edit.slip is Typo.SHIFT else ""
+    elif edit.slip is Typo.DASH and width != len(old) - len(old.lstrip(" ")):
         mend = f"indent it by {_spaces(width)} and write: {new.strip()}"
         column = len(old) - len(old.lstrip(" "))
     elif code == "colon-in-value":
         column = old.index(": ", edit.column)
     elif code == "text-after-quote":
         column = max(column, old.find(old[column], column + 1))
-    elif edit.slip is Slip.SPACE_AFTER_COLON:
+    elif edit.slip is Typo.SPACE_AFTER_COLON:
         column -= 1
     column = max(0, min(column, len(old) - 1))
     length = len(old[column:].rstrip()) if code == "unquoted-template" else 0
@@ -126,16 +126,16 @@ def _of_value(value: str) -> tuple[str, str, str]:
 
 
 _SLIPS = {
-    Slip.INDENT: ("bad-indent", "", ""),
-    Slip.SHIFT: ("bad-indent", "", ""),
-    Slip.TAB: ("tab-indent", "YAML must be indented with spaces, not tabs", "a tab"),
-    Slip.SPACE_AFTER_COLON: ("no-space-after-colon", "missing space after a colon", "a key needs ': '"),
-    Slip.SPACE_AFTER_DASH: ("no-space-after-dash", "missing space after '-'", "an item needs '- '"),
-    Slip.COLON: ("no-colon", "missing ': ' after a key", "no colon"),
-    Slip.DASH: ("mapping-in-list", "this line is inside a list but is not a list item", "no '- '"),
-    Slip.OPEN_QUOTE: ("unbalanced-quote", "missing opening quote", "the quote is missing here"),
-    Slip.CLOSE_QUOTE: ("unbalanced-quote", "missing closing quote", "the quote is missing here"),
-    Slip.BRACKET: ("unclosed-bracket", "unbalanced brackets", "a bracket is missing"),
+    Typo.INDENT: ("bad-indent", "", ""),
+    Typo.SHIFT: ("bad-indent", "", ""),
+    Typo.TAB: ("tab-indent", "YAML must be indented with spaces, not tabs", "a tab"),
+    Typo.SPACE_AFTER_COLON: ("no-space-after-colon", "missing space after a colon", "a key needs ': '"),
+    Typo.SPACE_AFTER_DASH: ("no-space-after-dash", "missing space after '-'", "an item needs '- '"),
+    Typo.COLON: ("no-colon", "missing ': ' after a key", "no colon"),
+    Typo.DASH: ("mapping-in-list", "this line is inside a list but is not a list item", "no '- '"),
+    Typo.OPEN_QUOTE: ("unbalanced-quote", "missing opening quote", "the quote is missing here"),
+    Typo.CLOSE_QUOTE: ("unbalanced-quote", "missing closing quote", "the quote is missing here"),
+    Typo.BRACKET: ("unclosed-bracket", "unbalanced brackets", "a bracket is missing"),
 }
 """Code, message and label for each kind of mistake."""
 

@@ -33,7 +33,7 @@ _VALUE = re.compile(r"^(\s*(?:- +)*[^\s:{\['\"][^:{\['\"]*:\s+|\s*(?:- +)+)(\S.*
 _CLOSING = {"[": "]", "{": "}"}
 
 
-class Slip(StrEnum):
+class Typo(StrEnum):
     """A kind of typing mistake, identified by the edit that undoes it."""
 
     INDENT = "indent"
@@ -50,9 +50,9 @@ class Slip(StrEnum):
 
 
 _COSTS = {
-    Slip.TAB: 0.0, Slip.SPACE_AFTER_COLON: 0.5, Slip.SPACE_AFTER_DASH: 0.5, Slip.CLOSE_QUOTE: 1.0, Slip.BRACKET: 1.2,
-    Slip.UNQUOTED: 1.3, Slip.INDENT: 1.4, Slip.OPEN_QUOTE: 1.5, Slip.COLON: 1.6, Slip.SHIFT: 1.8,
-    Slip.DASH: 2.0,
+    Typo.TAB: 0.0, Typo.SPACE_AFTER_COLON: 0.5, Typo.SPACE_AFTER_DASH: 0.5, Typo.CLOSE_QUOTE: 1.0, Typo.BRACKET: 1.2,
+    Typo.UNQUOTED: 1.3, Typo.INDENT: 1.4, Typo.OPEN_QUOTE: 1.5, Typo.COLON: 1.6, Typo.SHIFT: 1.8,
+    Typo.DASH: 2.0,
 }  # fmt: skip
 """The relative unlikeliness of each mistake."""
 
@@ -60,7 +60,7 @@ _COSTS = {
 class Edit(NamedTuple):
     """A changed line: the row (from 0) and column (from 0) of what changes, and the whole new line."""
 
-    slip: Slip
+    slip: Typo
     row: int
     column: int
     line: str
@@ -90,7 +90,7 @@ def find_edit(lines: Sequence[str], row: int, context_row: int, judge: Judge | N
 
 def _below(lines: Sequence[str], edit: Edit) -> Iterator[str]:
     """Yield the `lines` after the edited one. A shift moves those that were indented further than it."""
-    moves, width = edit.slip is Slip.SHIFT, len(edit.line) - len(edit.line.lstrip(" "))
+    moves, width = edit.slip is Typo.SHIFT, len(edit.line) - len(edit.line.lstrip(" "))
     for line in lines:
         is_sibling = line[: width + 2] == edit.line[: width + 2] == " " * width + "- "
         moves = moves and not line[: edit.column + 1].strip() and not is_sibling
@@ -149,30 +149,30 @@ def _edits(lines: Sequence[str], rows: Sequence[int]) -> Iterator[Edit]:
                 yield Edit(slip, row, column, changed)
 
 
-def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Slip, int, str]]:
+def _changes(line: str, widths: Sequence[int]) -> Iterator[tuple[Typo, int, str]]:
     stripped = line.lstrip(" \t")
     indent = line[: len(line) - len(stripped)]
     if "\t" in indent:
         for width in widths:
-            yield Slip.TAB, 0, " " * width + stripped
+            yield Typo.TAB, 0, " " * width + stripped
         return
     if re.match(r"- *\t", stripped):
-        yield Slip.TAB, line.index("\t"), indent + re.sub(r"^-\s+", "- ", stripped)
+        yield Typo.TAB, line.index("\t"), indent + re.sub(r"^-\s+", "- ", stripped)
     for match in _STUCK.finditer(line):
-        yield Slip.SPACE_AFTER_COLON, match.end(), f"{line[: match.end()]} {line[match.end() :]}"
+        yield Typo.SPACE_AFTER_COLON, match.end(), f"{line[: match.end()]} {line[match.end() :]}"
     if match := _STUCK_DASH.match(line):
-        yield Slip.SPACE_AFTER_DASH, len(indent), f"{indent}- {stripped[1:]}"
+        yield Typo.SPACE_AFTER_DASH, len(indent), f"{indent}- {stripped[1:]}"
     for width in widths:
-        yield Slip.INDENT, len(indent), " " * width + stripped
-        yield Slip.SHIFT, len(indent), " " * width + stripped
+        yield Typo.INDENT, len(indent), " " * width + stripped
+        yield Typo.SHIFT, len(indent), " " * width + stripped
     yield from _quoted(line)
     yield from _bracketed(line)
     for match in (_NO_COLON.match(line), *_NO_FLOW_COLON.finditer(line)):
         if match is not None:
-            yield Slip.COLON, match.end(), f"{line[: match.end()]}:{line[match.end() :]}"
+            yield Typo.COLON, match.end(), f"{line[: match.end()]}:{line[match.end() :]}"
     if not stripped.startswith("- "):
         for width in dict.fromkeys((len(indent), max(0, len(indent) - 2))):
-            yield Slip.DASH, width, f"{' ' * width}- {stripped}"
+            yield Typo.DASH, width, f"{' ' * width}- {stripped}"
 
 
 def _widths(lines: Sequence[str], row: int) -> list[int]:
@@ -202,20 +202,20 @@ def _dashes(line: str) -> str:
     return match[0] if match else ""
 
 
-def _quoted(line: str) -> Iterator[tuple[Slip, int, str]]:
+def _quoted(line: str) -> Iterator[tuple[Typo, int, str]]:
     bare = line.rstrip()
     for quote in "\"'":
         if bare.count(quote) % 2 == 0:
             continue
-        yield Slip.CLOSE_QUOTE, len(bare), bare + quote
+        yield Typo.CLOSE_QUOTE, len(bare), bare + quote
         for match in re.finditer(r"[,}\]]", bare):
-            yield Slip.CLOSE_QUOTE, match.start(), bare[: match.start()] + quote + bare[match.start() :]
+            yield Typo.CLOSE_QUOTE, match.start(), bare[: match.start()] + quote + bare[match.start() :]
         for match in re.finditer(r"(?:[:,\[{=] *|- )(?=\S)", bare):
-            yield Slip.OPEN_QUOTE, match.end(), bare[: match.end()] + quote + bare[match.end() :]
+            yield Typo.OPEN_QUOTE, match.end(), bare[: match.end()] + quote + bare[match.end() :]
     if match := _VALUE.match(bare):
         head, value = match.groups()
         if not value.startswith(("#", "|", ">", "&", "*", "!", "[")) and (value[0] != "{" or value[:2] == "{{"):
-            yield Slip.UNQUOTED, len(head), head + requoted(value)
+            yield Typo.UNQUOTED, len(head), head + requoted(value)
 
 
 def requoted(value: str) -> str:
@@ -234,14 +234,14 @@ def requoted(value: str) -> str:
     return f"'{value}'" if "'" not in value else '"' + value.replace("\\", "\\\\").replace('"', '\\"') + '"'
 
 
-def _bracketed(line: str) -> Iterator[tuple[Slip, int, str]]:
+def _bracketed(line: str) -> Iterator[tuple[Typo, int, str]]:
     bare = line.rstrip()
     for opening, closing in _CLOSING.items():
         if bare.count(opening) > bare.count(closing):
-            yield Slip.BRACKET, len(bare), bare + closing
+            yield Typo.BRACKET, len(bare), bare + closing
             for match in re.finditer(r"[\]}]", bare):
-                yield Slip.BRACKET, match.start(), bare[: match.start()] + closing + bare[match.start() :]
+                yield Typo.BRACKET, match.start(), bare[: match.start()] + closing + bare[match.start() :]
         elif bare.count(opening) < bare.count(closing):
             for match in re.finditer(r": +(?=\S)", bare):
-                yield Slip.BRACKET, match.end(), bare[: match.end()] + opening + bare[match.end() :]
-            yield Slip.BRACKET, len(bare) - 1, bare[:-1] if bare.endswith(closing) else bare
+                yield Typo.BRACKET, match.end(), bare[: match.end()] + opening + bare[match.end() :]
+            yield Typo.BRACKET, len(bare) - 1, bare[:-1] if bare.endswith(closing) else bare

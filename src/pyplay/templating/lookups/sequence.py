@@ -24,7 +24,7 @@ _MOST = 1_000_000
 
 
 @dataclass(frozen=True, slots=True)
-class Counting:
+class SequenceSpec:
     """The range, step and format of a sequence."""
 
     start: int = 1
@@ -41,7 +41,7 @@ def sequence(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     a short form: `5`, `2-10`, `2-10/4`, `2-10:web%02d`. Numbers may be hexadecimal.
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "sequence", call)
-    base = _with(Counting(), {name: value for name, value in options.items() if name in _OPTIONS})
+    base = _with(SequenceSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
     arguments = as_terms(terms)
     if not arguments and not options:
         return []
@@ -50,7 +50,7 @@ def sequence(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     return [number for term in arguments for number in _numbers(_parse(term, base))]
 
 
-def _parse(term: Any, base: Counting) -> Counting:
+def _parse(term: Any, base: SequenceSpec) -> SequenceSpec:
     line = text(str(term) if isinstance(term, int) and not isinstance(term, bool) else term, "sequence")
     short = _SHORT.fullmatch(line)
     if short:
@@ -64,12 +64,12 @@ def _parse(term: Any, base: Counting) -> Counting:
     return _with(base, options)
 
 
-def _with(base: Counting, options: Mapping[str, Any]) -> Counting:
+def _with(base: SequenceSpec, options: Mapping[str, Any]) -> SequenceSpec:
     values = {name: value if name == "format" else integer(value, "sequence", name) for name, value in options.items()}
     return replace(base, **values)
 
 
-def _numbers(counting: Counting) -> list[str]:
+def _numbers(counting: SequenceSpec) -> list[str]:
     start, stride, end = counting.start, counting.stride, counting.end
     if counting.count is not None and end is not None:
         raise LookupFailed("lookup 'sequence' takes count or end, not both")

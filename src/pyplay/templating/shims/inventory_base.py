@@ -20,7 +20,7 @@ from pyplay.source import outside
 from pyplay.source.json_cache import JsonCache
 from pyplay.source.text import SourceMap, Trusted
 from pyplay.templating.shims.errors import AnsibleError, AnsibleParserError
-from pyplay.templating.shims.kept_answers import Backing, KeptAnswers
+from pyplay.templating.shims.kept_answers import Backing, CachedAnswers
 from pyplay.templating.shims.lookup_base import AnsiblePlugin
 
 if TYPE_CHECKING:
@@ -282,18 +282,18 @@ class BaseFileInventoryPlugin(BaseInventoryPlugin):
 class Cacheable:
     """Plugins that cache their results: in files between runs, or in memory (`cache_plugin: memory`)."""
 
-    _cached: KeptAnswers | None = None
+    _cached: CachedAnswers | None = None
     _find_cache: Any = None
 
     @property
-    def cache(self) -> KeptAnswers:
+    def cache(self) -> CachedAnswers:
         """The cached results by key."""
         if self._cached is None:
-            self._cached = KeptAnswers(self._files())
+            self._cached = CachedAnswers(self._files())
         return self._cached
 
     @property
-    def _cache(self) -> KeptAnswers:
+    def _cache(self) -> CachedAnswers:
         return self.cache
 
     @_cache.setter

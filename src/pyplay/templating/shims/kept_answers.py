@@ -26,7 +26,7 @@ class Backing(Protocol):
         """Remove the value of `key`."""
 
 
-class KeptAnswers(MutableMapping[str, Any]):
+class CachedAnswers(MutableMapping[str, Any]):
     """A mapping backed by `files`, or by memory if None. `write` saves new entries; stale ones count as missing."""
 
     def __init__(self, files: Backing | None) -> None:

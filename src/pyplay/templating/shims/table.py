@@ -78,7 +78,7 @@ def _tests() -> Mapping[str, Any]:
     return {**TESTS, "TestModule": TestModule, "version_compare": TESTS["version"]}
 
 
-class _Ours:
+class _BuiltinFinder:
     """Finds built-in plugins, for plugins that are loaded outside a run."""
 
     collections = None
@@ -215,7 +215,7 @@ def contents_table(
         "ansible.inventory.helpers": just(),
         "ansible.inventory.manager": lambda: {"InventoryData": inventory_base.InventoryData},
         "ansible.plugins.inventory": inventory_base.contents,
-        "ansible.plugins.loader": partial(loaders.contents, finder or _Ours()),
+        "ansible.plugins.loader": partial(loaders.contents, finder or _BuiltinFinder()),
         "ansible.plugins.lookup": just(
             LookupBase=lookup_base.LookupBase,
             AnsiblePlugin=lookup_base.AnsiblePlugin,
