@@ -47,7 +47,7 @@ USERS_TEXT = {
     "templating/compiler/lexer.py": "playbooks' templates",
     "templating/lookups/tables.py": "the pattern is the user's",
     "templating/lookups/variables.py": "the pattern is the user's",
-    "templating/template_mends.py": "playbooks' templates",
+    "templating/template_fixes.py": "playbooks' templates",
     "templating/secrets.py": "made of secrets: see tests/report/test_linear_time.py",
 }
 SUDO_FLAGS = (r"-[A-Za-z]*S[A-Za-z]*|--stdin", r"-[A-Za-z]*[is][A-Za-z]*|--login|--shell")

@@ -72,7 +72,7 @@ def test_how_long_another_package_manager_is_waited_for(
 
 
 @pytest.mark.parametrize("name", PROGRAMS)
-def test_updates_that_mend_faults_alone(module: RunModule, folder: Path, name: str) -> None:
+def test_updates_that_fix_faults_alone(module: RunModule, folder: Path, name: str) -> None:
     play(folder, name, "echo Nothing to do.")
     module(name, name=["*"], state="latest", bugfix=True)
     assert any("upgrade --bugfix" in line for line in told(folder, name))

@@ -102,7 +102,7 @@ def test_arguments_are_converted_and_completed(given_args: dict[str, Any], expec
         ({"path": "/a", "login": 3}, "wrong-type", "login", "not a mapping"),
     ],
 )
-def test_faults_name_the_option_and_the_mend(given_args: dict[str, Any], code: str, option: str, words: str) -> None:
+def test_faults_name_the_option_and_the_hint(given_args: dict[str, Any], code: str, option: str, words: str) -> None:
     faults = validate(TABLE, given_args).faults
     assert [(fault.code, fault.option) for fault in faults] == [(code, option)]
     assert words in str(faults[0])

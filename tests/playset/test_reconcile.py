@@ -47,7 +47,7 @@ def actions(site):
     ({"template": {"playbook": "app/other.yml"}}, "file app/other.yml not found"),
     ({"template": {"labels": {"a": "{{ missing }}"}}}, "'missing' is undefined"),
 ])  # fmt: skip
-def test_mistakes_have_a_place_and_a_mend(site, keys, words):
+def test_mistakes_have_a_place_and_a_hint(site, keys, words):
     site.define(numbered(1), **keys)
     with pytest.raises(PlaysetError) as caught:
         site.reconcile()

@@ -97,7 +97,7 @@ def test_shipped_declarations(module: str, args: dict[str, Any], expected: Any) 
         ("{kind: path}", "not specified"),
     ],
 )
-def test_a_mistake_has_its_place_and_its_mend(table: str, message: str, tmp_path: Path) -> None:
+def test_a_mistake_has_its_place_and_its_hint(table: str, message: str, tmp_path: Path) -> None:
     (tmp_path / "resources.yml").write_text(f"pyplay_resources:\n  mine: {table}\n")
     with pytest.raises(PlaybookError, match=message) as raised:
         Declarations.load([str(tmp_path)])

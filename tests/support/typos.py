@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
 
-NOT_MENDED = "no mend that can be followed"
+NOT_MENDED = "no hint that can be followed"
 
 
 @dataclass(frozen=True)
@@ -65,14 +65,14 @@ def _of_line(line: str) -> Iterator[tuple[str, str]]:
         yield f"a letter left out of '{word}'", line[:at] + word[:middle] + word[middle + 1 :] + line[match.end() :]
 
 
-def mended(text: str, fault: Diagnostic) -> str:
+def fixed(text: str, fault: Diagnostic) -> str:
     """Return `text` as it is when the help of `fault` is followed. Raises ValueError where it says nothing to do."""
     if fault.origin is None or not fault.origin.line:
         raise ValueError(NOT_MENDED)
     lines = text.split("\n")
     row, column = fault.origin.line - 1, max(fault.origin.column - 1, 0)
     line = lines[row]
-    for pattern, follow in _MENDS:
+    for pattern, follow in _HINTS:
         if match := re.search(pattern, fault.help, re.DOTALL):
             lines[row] = follow(line, column, fault.length, match)
             return "\n".join(lines)
@@ -96,7 +96,7 @@ def _whole(line: str, column: int, length: int, match: re.Match[str]) -> str:
     return " " * width + match[2]
 
 
-_MENDS = (
+_HINTS = (
     (r"did you mean '([^']+)'\?", _word),
     (r"indent it by (\d+) space", _indent),
     (r"^(?:do )(n)ot indent it", lambda line, _c, _l, _m: line.lstrip()),

@@ -320,7 +320,7 @@ def test_ten_connections_to_a_server_that_takes_two_at_a_time(lab, kind: str) ->
 
 @pytest.mark.lab
 def test_many_keys_in_an_agent(lab) -> None:
-    """The named key comes first; without one the server hangs up, and what is said tells how to mend it."""
+    """The named key comes first; without one the server hangs up, and what is said tells how to fix it."""
     started = subprocess.run(["ssh-agent", "-s"], capture_output=True, text=True, check=True).stdout
     agent = dict(re.findall(r"(SSH_\w+)=([^;]+);", started))
     try:

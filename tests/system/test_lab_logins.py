@@ -110,7 +110,7 @@ Host bastion
     assert "198.18.0.11" in run.out
 
 
-def test_a_changed_host_key_is_refused_with_the_mend(lab) -> None:
+def test_a_changed_host_key_is_refused_with_the_hint(lab) -> None:
     lines = (lab.state / "known_hosts").read_text().splitlines()
     other = next(line for line in lines if line.startswith("198.18.0.12") or "h2" in line.split()[0])
     forged = "198.18.0.11 " + other.split(maxsplit=1)[1]
@@ -121,7 +121,7 @@ def test_a_changed_host_key_is_refused_with_the_mend(lab) -> None:
     assert "ssh-keygen -R" in run.out + run.err
 
 
-def test_an_unknown_host_key_is_refused_with_the_mend(lab) -> None:
+def test_an_unknown_host_key_is_refused_with_the_hint(lab) -> None:
     known = lab.write("known_hosts", "")
     inventory = knowing(lab, known)
     run = lab.play(PING, inventory=inventory)

@@ -153,7 +153,7 @@ def test_conditions_written_as_templates_are_deprecated(templar: Templar, condit
 
 
 @pytest.mark.parametrize(
-    ("condition", "mend"),
+    ("condition", "hint"),
     [
         ("list_of", "`list_of | length > 0`"),
         ("n", "`n != 0`"),
@@ -162,7 +162,7 @@ def test_conditions_written_as_templates_are_deprecated(templar: Templar, condit
         ("n and s", "`(n and s) | bool`"),
     ],
 )
-def test_the_mend_is_an_expression(templar: Templar, condition: str, mend: str) -> None:
+def test_the_hint_is_an_expression(templar: Templar, condition: str, hint: str) -> None:
     with pytest.raises(TemplateError) as caught:
         templar.condition(Trusted(condition))
-    assert mend in caught.value.diagnostics[0].help
+    assert hint in caught.value.diagnostics[0].help

@@ -233,7 +233,7 @@ def test_a_fault_is_told(templar: Templar, template: str, kind: type[Exception],
 
 
 @pytest.mark.parametrize(
-    ("template", "mend"),
+    ("template", "hint"),
     [
         ("{{ a = 1 }}", "'==' compares; write: {{ a == 1 }}"),
         ("{% if a = 1 %}{% endif %}", "'==' compares; write: {% if a == 1 %}{% endif %}"),
@@ -244,10 +244,10 @@ def test_a_fault_is_told(templar: Templar, template: str, kind: type[Exception],
         ("{{ a b }}", "an operator, a comma or a quote is missing before this word"),
     ],
 )
-def test_operators_of_other_languages_are_told_with_ours(templar: Templar, template: str, mend: str) -> None:
+def test_operators_of_other_languages_are_told_with_ours(templar: Templar, template: str, hint: str) -> None:
     with pytest.raises(TemplateError) as caught:
         templar.resolve(Trusted(template))
-    assert caught.value.diagnostics[0].help == mend
+    assert caught.value.diagnostics[0].help == hint
 
 
 @pytest.mark.parametrize(

@@ -109,11 +109,11 @@ def _never(_value: object) -> bool:
 
 def _unsupported(name: str, unknown: list[str], known: Collection[str]) -> str:
     guess = nearest(unknown[0], known)
-    mend = f" Did you mean {guess}?" if guess else ""
+    hint = f" Did you mean {guess}?" if guess else ""
     if traits_of(name).terse_errors:
-        return f"Invalid options for {name}: {', '.join(unknown)}{'.' if mend else ''}{mend}"
+        return f"Invalid options for {name}: {', '.join(unknown)}{'.' if hint else ''}{hint}"
     return (
-        f"Unsupported parameters for ({name}) module: {', '.join(unknown)}.{mend} "
+        f"Unsupported parameters for ({name}) module: {', '.join(unknown)}.{hint} "
         f"Supported parameters include: {', '.join(sorted(known))}."
     )
 

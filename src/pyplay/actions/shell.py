@@ -13,6 +13,6 @@ if TYPE_CHECKING:
 async def run(call: ActionCall) -> dict[str, Any]:
     """Run the command module with `_uses_shell`."""
     if "expand_argument_vars" in call.args:
-        mend = "a shell always expands $VARIABLES: use the command module if you need expand_argument_vars"
-        raise ActionFailed("Unsupported parameters for (shell) module: expand_argument_vars", warnings=[mend])
+        hint = "a shell always expands $VARIABLES: use the command module if you need expand_argument_vars"
+        raise ActionFailed("Unsupported parameters for (shell) module: expand_argument_vars", warnings=[hint])
     return await call.remote.module("command", {**call.args, "_uses_shell": True}, main=True)

@@ -129,5 +129,5 @@ def will_run(words: Sequence[str]) -> bool:
 def refusal(started_as: str) -> str | None:
     """Return the error for an unsupported Ansible program name, or None for any other name."""
     name = os.path.basename(started_as)  # noqa: PTH119  # pathlib takes 3 ms
-    mend = REFUSED_NAMES.get(name)
-    return f"[ERROR]: pyplay does not provide {name}: {mend}" if mend else None
+    hint = REFUSED_NAMES.get(name)
+    return f"[ERROR]: pyplay does not provide {name}: {hint}" if hint else None

@@ -35,7 +35,7 @@ def _password_from(name: str) -> str:
         except (OSError, ValueError) as error:
             reason = error.strerror if isinstance(error, OSError) else error
             message = f"cannot read the password file {name}: {reason}"
-            raise AuthorError.of("password-file", message, help=_mend(path)) from error
+            raise AuthorError.of("password-file", message, help=_hint(path)) from error
     if not password:
         message = f"the password from {'standard input' if name == '-' else name} is empty"
         raise AuthorError.of("password-file", message, help="put the password on the first line")
@@ -57,7 +57,7 @@ def _printed(path: str) -> str:
     return done.stdout.strip("\r\n")
 
 
-def _mend(path: str) -> str:
+def _hint(path: str) -> str:
     if os.access(path, os.X_OK) and is_file(path):
         return "if the file is not a program, remove its execute permission: chmod -x"
     return "put the password on the first line"

@@ -56,8 +56,8 @@ def _spec_name(play: Play, renderer: Renderer) -> str | None:
         raise _fault(play, f"'validate_argspec' takes true, false or a name, not {value!r}")
     name = renderer.keyword(play.name, "name")
     if name is None or name is OMIT or not str(name).strip():
-        mend = "name the play, or replace 'true' with the name of a specification"
-        raise _fault(play, "A play name is required when validate_argspec is True: it selects the specification", mend)
+        hint = "name the play, or replace 'true' with the name of a specification"
+        raise _fault(play, "A play name is required when validate_argspec is True: it selects the specification", hint)
     return str(name)
 
 
@@ -78,10 +78,10 @@ def _options(play: Play, path: str, name: str, document: Any) -> Any:
     if is_map(options):
         return options
     known = [str(key) for key in specs if key != name] if is_map(specs) else []
-    mend = did_you_mean(name, known) or f"add 'argument_specs: {{{name}: {{options: …}}}}' to it"
-    raise _fault(play, f"No argument spec named '{name}' in {path} that has 'options'", mend)
+    hint = did_you_mean(name, known) or f"add 'argument_specs: {{{name}: {{options: …}}}}' to it"
+    raise _fault(play, f"No argument spec named '{name}' in {path} that has 'options'", hint)
 
 
-def _fault(play: Play, message: str, mend: str = "") -> PlaybookError:
+def _fault(play: Play, message: str, hint: str = "") -> PlaybookError:
     origin: Origin = origin_of(play.validate_argspec) or play.origin
-    return PlaybookError.of("validate-argspec", message, origin, help=mend)
+    return PlaybookError.of("validate-argspec", message, origin, help=hint)

@@ -75,7 +75,7 @@ def add_orphans(draft: Draft) -> None:
         for name in numbers.keys() & orphan.needs:
             graph.connect(numbers[name], numbers[orphan.name], Edge(Reason.RESOURCE, detail=name))
     while loops := [cycle for cycle in cycles(graph.needs) if graph.nodes[cycle[0]].kind is NodeKind.DESTROY]:
-        for cycle in loops:  # such as a user and its home: nobody could mend that in a playbook
+        for cycle in loops:  # such as a user and its home: nobody could fix that in a playbook
             del graph.needs[cycle[-1]][cycle[0]]
 
 

@@ -71,22 +71,22 @@ def triggering_tasks(reference: Reference, user: Task, names: TaskNames) -> list
     earlier = [task for task in managing if names.is_before(task, user) or user.kind is TaskKind.HANDLER]
     bridge = f"name a task that manages a resource; use {DATA} to turn a value into one"
     if not tasks:
-        problem, mend = "is not a task in this play", did_you_mean(name, names) or bridge
+        problem, hint = "is not a task in this play", did_you_mean(name, names) or bridge
     elif not managing:
-        problem, mend = "manages no resource", bridge
+        problem, hint = "manages no resource", bridge
     elif not earlier:
-        problem, mend = "does not come before it", "move that task up"
+        problem, hint = "does not come before it", "move that task up"
     elif not user.run_once and any(task.run_once for task in earlier):
-        problem, mend = "runs on one host only", f"pass its result to a {DATA} task, and name that task"
+        problem, hint = "runs on one host only", f"pass its result to a {DATA} task, and name that task"
     elif reference.item is not None and all(task.loop is None for task in earlier):
-        problem, mend = "has no loop", "remove `item`"
+        problem, hint = "has no loop", "remove `item`"
     elif reference.item is not None and all(task.no_log is True for task in earlier):
-        problem, mend = "hides its items with no_log", "remove `item`"
+        problem, hint = "hides its items with no_log", "remove `item`"
     elif reference.item is not None and not any(_may_have_item(task, reference.item) for task in earlier):
-        problem, mend = "has no such item", "identify an item by its value or by its loop_control.label"
+        problem, hint = "has no such item", "identify an item by its value or by its loop_control.label"
     else:
         return earlier
-    raise PlaybookError.of("bad-lifecycle", f"{TRIGGERED_BY} refers to '{name}', which {problem}", origin, help=mend)
+    raise PlaybookError.of("bad-lifecycle", f"{TRIGGERED_BY} refers to '{name}', which {problem}", origin, help=hint)
 
 
 def _may_have_item(task: Task, item: Any) -> bool:

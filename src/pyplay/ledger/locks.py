@@ -90,11 +90,11 @@ class Locks:
         while others := self._try(wanted):
             if time.monotonic() >= deadline:
                 holder = others[min(others)]
-                mend = (
+                hint = (
                     "wait with --lock-timeout SECONDS; if that process no longer exists, run: pyplay ledger unlock "
                     f"{holder.id}"
                 )
-                raise LockedError.of("ledger-locked", describe(others), help=mend)
+                raise LockedError.of("ledger-locked", describe(others), help=hint)
             if not announced:
                 self._on_wait(f"Waiting up to {self._timeout:g} s: {describe(others)}")
                 announced = True

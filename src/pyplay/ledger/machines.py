@@ -82,12 +82,12 @@ def review(
         former = [name for name in names if name not in inventory and name not in met]
         current = [name for name in names if name in met]
         if former and current:
-            mend = f"add `moved: [{{from: 'host:{former[0]}', to: 'host:{current[0]}'}}]` to a play"
-            mend += ", but only if you renamed it: a host can fake this to obtain the other host's saved file contents"
+            hint = f"add `moved: [{{from: 'host:{former[0]}', to: 'host:{current[0]}'}}]` to a play"
+            hint += ", but only if you renamed it: a host can fake this to obtain the other host's saved file contents"
             message = (
                 f"{current[0]} appears to be the machine that the ledger knows as {_listed(former)}; was it renamed?"
             )
-            yield former, _warning("machine-renamed", message, mend)
+            yield former, _warning("machine-renamed", message, hint)
         elif current:
             message = (
                 f"{_listed(names)} are the same machine, but the ledger tracks their resources and locks separately"
@@ -106,5 +106,5 @@ def _listed(names: Sequence[str]) -> str:
     return ", ".join(sorted(names)[:_NAMED]) + (f" and {len(names) - _NAMED} more" if len(names) > _NAMED else "")
 
 
-def _warning(code: str, message: str, mend: str) -> Diagnostic:
-    return Diagnostic(code, message, help=mend, severity=Severity.WARNING)
+def _warning(code: str, message: str, hint: str) -> Diagnostic:
+    return Diagnostic(code, message, help=hint, severity=Severity.WARNING)

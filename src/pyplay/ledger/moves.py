@@ -41,8 +41,8 @@ def move_of(old: Any, new: Any, origin: Origin | None = None) -> Move:
 def moves_of(written: Any, origin: Origin | None) -> list[Move]:
     """Return the moves of a play's `moved`. Raises PlaybookError."""
     if not is_list(written) or not all(is_map(each) and set(each) == {"from", "to"} for each in written):
-        mend = "write `moved: [{from: 'host:old', to: 'host:new'}]`"
-        raise PlaybookError.of("bad-move", "`moved` takes a list of mappings with `from` and `to`", origin, help=mend)
+        hint = "write `moved: [{from: 'host:old', to: 'host:new'}]`"
+        raise PlaybookError.of("bad-move", "`moved` takes a list of mappings with `from` and `to`", origin, help=hint)
     return [move_of(each["from"], each["to"], getattr(each["from"], "origin", origin)) for each in written]
 
 
@@ -51,8 +51,8 @@ def check_order(moves: Sequence[Move], origin: Origin | None) -> None:
     for position, move in enumerate(moves):
         if renamed(move.new, move.sort, moves[:position]) != move.new:
             message = f"'{move.sort}:{move.new}' is moved away, and then '{move.old}' is moved to it"
-            mend = "list a chain of moves oldest first; to swap two names, use `pyplay ledger mv`"
-            raise PlaybookError.of("bad-move", message, origin, help=mend)
+            hint = "list a chain of moves oldest first; to swap two names, use `pyplay ledger mv`"
+            raise PlaybookError.of("bad-move", message, origin, help=hint)
 
 
 def renamed(name: str, sort: str, moves: Iterable[Move]) -> str:

@@ -133,6 +133,6 @@ def _inflated(data: bytes) -> bytes:
     return plain
 
 
-def refusal(path: str, problem: str, mend: str = "make a new plan") -> AuthorError:
+def refusal(path: str, problem: str, hint: str = "make a new plan") -> AuthorError:
     """Return the one-line error that rejects a plan file."""
-    return AuthorError.of("plan-file", f"{path} {problem}; {mend}")
+    return AuthorError.of("plan-file", f"{path} {problem}; {hint}")

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.playbook import builtin
-from pyplay.playbook.fields import describe, key_mend
+from pyplay.playbook.fields import describe, key_hint
 from pyplay.playbook.workspace import is_template
 from pyplay.source.reserved import RESERVED, reserved_variable
 from pyplay.source.shapes import is_list, is_map
@@ -79,7 +79,7 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
         return name, rest
     space.fault(
         "bad-value", f"'{key}' takes a module name and its arguments, not {describe(value)}", origin,
-        mend="use the module name as the key: 'module: {option: value}'",
+        hint="use the module name as the key: 'module: {option: value}'",
     )  # fmt: skip
     return None
 
@@ -124,7 +124,7 @@ def _take(space: Workspace, use: ActionUse, value: Any) -> bool:
         if is_list(value):
             space.fault(
                 "bad-arguments", f"module '{use.name}' takes a mapping of options, not a list",
-                origin_of(value) or use.origin, mend="write 'option: value' lines without '-'",
+                origin_of(value) or use.origin, hint="write 'option: value' lines without '-'",
             )  # fmt: skip
             return False
         value = Trusted(str(value).lower() if isinstance(value, bool) else str(value), use.origin)
@@ -146,7 +146,7 @@ def _take_text(space: Workspace, use: ActionUse, text: str) -> bool:
                 "free-form", f"module '{use.name}' takes no free-form arguments: the task will fail",
                 origin_of(text) or use.origin,
                 label=f"'{parsed[RAW]}' is not an option", length=len(whole) if "\n" not in whole else 0,
-                mend="write options as 'option: value' or option=value, and quote values that contain spaces",
+                hint="write options as 'option: value' or option=value, and quote values that contain spaces",
             )  # fmt: skip
         _put(use, parsed, parsed.key_origins)
         return True
@@ -167,7 +167,7 @@ def _take_args(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
         _take_template(space, use, value)
         return True
     origin = origin_of(value) or raw.key_origins.get("args")
-    space.fault("bad-value", f"'args' takes a mapping, not {describe(value)}", origin, mend=key_mend(value))
+    space.fault("bad-value", f"'args' takes a mapping, not {describe(value)}", origin, hint=key_hint(value))
     return False
 
 
@@ -179,7 +179,7 @@ def _take_template(space: Workspace, use: ActionUse, template: str) -> None:
             "template-args",
             "using one template for all of a task's options is unsafe: a host's fact could override the variable",
             origin_of(template) or use.origin,
-            mend="list the options individually, or set inject_facts_as_vars = false in ansible.cfg",
+            hint="list the options individually, or set inject_facts_as_vars = false in ansible.cfg",
         )  # fmt: skip
 
 
@@ -210,7 +210,7 @@ def check_options(space: Workspace, use: ActionUse, known: tuple[str, ...]) -> N
             origin, length = text_place.name_place(name, use.args, use.origins)
             space.fault(
                 "unknown-option", f"'{use.name}' has no option '{name}'", origin or use.origin,
-                length=length, mend=did_you_mean(name, known) or "variables go under 'vars'",
+                length=length, hint=did_you_mean(name, known) or "variables go under 'vars'",
             )  # fmt: skip
 
 
@@ -224,5 +224,5 @@ def check_meta(space: Workspace, use: ActionUse) -> None:
         space.fault(
             "unknown-meta", f"unknown meta action '{action}'" if action else "'meta' needs an action",
             origin_of(action) or use.origin, length=len(str(action or "")),
-            mend=did_you_mean(str(action), known) or f"choose from {', '.join(known)}",
+            hint=did_you_mean(str(action), known) or f"choose from {', '.join(known)}",
         )  # fmt: skip

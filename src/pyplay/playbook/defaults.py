@@ -49,4 +49,4 @@ def _check(space: Workspace, level: dict[Any, Any], key: Any, context: Context |
         origins = level.key_origins if isinstance(level, SourceMap) else {}
         for fault in error.diagnostics:
             origin = origins.get(key) or origin_of(level)
-            space.fault(fault.code, fault.message, origin, length=len(name), mend=fault.help)
+            space.fault(fault.code, fault.message, origin, length=len(name), hint=fault.help)

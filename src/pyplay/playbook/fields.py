@@ -23,10 +23,10 @@ if TYPE_CHECKING:
 
 
 class BadValueError(ValueError):
-    """A value is invalid for its keyword; `mend` suggests a fix."""
+    """A value is invalid for its keyword; `hint` suggests a fix."""
 
-    def __init__(self, message: str, mend: str = "", origin: Origin | None = None) -> None:
-        self.mend, self.origin = mend, origin
+    def __init__(self, message: str, hint: str = "", origin: Origin | None = None) -> None:
+        self.hint, self.origin = hint, origin
         super().__init__(message)
 
     def message_for(self, keyword: str) -> str:
@@ -69,10 +69,10 @@ def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None
             _warn(space, row.name, error, value, origin)
             return _list(value) if row.takes is Takes.CONDITIONS else value
         place, length = _place(error, value, origin)
-        mend = error.mend
+        hint = error.hint
         if isinstance(error, MisplacedKeyError) and origin is not None:
-            mend, length = f"{mend}: indent it by {origin.column - 1} spaces", len(error.key)
-        space.fault("bad-value", error.message_for(row.name), place, mend=mend, length=length)
+            hint, length = f"{hint}: indent it by {origin.column - 1} spaces", len(error.key)
+        space.fault("bad-value", error.message_for(row.name), place, hint=hint, length=length)
         return None
     if row.takes in (Takes.VARS, Takes.NAME):
         _warn_of_names(space, parsed if is_map(parsed) else {parsed: None})
@@ -94,7 +94,7 @@ def _warn_of_tags(space: Workspace, tags: tuple[Any, ...], value: Any, origin: O
         if tag in RESERVED_TAGS:
             message = f"the tag '{tag}' has a special meaning when tags are selected"
             place = origin_of(tag) or origin_of(value) or origin
-            space.warn("reserved-name", message, place, mend="rename it")
+            space.warn("reserved-name", message, place, hint="rename it")
 
 
 def _warn(
@@ -107,7 +107,7 @@ def _warn(
     then: str = "the task will fail",
 ) -> None:
     place, length = _place(error, value, origin)
-    space.warn("bad-value", f"{error.message_for(name)}: {then}", place, mend=error.mend, length=length)
+    space.warn("bad-value", f"{error.message_for(name)}: {then}", place, hint=error.hint, length=length)
 
 
 def _place(error: BadValueError, value: Any, origin: Origin | None) -> tuple[Origin | None, int]:
@@ -128,7 +128,7 @@ def describe(value: Any) -> str:
     return f"'{value}'"
 
 
-def key_mend(value: Any) -> str:
+def key_hint(value: Any) -> str:
     """Suggest a fix for a string that should be a mapping: add the space or colon after its first word."""
     match = re.fullmatch(r"([A-Za-z_]\w*)(?::(\S.*)| +(\S.*))", value) if isinstance(value, str) else None
     return f"write: {match[1]}: {match[2] or match[3]}" if match else ""
@@ -165,8 +165,8 @@ def _bool(value: Any) -> Any:
         return value
     meant = read_boolean(value)
     if meant is None:
-        mend = did_you_mean(value, ("true", "false", "yes", "no")) if isinstance(value, str) else ""
-        raise BadValueError(f"takes true or false, not {describe(value)}", mend)
+        hint = did_you_mean(value, ("true", "false", "yes", "no")) if isinstance(value, str) else ""
+        raise BadValueError(f"takes true or false, not {describe(value)}", hint)
     return meant
 
 
@@ -197,8 +197,8 @@ def _text(value: Any) -> Any:
     if isinstance(value, str):
         return value
     if is_map(value) or is_list(value):
-        mend = "quote strings that contain ': ' or start with '{' or '['"
-        raise BadValueError(f"takes a string, not {describe(value)}", mend)
+        hint = "quote strings that contain ': ' or start with '{' or '['"
+        raise BadValueError(f"takes a string, not {describe(value)}", hint)
     return Trusted(str(value))
 
 
@@ -246,7 +246,7 @@ def _tags(value: Any) -> tuple[Any, ...]:
 def _map(value: Any) -> Any:
     if is_map(value) or is_template(value):
         return value
-    raise BadValueError(f"takes a mapping, not {describe(value)}", key_mend(value))
+    raise BadValueError(f"takes a mapping, not {describe(value)}", key_hint(value))
 
 
 def _maps(value: Any) -> tuple[Any, ...]:
@@ -268,7 +268,7 @@ def _conditions(value: Any) -> tuple[Any, ...]:
 def _vars(value: Any) -> Any:
     if not is_map(value):
         raise BadValueError(
-            f"takes a mapping of variables, not {describe(value)}", key_mend(value) or "write 'name: value' below it"
+            f"takes a mapping of variables, not {describe(value)}", key_hint(value) or "write 'name: value' below it"
         )
     variables: dict[Any, Any] = value
     for name in variables:
@@ -280,7 +280,7 @@ def _vars(value: Any) -> Any:
 
 def _loop_control(value: Any) -> Any:
     if not is_map(value):
-        raise BadValueError(f"takes a mapping, not {describe(value)}", key_mend(value))
+        raise BadValueError(f"takes a mapping, not {describe(value)}", key_hint(value))
     fields: dict[str, Any] = {}
     options: dict[Any, Any] = value
     for name, item in options.items():

@@ -55,12 +55,12 @@ class StaticImports:
             if key == "loop" or key.startswith(keywords.LOOP_PREFIX):
                 self.space.fault(
                     "loop-on-import", f"'{use.name}' is expanded at parse time, so it cannot loop with '{key}'",
-                    raw.key_origins.get(key), length=len(key), mend=f"use '{use.name.replace('import', 'include')}'",
+                    raw.key_origins.get(key), length=len(key), hint=f"use '{use.name.replace('import', 'include')}'",
                 )  # fmt: skip
             elif (row := keywords.KEYWORDS.get(key)) and not (row.inherited or row.on_import):
                 self.space.warn(
                     "no-effect", f"'{key}' has no effect on '{use.name}'", raw.key_origins.get(key), length=len(key),
-                    mend="an import is not a task itself: put the keyword on the imported tasks",
+                    hint="an import is not a task itself: put the keyword on the imported tasks",
                 )  # fmt: skip
 
     def _tasks(self, use: ActionUse, context: Context, variables: Any) -> list[Task | Block]:
@@ -109,6 +109,6 @@ class StaticImports:
     def _cycle(self, around: Cycle, use: ActionUse) -> None:
         self.space.fault(
             "import-cycle", f"these files import each other: {arrows(around.names)}", use.origin, length=len(use.name),
-            mend="use 'include_tasks' for an import that depends on a condition",
+            hint="use 'include_tasks' for an import that depends on a condition",
             notes=places(around.names, around.origins),
         )  # fmt: skip

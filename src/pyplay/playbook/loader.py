@@ -156,7 +156,7 @@ class PlaybookLoader:
             return False
         self._space.fault(
             "include-cycle", f"these files include each other endlessly: {arrows(around.names)}", parent.origin,
-            mend="add a 'when' condition to one of the includes to stop the recursion",
+            hint="add a 'when' condition to one of the includes to stop the recursion",
             notes=places(around.names, around.origins),
         )  # fmt: skip
         return True

@@ -69,7 +69,7 @@ def add_lifecycle(space: Workspace, values: dict[str, Any], kind: str) -> None:
     rules = values["vars"][LIFECYCLE_VARIABLE]
     if kind == keywords.PLAY:
         message = f"'{LIFECYCLE_VARIABLE}' has no meaning on a play"
-        space.fault("bad-lifecycle", message, origin_of(rules), mend="write it on a task, block or role")
+        space.fault("bad-lifecycle", message, origin_of(rules), hint="write it on a task, block or role")
     else:
         values["lifecycle"] = (*values.get("lifecycle", ()), rules)
 
@@ -79,8 +79,8 @@ def _add_depends_on(space: Workspace, values: dict[str, Any], kind: str) -> None
     written = values["vars"][_DEPENDS_ON]
     origin = origin_of(written) or origin_of(values["vars"])
     if kind in (keywords.PLAY, keywords.HANDLER):
-        mend = "write it on a task, block or role"
-        space.fault("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, mend=mend)
+        hint = "write it on a task, block or role"
+        space.fault("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, hint=hint)
     elif written is not None and (parsed := read_field(space, keywords.KEYWORDS["depends_on"], written, origin)):
         values["depends_on"] = (*values.get("depends_on", ()), *parsed)
 
@@ -103,15 +103,15 @@ def unknown_keyword(space: Workspace, raw: SourceMap, key: Any, kind: str, *, kn
     table: Collection[str] = known or keywords.keywords_of(kind)
     row = keywords.KEYWORDS.get(text)
     if not isinstance(key, str):
-        message, mend = f"{describe(key)} is not a keyword", "keys must be strings; quote this one if it is intended"
+        message, hint = f"{describe(key)} is not a keyword", "keys must be strings; quote this one if it is intended"
     elif row is not None and text not in table:
         places = " and ".join(f"{place}s" for place in KINDS if place in row.on)
-        message, mend = f"a {kind} does not take '{text}'", f"it is allowed on {places}"
+        message, hint = f"a {kind} does not take '{text}'", f"it is allowed on {places}"
     else:
         message = f"unknown keyword '{text}' on a {kind}"
         match = nearest(text, _fitting(table, raw[key]))
-        mend = f"did you mean '{match}'?" if match else f"run `pyplay doc -t keyword` to list the keywords of a {kind}"
-    space.fault("unknown-keyword", message, origin, length=len(text), mend=mend)
+        hint = f"did you mean '{match}'?" if match else f"run `pyplay doc -t keyword` to list the keywords of a {kind}"
+    space.fault("unknown-keyword", message, origin, length=len(text), hint=hint)
 
 
 def _fitting(table: Collection[str], value: Any) -> Collection[str]:
@@ -135,13 +135,13 @@ def check_keys(space: Workspace, raw: SourceMap, kind: str) -> None:
             unknown_keyword(space, raw, key, kind)
 
 
-def _item_mend(item: Any) -> str:
+def _item_hint(item: Any) -> str:
     """Suggest a fix for a task that parsed as a string: add the colon after the module name."""
     match = re.fullmatch(r"([A-Za-z_][\w.]*)(?::(\S.*)| +(\S.*))", item) if isinstance(item, str) else None
     return f"write: - {match[1]}: {match[2] or match[3]}" if match else "write the module name followed by a colon"
 
 
-def _list_mend(value: Any) -> str:
+def _list_hint(value: Any) -> str:
     """Suggest a fix for a mapping that should be a list: add the leading dash, or the space after it."""
     origin = origin_of(value)
     line = (render.source_line(origin) or "").strip() if origin and is_map(value) and len(value) == 1 else ""
@@ -155,7 +155,7 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
     if not is_list(value):
         space.fault(
             "not-a-list", f"'{what}' takes a list, not {describe(value)}", origin_of(value) or origin,
-            mend=_list_mend(value),
+            hint=_list_hint(value),
         )  # fmt: skip
         return []
     mappings: list[tuple[SourceMap, Origin | None]] = []
@@ -167,12 +167,12 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
             plain: dict[Any, Any] = item
             mappings.append((SourceMap(plain, origin_of(value)), origin_of(value)))
         elif item is None:
-            space.warn("empty-item", f"an item of '{what}' is empty", origin_of(value) or origin, mend="remove its '-'")
+            space.warn("empty-item", f"an item of '{what}' is empty", origin_of(value) or origin, hint="remove its '-'")
         else:
-            mend = _item_mend(item) if what != "plays" else "a playbook is a list of plays"
+            hint = _item_hint(item) if what != "plays" else "a playbook is a list of plays"
             space.fault(
                 "not-a-mapping", f"an item of '{what}' must be a mapping, not {describe(item)}",
-                origin_of(item) or origin_of(value) or origin, mend=mend,
+                origin_of(item) or origin_of(value) or origin, hint=hint,
                 length=len(item) if isinstance(item, str) and "\n" not in item else 0,
             )  # fmt: skip
     return mappings

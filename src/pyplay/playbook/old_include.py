@@ -53,5 +53,5 @@ def rewritten(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | N
 def _warn(space: Workspace, use: ActionUse, name: str) -> None:
     space.warn(
         "removed-include", f"'{use.name}' has been removed; treating it as '{name}' (compat = 2.18)", use.origin,
-        length=len(use.name), mend=f"write '{name}'",
+        length=len(use.name), hint=f"write '{name}'",
     )  # fmt: skip

@@ -86,11 +86,11 @@ class PlayParser:
             what = "an empty file" if raw is None else describe(raw)
             self.space.fault(
                 "not-a-playbook", f"a playbook is a list of plays, not {what}", start,
-                mend="start each play with '- hosts: …'",
+                hint="start each play with '- hosts: …'",
             )  # fmt: skip
             return []
         if not raw:
-            self.space.fault("not-a-playbook", "this playbook contains no plays", start, mend="add '- hosts: …'")
+            self.space.fault("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
         if basedir:  # text without a file: the caller has already decided whether adjacent plugins apply
             self.space.collections.add_beside(basedir)
         else:
@@ -110,12 +110,12 @@ class PlayParser:
 
     def _old_include(self, raw: SourceMap, key: str) -> None:
         """Report the removed play-level `include`: an error, or a warning if legacy spellings are accepted."""
-        origin, mend = raw.key_origins.get(key) or raw.origin, "write 'import_playbook'"
+        origin, hint = raw.key_origins.get(key) or raw.origin, "write 'import_playbook'"
         if self.space.takes_old:
             message = f"'{key}' has been removed; treating it as 'import_playbook' (compat = 2.18)"
-            self.space.warn("removed-include", message, origin, length=len(key), mend=mend)
+            self.space.warn("removed-include", message, origin, length=len(key), hint=hint)
         else:
-            self.space.fault("removed-include", f"'{key}' has been removed", origin, length=len(key), mend=mend)
+            self.space.fault("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
 
     def _import(  # noqa: PLR0917  # all of them are passed on
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
@@ -127,7 +127,7 @@ class PlayParser:
             if other in keywords.keywords_of(keywords.BLOCK):
                 self.space.warn(
                     "no-effect", f"'{other}' has no effect on '{key}'", raw.key_origins.get(other), length=len(other),
-                    mend="put it on the imported plays",
+                    hint="put it on the imported plays",
                 )  # fmt: skip
             else:
                 unknown_keyword(self.space, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
@@ -146,7 +146,7 @@ class PlayParser:
             if not self.space.existing(target):
                 self.space.fault(
                     "missing-file", f"playbook '{name}' not found", origin, length=len(written),
-                    mend=similar_file(target), notes=[f"searched: {target}"],
+                    hint=similar_file(target), notes=[f"searched: {target}"],
                 )  # fmt: skip
                 return []
             if (around := chain.round_to(target, origin)) is not None:
@@ -189,7 +189,7 @@ class PlayParser:
         if "user" in raw and "remote_user" in raw:
             self.space.fault(
                 "two-users", "both 'remote_user' and its old name 'user' are set", raw.key_origins.get("user"),
-                length=4, mend="remove one of them",
+                length=4, hint="remove one of them",
             )  # fmt: skip
         if owner := owner_of(path):
             own["collections"] = (owner, *(name for name in own.get("collections", ()) if name != owner))
@@ -243,8 +243,8 @@ class PlayParser:
                 for key in raw
                 if key in keywords.keywords_of(keywords.TASK) and key not in keywords.keywords_of(keywords.PLAY)
             ]
-            mend = "this looks like a task: put it under 'tasks' of a play" if modules else "add 'hosts: …' to it"
-            self.space.fault("no-hosts", "this play has no 'hosts'", raw.origin, mend=mend)
+            hint = "this looks like a task: put it under 'tasks' of a play" if modules else "add 'hosts: …' to it"
+            self.space.fault("no-hosts", "this play has no 'hosts'", raw.origin, hint=hint)
             return ()
         if raw["hosts"] is not None and "hosts" not in own:
             return ()  # invalid; already reported
@@ -255,7 +255,7 @@ class PlayParser:
                 self.space.fault(
                     "bad-value", f"'hosts' takes host patterns, not {describe(pattern)}",
                     origin_of(pattern) or raw.key_origins.get("hosts"),
-                    mend="quote names that YAML would read as a number or a boolean",
+                    hint="quote names that YAML would read as a number or a boolean",
                 )  # fmt: skip
                 return ()
         if not any(str(pattern).strip() for pattern in patterns):
@@ -264,7 +264,7 @@ class PlayParser:
                 "'hosts' is empty",
                 raw.key_origins.get("hosts"),
                 length=5,
-                mend="name a group, a host, or 'all'",
+                hint="name a group, a host, or 'all'",
             )
         return patterns[0] if len(patterns) == 1 else list(patterns)
 
@@ -272,7 +272,7 @@ class PlayParser:
         if order is not None and not is_template(order) and order not in ORDERS:
             self.space.fault(
                 "bad-value", f"'order' takes {', '.join(ORDERS)}, not '{order}'", raw.key_origins.get("order"),
-                length=5, mend=did_you_mean(str(order), ORDERS),
+                length=5, hint=did_you_mean(str(order), ORDERS),
             )  # fmt: skip
 
     def _prompts(self, prompts: tuple[Any, ...], raw: SourceMap) -> tuple[Mapping[str, Any], ...]:
@@ -289,7 +289,7 @@ class PlayParser:
                     self.space.fault(
                         "unknown-option", f"'vars_prompt' has no option '{key}'", origins.get(key),
                         length=len(str(key)),
-                        mend=did_you_mean(str(key), keywords.VARS_PROMPT),
+                        hint=did_you_mean(str(key), keywords.VARS_PROMPT),
                     )  # fmt: skip
             checked.append(options)
         return tuple(checked)

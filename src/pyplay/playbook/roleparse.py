@@ -109,7 +109,7 @@ class RoleParser:
         if not is_list(raw):
             self.space.fault(
                 "not-a-list", f"'{what}' takes a list, not {describe(raw)}", origin_of(raw) or origin,
-                mend="start each role with '- '",
+                hint="start each role with '- '",
             )  # fmt: skip
             return []
         items: list[Any] = raw
@@ -128,7 +128,7 @@ class RoleParser:
         key = next((key for key in ("role", "name") if isinstance(item.get(key), str)), None)
         if key is None:
             self.space.fault(
-                "no-role", f"an item of '{what}' does not name a role", item.origin, mend="write 'role: NAME'"
+                "no-role", f"an item of '{what}' does not name a role", item.origin, hint="write 'role: NAME'"
             )
             return None
         table = keywords.keywords_of(keywords.ROLE)
@@ -148,7 +148,7 @@ class RoleParser:
             if isinstance(rules := entry.get(key), SourceMap) and any(name in rules for name in keywords.LIFECYCLE):
                 self.space.warn(
                     "bad-lifecycle", f"'{key}' is only a role parameter here, and sets no rules",
-                    entry.key_origins.get(key), length=len(key), mend=f"write `vars: {{{LIFECYCLE_VARIABLE}: ...}}`",
+                    entry.key_origins.get(key), length=len(key), hint=f"write `vars: {{{LIFECYCLE_VARIABLE}: ...}}`",
                 )  # fmt: skip
 
     def _shared(self, *, default: bool) -> bool:
@@ -205,7 +205,7 @@ class RoleParser:
         match = nearest(use.name, names)
         self.space.fault(
             "missing-role", f"role '{use.name}' not found", use.origin, length=len(use.name),
-            mend=f"did you mean '{match}'?" if match else _install_hint(use.name),
+            hint=f"did you mean '{match}'?" if match else _install_hint(use.name),
             notes=[f"searched: {', '.join(places)}"],
         )  # fmt: skip
 
@@ -218,7 +218,7 @@ class RoleParser:
         names = [*(role.name for role in circle), use.name]
         self.space.fault(
             "role-cycle", f"these roles depend on each other: {arrows(names)}", use.origin, length=len(use.name),
-            mend="remove one of the dependencies, or use 'include_role' with a condition",
+            hint="remove one of the dependencies, or use 'include_role' with a condition",
             notes=places(names, [*(role.origin for role in circle[1:]), use.origin]),
         )  # fmt: skip
         return True
@@ -256,11 +256,11 @@ class RoleParser:
         """Record an error unless `specs` maps entry points to specifications."""
         if specs is not None and not is_map(specs):
             shown = f"'argument_specs' must be a mapping of entry points, not {describe(specs)}"
-            self.space.fault("bad-meta", shown, origin_of(specs), mend="write 'main: {options: …}' below it")
+            self.space.fault("bad-meta", shown, origin_of(specs), hint="write 'main: {options: …}' below it")
         for entry, spec in specs.items() if is_map(specs) else ():
             if spec is not None and not is_map(spec):
                 shown = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
-                self.space.fault("bad-meta", shown, origin_of(spec), mend="write 'options: …' below it")
+                self.space.fault("bad-meta", shown, origin_of(spec), hint="write 'options: …' below it")
 
     def _variables(self, role: _Home, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
         """Return the variables in `kind` (defaults, vars) of a role.
@@ -296,7 +296,7 @@ class RoleParser:
         match = nearest(name, names)
         self.space.fault(
             "missing-role-file", f"role '{role.name}' has no {kind} '{name}'", use.origin,
-            mend=f"did you mean '{match}'?" if match else "", notes=[f"searched: {directory}"],
+            hint=f"did you mean '{match}'?" if match else "", notes=[f"searched: {directory}"],
         )  # fmt: skip
 
     def _dependencies(self, role: Role, meta: Mapping[str, Any], context: Context) -> tuple[Role, ...]:

@@ -69,9 +69,9 @@ def searched_for_tasks(space: Workspace, name: str, context: Context, *, static:
 def missing_tasks_file(space: Workspace, name: str, context: Context, origin: Origin | None) -> None:
     """Record that the task file `name` is missing, listing the paths searched."""
     searched = searched_for_tasks(space, name, context, static=True)
-    mend = next((text for path in searched if (text := similar_file(path))), "")
+    hint = next((text for path in searched if (text := similar_file(path))), "")
     space.fault(
-        "missing-file", f"task file '{name}' not found", origin, length=len(name), mend=mend,
+        "missing-file", f"task file '{name}' not found", origin, length=len(name), hint=hint,
         notes=[f"searched: {', '.join(searched)}"],
     )  # fmt: skip
 

@@ -64,7 +64,7 @@ class TaskParser:
             key = next(key for key in BLOCK_KEYS if key in raw)
             self.space.warn(
                 "no-block", f"'{key}' needs a 'block'", raw.key_origins.get(key), length=len(key),
-                mend="put the tasks that it applies to under 'block'",
+                hint="put the tasks that it applies to under 'block'",
             )  # fmt: skip
         inner = context.inherit(values, values.get("vars"))
         lists = {key: self.parse_list(raw.get(key), inner, key, raw.key_origins.get(key)) for key in BLOCK_KEYS}
@@ -129,12 +129,12 @@ class TaskParser:
         except PlaybookError as error:
             errors = [fault for fault in error.diagnostics if fault.code != "unknown-module"]
             for fault in errors:
-                self.space.fault(fault.code, fault.message, use.origin, mend=fault.help, length=len(use.name))
+                self.space.fault(fault.code, fault.message, use.origin, hint=fault.help, length=len(use.name))
             return None if errors else known
         for notice in notices:
             self.space.warn(
                 notice.code, notice.message, use.origin,
-                mend=notice.help, length=len(use.name), severity=notice.severity,
+                hint=notice.help, length=len(use.name), severity=notice.severity,
             )  # fmt: skip
         return name
 
@@ -180,46 +180,46 @@ class TaskParser:
         self.space.fault(
             "two-actions", f"a task can run only one module, but this one names '{first}' and '{second}'",
             raw.key_origins.get(second) or raw.origin, length=len(second), label="the second one",
-            mend="split it into two tasks: start the second with '- '",
+            hint="split it into two tasks: start the second with '- '",
             notes=[f"the first one is at {raw.key_origins[first]}"] if first in raw.key_origins else [],
         )  # fmt: skip
 
     def _no_action(self, raw: SourceMap) -> None:
         self.space.fault(
             "no-action", "this task names no module", raw.origin,
-            mend="add a module and its options, such as 'ansible.builtin.debug:'",
+            hint="add a module and its options, such as 'ansible.builtin.debug:'",
         )  # fmt: skip
 
     def _role_as_handler(self, use: ActionUse) -> None:
         self.space.fault(
             "role-as-handler", f"'{use.name}' cannot be used as a handler", use.origin, length=len(use.name),
-            mend="use 'include_tasks' with a task file, or run the role from a task",
+            hint="use 'include_tasks' with a task file, or run the role from a task",
         )  # fmt: skip
 
     def _block_as_handler(self, raw: SourceMap) -> None:
         """Record an error for a nested block among handlers, which nothing could notify. Core does the same."""
         self.space.fault(
             "block-as-handler", "a block cannot be notified as a handler", raw.origin,
-            mend="write its tasks as handlers that listen to one topic, or use 'include_tasks' with a task file",
+            hint="write its tasks as handlers that listen to one topic, or use 'include_tasks' with a task file",
         )  # fmt: skip
 
     def _flush_as_handler(self, use: ActionUse) -> None:
         self.space.fault(
             "flush-as-handler", "'meta: flush_handlers' cannot be used as a handler", use.origin, length=len(use.name),
-            mend="flush from a task; handlers notified by other handlers run in the same flush",
+            hint="flush from a task; handlers notified by other handlers run in the same flush",
         )  # fmt: skip
 
     def _misplaced(self, use: ActionUse, short: str) -> None:
         if short == "include":
             self.space.fault(
                 "removed-include", "'include' has been removed", use.origin, length=len(use.name),
-                mend="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
+                hint="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
                 notes=[OLD],
             )  # fmt: skip
             return
         self.space.fault(
             "misplaced-import", "a playbook cannot be imported by a task", use.origin, length=len(use.name),
-            mend="put 'import_playbook' at the same level as the plays, or use 'import_tasks' for a list of tasks",
+            hint="put 'import_playbook' at the same level as the plays, or use 'import_tasks' for a list of tasks",
         )  # fmt: skip
 
     def _make(self, raw: SourceMap, use: ActionUse, resolved: str, values: dict[str, Any], context: Context) -> Task:
@@ -265,12 +265,12 @@ class TaskParser:
         origin = origin_of(own_id) or origin
         if not isinstance(own_id, str | int) or is_template(own_id):
             self.space.fault(
-                "bad-value", "an id must be a plain string", origin, mend="use a fixed name, without a template"
+                "bad-value", "an id must be a plain string", origin, hint="use a fixed name, without a template"
             )
         elif f"id:{own_id}" in context.addresses:
             self.space.fault(
                 "duplicate-id", f"an earlier task already has the id '{own_id}'", origin,
-                length=len(str(own_id)), mend="give each task of a play or file its own id",
+                length=len(str(own_id)), hint="give each task of a play or file its own id",
             )  # fmt: skip
         return context.addresses.add(f"id:{own_id}")
 
@@ -280,12 +280,12 @@ class TaskParser:
             self.space.fault(
                 "two-loops", f"a task can have only one loop, but this one has '{loops[0]}' and '{loops[1]}'",
                 raw.key_origins.get(loops[1]) or raw.origin, length=len(loops[1]),
-                mend="keep one of them, or loop over their product",
+                hint="keep one of them, or loop over their product",
             )  # fmt: skip
         elif loops and raw[loops[0]] is None:
             self.space.fault(
                 "empty-loop", f"'{loops[0]}' has no value", raw.key_origins.get(loops[0]), length=len(loops[0]),
-                mend="provide a list; write [] for an empty one",
+                hint="provide a list; write [] for an empty one",
             )  # fmt: skip
         elif loops:
             fields["loop"] = raw[loops[0]]
@@ -298,7 +298,7 @@ class TaskParser:
         known = self.space.services.known_lookups()
         self.space.fault(
             "unknown-lookup", f"unknown lookup '{name}'", origin, length=len(name) + len(keywords.LOOP_PREFIX),
-            mend=did_you_mean(name, known),
+            hint=did_you_mean(name, known),
         )  # fmt: skip
 
     def _include(self, raw: SourceMap, use: ActionUse, context: Context, *, of_role: bool) -> dict[str, Any]:
@@ -309,7 +309,7 @@ class TaskParser:
                 note = self.space.fault if self.space.settings.invalid_task_attribute_failed else self.space.warn
                 note(
                     "keyword-on-include", f"'{key}' has no meaning on '{use.name}' itself", raw.key_origins.get(key),
-                    length=len(key), mend=f"put it under 'apply', or use '{use.name.replace('include', 'import')}'",
+                    length=len(key), hint=f"put it under 'apply', or use '{use.name.replace('include', 'import')}'",
                 )  # fmt: skip
         args: dict[str, Any] = dict(use.args)
         apply = self._apply(args.pop("apply", None), context)
@@ -340,9 +340,9 @@ class TaskParser:
         answer = self.space.services.find_module(task.action, task)
         if answer is True:
             return
-        mend = answer or "install the collection that provides it, or put it in library/"
+        hint = answer or "install the collection that provides it, or put it in library/"
         if meant := builtin.nearest_full_name(task.action):
-            mend = f"did you mean '{meant}'?"
+            hint = f"did you mean '{meant}'?"
         elif not answer or task.action.count(".") < 2:
             others = {*builtin.BUILTIN, *self.space.services.known_modules()}
             match = nearest(task.action, others)
@@ -353,16 +353,16 @@ class TaskParser:
             ):
                 self.space.fault(
                     "unknown-keyword", f"'{task.action}' is neither a keyword nor a module", use.origin,
-                    length=len(task.action), mend=f"did you mean '{keyword}'?",
+                    length=len(task.action), hint=f"did you mean '{keyword}'?",
                 )  # fmt: skip
                 return
-            mend = f"did you mean '{match}'?" if match else mend
+            hint = f"did you mean '{match}'?" if match else hint
         if use.is_value:
             self.space.warn(
                 "unknown-module", f"module '{task.action}' not found: the task will fail", use.origin,
-                length=len(task.action), mend=mend,
+                length=len(task.action), hint=hint,
             )  # fmt: skip
             return
         self.space.fault(
-            "unknown-module", f"module '{task.action}' not found", use.origin, length=len(task.action), mend=mend
+            "unknown-module", f"module '{task.action}' not found", use.origin, length=len(task.action), hint=hint
         )

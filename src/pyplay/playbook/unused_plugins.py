@@ -27,18 +27,18 @@ def late_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
     """Yield a warning for the callbacks of roles that are included during the run. ansible-core ignores them, too."""
     for folder in filter(outside.is_dir, (f"{directory}/callback_plugins" for directory in directories)):
         message = "include_role does not load a role's callback plugins"
-        mend = "use import_role, or move callback_plugins/ beside the playbook"
-        yield Diagnostic("unused-plugin", message, Origin(folder), help=mend, severity=Severity.WARNING)
+        hint = "use import_role, or move callback_plugins/ beside the playbook"
+        yield Diagnostic("unused-plugin", message, Origin(folder), help=hint, severity=Severity.WARNING)
 
 
 def unused_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
     """Yield a warning for each ignored plugin in these playbook and role `directories`."""
     for directory in directories:
-        for kind, (names, mend) in _KINDS.items():
+        for kind, (names, hint) in _KINDS.items():
             folder = f"{directory}/{kind}_plugins"
             for file in sorted(outside.listdir(folder)) if outside.is_dir(folder) else ():
                 name = file.removesuffix(".py")
                 if name != file and not name.startswith("_") and (names is None or name in names):
                     message = f"the {kind} plugin '{name}' is not run: pyplay uses its own"
                     origin = Origin(f"{folder}/{file}")
-                    yield Diagnostic("unused-plugin", message, origin, help=mend, severity=Severity.WARNING)
+                    yield Diagnostic("unused-plugin", message, origin, help=hint, severity=Severity.WARNING)

@@ -96,20 +96,20 @@ class Workspace:
         self._at_end.append(check)
 
     def fault(
-        self, code: str, message: str, origin: Origin | None, *, label: str = "", mend: str = "", length: int = 0,
+        self, code: str, message: str, origin: Origin | None, *, label: str = "", hint: str = "", length: int = 0,
         notes: Sequence[str] = (),
     ) -> None:  # fmt: skip
         """Record an error and continue; the enclosing `collecting` raises it."""
         self._faults.append(
-            Diagnostic(code, message, origin, label=label, help=mend, length=length, notes=tuple(notes))
+            Diagnostic(code, message, origin, label=label, help=hint, length=length, notes=tuple(notes))
         )
 
     def warn(
-        self, code: str, message: str, origin: Origin | None, *, mend: str = "", length: int = 0, label: str = "",
+        self, code: str, message: str, origin: Origin | None, *, hint: str = "", length: int = 0, label: str = "",
         severity: Severity = Severity.WARNING,
     ) -> None:  # fmt: skip
         """Report a problem that does not stop the run."""
-        self.services.warn(Diagnostic(code, message, origin, help=mend, length=length, label=label, severity=severity))
+        self.services.warn(Diagnostic(code, message, origin, help=hint, length=length, label=label, severity=severity))
 
     def deprecate(self, code: str, origin: Origin | None, *, length: int = 0, **words: str) -> None:
         """Report a deprecated spelling; see `diagnostics.deprecated`."""

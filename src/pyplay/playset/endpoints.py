@@ -82,8 +82,8 @@ class Endpoint:
                         break
         except urllib.error.HTTPError as error:
             error.close()
-            mend = "check the token" if error.code in (401, 403) else "check `url` and the server's log"
-            raise self._error(f"{server} returned status {error.code}", mend) from error
+            hint = "check the token" if error.code in (401, 403) else "check `url` and the server's log"
+            raise self._error(f"{server} returned status {error.code}", hint) from error
         except ContentError as error:
             fault = error.diagnostics[0]
             raise self._error(re.sub(r"https?://\S+", lambda _: server, fault.message), fault.help) from error
@@ -102,13 +102,13 @@ class Endpoint:
         except LimitError as error:
             raise self._error(f"{words[0]} {error}", "run it by hand; if it is only slow, raise `timeout`") from error
         except OSError as error:
-            mend = "use a program on the PATH, or ./NAME for one beside the playset file"
-            raise self._error(f"cannot run {words[0]}: {error.strerror}", mend) from error
+            hint = "use a program on the PATH, or ./NAME for one beside the playset file"
+            raise self._error(f"cannot run {words[0]}: {error.strerror}", hint) from error
         if done.returncode:
             reason = done.stderr.decode(errors="replace").strip().rpartition("\n")[2]
             reason = reason.replace(token, MASK) if token else reason
             raise self._error(f"{words[0]} exited with status {done.returncode}: {reason[:300]}", "run it by hand")
         return done.stdout
 
-    def _error(self, message: str, mend: str) -> PlaysetError:
-        return PlaysetError.of("playset-endpoint", message, origin_of(self._options), help=mend)
+    def _error(self, message: str, hint: str) -> PlaysetError:
+        return PlaysetError.of("playset-endpoint", message, origin_of(self._options), help=hint)

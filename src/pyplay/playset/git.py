@@ -58,8 +58,8 @@ class Repository:
                 raise PlaysetError.of("playset-git", message, help="correct `revision`, or push it")
             if self._object(f"refs/heads/{name}", "commit") not in (None, commit):  # git would prefer the tag
                 message = f"in {self.url}, '{revision}' is ambiguous: it names both a branch and a different commit"
-                mend = f"write refs/heads/{revision} or refs/tags/{revision}"
-                raise PlaysetError.of("playset-git", message, help=mend)
+                hint = f"write refs/heads/{revision} or refs/tags/{revision}"
+                raise PlaysetError.of("playset-git", message, help=hint)
             self._commits[revision] = commit
         return self._commits[revision]
 

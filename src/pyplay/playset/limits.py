@@ -28,8 +28,8 @@ class Limits:
         if self._left < 0 or depth > _MAX_DEPTH or (isinstance(value, int) and value.bit_length() > _MAX_BITS):
             raise PlaysetError.of("playset-value", f"{source} is too large or too deeply nested", help="simplify it")
         if isinstance(value, VaultText) and not self._trusted:
-            mend = "keep secrets in the playset's `vars`, the inventory or the playbook's own files"
-            raise PlaysetError.of("playset-secret", f"{source} contains a vault value", help=mend)
+            hint = "keep secrets in the playset's `vars`, the inventory or the playbook's own files"
+            raise PlaysetError.of("playset-secret", f"{source} contains a vault value", help=hint)
         if isinstance(value, str) and _SURROGATE.search(value):
             raise PlaysetError.of("playset-value", f"{source} contains invalid Unicode", help="correct it")
         for member in (*value, *value.values()) if is_map(value) else value if is_list(value) else ():

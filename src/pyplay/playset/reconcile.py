@@ -121,7 +121,7 @@ def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
             if other is None or (other > index and step.match.listed_keys - playset.steps[other].match.listed_keys):
                 fate = "matches no step" if other is None else f"falls through to step {other + 1}"
                 message = f"step {index + 1} matches no application, and {name} {fate}"
-                mend = (
+                hint = (
                     f"correct `match`, or set `allow_empty: true` on the step; the labels are {specs[name]['labels']}"
                 )
-                raise PlaysetError.of("playset-strategy", message, step.origin, help=mend)
+                raise PlaysetError.of("playset-strategy", message, step.origin, help=hint)

@@ -68,19 +68,19 @@ def render(playset: Playset, generated: Sequence[Sequence[Parameters]], template
 
 
 def _duplicate(name: str, template: Mapping[str, Any], *sources: str) -> Diagnostic:
-    message, mend = (
+    message, hint = (
         f"two parameter sets produce the application {name}",
         "add a parameter to `name` that tells them apart",
     )
-    return Diagnostic("playset-duplicate", message, origin_of(template["name"]), help=mend, notes=sources)
+    return Diagnostic("playset-duplicate", message, origin_of(template["name"]), help=hint, notes=sources)
 
 
 def _name(written: str, parameters: Parameters, templates: Templates) -> str:
     name = str(templates.text(written, parameters))
     if not _NAME.fullmatch(name):
-        mend = "use up to 200 letters, digits and . _ -; parameters that end in _normalized or _slug are safe"
+        hint = "use up to 200 letters, digits and . _ -; parameters that end in _normalized or _slug are safe"
         raise PlaysetError.of(
-            "playset-name", f"'{name}' is not a valid application name", origin_of(written), help=mend
+            "playset-name", f"'{name}' is not a valid application name", origin_of(written), help=hint
         )
     return name
 
@@ -89,8 +89,8 @@ def _spec(
     template: Mapping[str, Any], playbook: Mapping[str, str], parameters: Parameters, templates: Templates
 ) -> dict[str, Any]:
     for key in filter(_RESERVED.fullmatch, parameters):
-        mend = "rename it; variables that control the run belong in the template's `vars` or in the inventory"
-        raise PlaysetError.of("playset-parameter", f"a parameter cannot be named `{key}`", help=mend)
+        hint = "rename it; variables that control the run belong in the template's `vars` or in the inventory"
+        raise PlaysetError.of("playset-parameter", f"a parameter cannot be named `{key}`", help=hint)
     return {
         "labels": shown(encode(templates.value(template.get("labels", {}), parameters))),
         "playbook": playbook,

@@ -109,8 +109,8 @@ class Snapshots:
 def _check_size(source: str, sizes: Collection[int]) -> None:
     if sum(sizes) > _MAX_BYTES or len(sizes) > _MAX_FILES:
         message = f"{source} contains more than {_MAX_BYTES >> 20} MB or {_MAX_FILES} files"
-        mend = "move the playbook and its files to their own directory, and set `playbook.root` to it"
-        raise PlaysetError.of("playset-snapshot", message, help=mend)
+        hint = "move the playbook and its files to their own directory, and set `playbook.root` to it"
+        raise PlaysetError.of("playset-snapshot", message, help=hint)
 
 
 def _hash(root: Path, files: Collection[Path]) -> str:

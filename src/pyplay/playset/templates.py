@@ -48,8 +48,8 @@ class Templates:
         if value is None:
             value = self.render(written, parameters)
         if self.mask(str(value)) != str(value):
-            mend = "use it in `vars`, which is rendered when the playbook runs"
-            raise PlaysetError.of("playset-secret", "a secret would be stored in plain text", written.origin, help=mend)
+            hint = "use it in `vars`, which is rendered when the playbook runs"
+            raise PlaysetError.of("playset-secret", "a secret would be stored in plain text", written.origin, help=hint)
         return value
 
     def text(self, written: Any, parameters: Mapping[str, Any]) -> str:
@@ -70,21 +70,21 @@ class Templates:
             rest = path[fixed.rfind("/") + 1 :]
             if rest.startswith("/") or {"..", ".pyplay"} & set(rest.split("/")) or (":" in rest and ":" not in written):
                 message = f"a parameter produces the path '{path}', which escapes its directory"
-                mend = "put the directory in the playset, and take only the rest from parameters"
-                raise PlaysetError.of("playset-path", message, origin_of(written), help=mend)
+                hint = "put the directory in the playset, and take only the rest from parameters"
+                raise PlaysetError.of("playset-path", message, origin_of(written), help=hint)
         return str(path)
 
     def repository(self, written: str, parameters: Mapping[str, Any]) -> str:
         """Return the URL of a git repository, or its absolute path."""
         url = self.text(written, parameters)
         if re.match(r"https?://[^/]*@", url):
-            message, mend = "a repository URL contains credentials", "use an SSH key or a git credential helper"
-            raise PlaysetError.of("playset-secret", message, help=mend)
+            message, hint = "a repository URL contains credentials", "use an SSH key or a git credential helper"
+            raise PlaysetError.of("playset-secret", message, help=hint)
         if REMOTE_REPOSITORY.fullmatch(url) and not url.startswith("file:"):
             if not may_be_evaluated(url) and not _stays_within(written, url):
                 message = f"a parameter produces the URL '{url}', which escapes its server or directory"
-                mend = "put the server and directory in the playset, and take only the rest from parameters"
-                raise PlaysetError.of("playset-path", message, origin_of(written), help=mend)
+                hint = "put the server and directory in the playset, and take only the rest from parameters"
+                raise PlaysetError.of("playset-path", message, origin_of(written), help=hint)
             return str(url)
         return os.path.normpath(self.directory / self.path(written, parameters).removeprefix("file://"))
 
@@ -93,8 +93,8 @@ class Templates:
         pattern = self.text(written, parameters)
         if _operators(written) not in (None, _NAME_IN_PATTERN.sub("x", pattern)):
             message = f"a parameter is empty or contains operators, and produces the host pattern '{pattern}'"
-            mend = "if a parameter is a whole pattern, make it a separate list item: ['{{ pattern }}', '&prod']"
-            raise PlaysetError.of("playset-hosts", message, origin_of(written), help=mend)
+            hint = "if a parameter is a whole pattern, make it a separate list item: ['{{ pattern }}', '&prod']"
+            raise PlaysetError.of("playset-hosts", message, origin_of(written), help=hint)
         return str(pattern)
 
 

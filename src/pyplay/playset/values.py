@@ -28,8 +28,8 @@ def encode(value: Any) -> Any:
     if type(value) in (bool, int, float, NoneType):
         return value
     if isinstance(value, _DECRYPTED):
-        mend = "use it in `vars`, which is rendered when the playbook runs"
-        raise PlaysetError.of("playset-secret", "a secret would be stored in plain text", origin_of(value), help=mend)
+        hint = "use it in `vars`, which is rendered when the playbook runs"
+        raise PlaysetError.of("playset-secret", "a secret would be stored in plain text", origin_of(value), help=hint)
     if isinstance(value, str):
         text = str.__str__(value)
         return text if may_be_evaluated(value) else {_VAULT if isinstance(value, VaultText) else _DATA: text}

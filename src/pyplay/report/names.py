@@ -89,8 +89,8 @@ def missing(name: str, *, stdout: bool) -> Diagnostic:
     """Return the warning for a callback that is neither built in nor a plugin."""
     then = "the `default` output is used" if stdout else "the run continues without it"
     ours = ", ".join(sorted(SHOWING if stdout else BESIDE))
-    mend = home_hint("callback", name) or f"put it in callback_plugins/, or use one of {ours}"
-    return Diagnostic("callback", f"the callback {name} was not found: {then}", severity=Severity.WARNING, help=mend)
+    hint = home_hint("callback", name) or f"put it in callback_plugins/, or use one of {ours}"
+    return Diagnostic("callback", f"the callback {name} was not found: {then}", severity=Severity.WARNING, help=hint)
 
 
 def _ours(name: str, known: Collection[str]) -> str:

@@ -131,8 +131,8 @@ def declaration_of(module: str, table: Any, origin: Origin | None = None) -> Dec
         raise _fault(f"the resource of {module} has no kind", origin, "write {kind: NAME, identity: [OPTION]}")
     for key, value in table.items():
         if key not in _SHAPES:
-            mend = did_you_mean(str(key), _SHAPES) or f"the valid keys are {', '.join(_SHAPES)}"
-            raise _fault(f"the resource of {module} has the unknown key '{key}'", _place(table, key), mend)
+            hint = did_you_mean(str(key), _SHAPES) or f"the valid keys are {', '.join(_SHAPES)}"
+            raise _fault(f"the resource of {module} has the unknown key '{key}'", _place(table, key), hint)
         fits, shape = _SHAPES[key]
         if not fits(value):
             raise _fault(f"invalid '{key}' in the resource of {module}", _place(table, key), f"write {shape}")
@@ -145,8 +145,8 @@ def _place(mapping: Any, key: str) -> Origin | None:
     return mapping.key_origins.get(key) if isinstance(mapping, SourceMap) else None
 
 
-def _fault(message: str, origin: Origin | None, mend: str) -> PlaybookError:
-    return PlaybookError.of("bad-resource", message, origin, help=mend)
+def _fault(message: str, origin: Origin | None, hint: str) -> PlaybookError:
+    return PlaybookError.of("bad-resource", message, origin, help=hint)
 
 
 def _spellings(option: str) -> list[str]:

@@ -220,8 +220,8 @@ class ModuleSearch:
                 written = frozenset[str]()  # a legacy group whose collection is not installed
             if written is None:
                 known = self.collections.find(".".join(full.split(".")[:2]))
-                mend = "" if known or "." not in full else install_hint(full)
-                raise PlaybookError.of("unknown-group", f"unknown module group '{group}'", help=mend)
+                hint = "" if known or "." not in full else install_hint(full)
+                raise PlaybookError.of("unknown-group", f"unknown module group '{group}'", help=hint)
             members = self._members[group] = written | {self._target(each) for each in written}
         return name in members
 
@@ -331,9 +331,9 @@ class ModuleSearch:
     def _unknown(self, name: str, bare: str, roles: Sequence[str]) -> PlaybookError:
         known = full_name("modules", bare)
         close = None if known else nearest(bare, self.names(roles))
-        mend = f"did you mean `{close}`?" if close else "put it in a `library` directory beside the playbook or role"
-        mend = install_hint(known) if known else mend
-        return PlaybookError.of("unknown-module", f"module `{name}` not found", help=mend)
+        hint = f"did you mean `{close}`?" if close else "put it in a `library` directory beside the playbook or role"
+        hint = install_hint(known) if known else hint
+        return PlaybookError.of("unknown-module", f"module `{name}` not found", help=hint)
 
     def _not_in_collection(self, name: str) -> PlaybookError:
         """Return the error for a full name: its collection is not installed, or has no such module."""
@@ -342,8 +342,8 @@ class ModuleSearch:
         if parts is None or collection is None:
             return PlaybookError.of("unknown-module", f"module `{name}` not found", help=install_hint(name))
         close = nearest(parts[1], collection.plugins("modules"))
-        mend = f"did you mean `{parts[0]}.{close}`?" if close else f"the collection is in {collection.path}"
-        return PlaybookError.of("unknown-module", f"the collection {parts[0]} has no module `{parts[1]}`", help=mend)
+        hint = f"did you mean `{parts[0]}.{close}`?" if close else f"the collection is in {collection.path}"
+        return PlaybookError.of("unknown-module", f"the collection {parts[0]} has no module `{parts[1]}`", help=hint)
 
     def _list(self, folder: str) -> dict[str, str]:
         known = self._listings.get(folder)

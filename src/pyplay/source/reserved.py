@@ -41,7 +41,7 @@ def reserved_variables(variables: Mapping[Any, Any]) -> Iterator[Diagnostic]:
 def reserved_variable(name: str, origin: Origin | None) -> Diagnostic:
     """Return the warning for a variable with the reserved `name`."""
     message = f"the variable '{name}' has the same name as a keyword or template function"
-    mend = "rename the variable"
+    hint = "rename the variable"
     return Diagnostic(
-        "reserved-name", message, origin, help=mend, severity=Severity.WARNING, length=len(name) if origin else 0
+        "reserved-name", message, origin, help=hint, severity=Severity.WARNING, length=len(name) if origin else 0
     )

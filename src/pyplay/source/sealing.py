@@ -123,5 +123,5 @@ def _checked(text: bytes, place: str) -> Key:
 
 
 def _unusable(path: Path, error: OSError) -> AuthorError:
-    mend = f"name another file in {KEY_FILE_VARIABLE}, or put the key in {KEY_VARIABLE}"
-    return AuthorError.of("key", f"cannot use the key file {path}: {error.strerror}", help=mend)
+    hint = f"name another file in {KEY_FILE_VARIABLE}, or put the key in {KEY_VARIABLE}"
+    return AuthorError.of("key", f"cannot use the key file {path}: {error.strerror}", help=hint)

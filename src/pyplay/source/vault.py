@@ -182,8 +182,8 @@ def unlock(text: str, secrets: VaultSecrets, origin: Origin | None) -> Unlocked:
                 return Unlocked(plain, VaultSecret(label or DEFAULT_LABEL, secret.password))
     except ValueError as error:
         raise PlaybookError.of("bad-vault", f"invalid vault data: {error}", origin) from error
-    mend = f"correct the password, or {_GIVE}" if candidates else _GIVE
-    raise PlaybookError.of(*_closed(origin, label, candidates), origin, help=mend)
+    hint = f"correct the password, or {_GIVE}" if candidates else _GIVE
+    raise PlaybookError.of(*_closed(origin, label, candidates), origin, help=hint)
 
 
 _GIVE = "provide the password with --vault-password-file, --vault-id LABEL@SOURCE or --ask-vault-password"

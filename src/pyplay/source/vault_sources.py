@@ -83,10 +83,10 @@ def read_password(source: str, label: str) -> bytes:
         data = _run(path, label) if os.access(path, os.X_OK) else _read(path)
     except OSError as error:
         reason = error.strerror or str(error)
-        mend = (
+        hint = (
             "if the file is not a program, remove its execute permission (chmod -x)" if os.access(path, os.X_OK) else ""
         )
-        raise OptionsError.of("no-vault-password", f"cannot use {path}: {reason}", origin, help=mend) from error
+        raise OptionsError.of("no-vault-password", f"cannot use {path}: {reason}", origin, help=hint) from error
     password = data.strip(b"\r\n") if os.access(path, os.X_OK) else data.strip()
     if not password:
         raise OptionsError.of("no-vault-password", f"the vault password from {path} is empty", origin)

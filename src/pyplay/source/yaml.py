@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from typing import Literal
 
     from pyplay.source.vault import VaultSecrets
-    from pyplay.source.yaml_mends import Judge
+    from pyplay.source.yaml_fixes import Judge
 
     OnWarning = Callable[[Diagnostic], None]
     Duplicates = Literal["warn", "error", "ignore"]
@@ -170,8 +170,8 @@ class _Builder:
             )
             raise PlaybookError([fault]) from error
         except RecursionError as error:
-            message, mend = "the YAML is nested too deeply", yaml_faults.DEPTH_MEND
-            raise PlaybookError.of("nested-too-deep", message, self._where_it_stopped(), help=mend) from error
+            message, hint = "the YAML is nested too deeply", yaml_faults.DEPTH_HINT
+            raise PlaybookError.of("nested-too-deep", message, self._where_it_stopped(), help=hint) from error
 
     def _where_it_stopped(self) -> Origin:
         """Return the origin of the next event, or just the file if the parser cannot continue."""
@@ -305,11 +305,11 @@ class _Builder:
         """Raise PlaybookError if a standard tag does not match the kind of node, `what`, that it is applied to."""
         if tag.removeprefix(_YAML) not in fitting:
             shown = tag.replace(_YAML, "!!")
-            message, mend = (
+            message, hint = (
                 f"tag '{shown}' cannot be applied to {what}",
                 "remove the tag, or change the value to match it",
             )
-            raise self._fault("wrong-tag", message, event, length=len(shown), help=mend)
+            raise self._fault("wrong-tag", message, event, length=len(shown), help=hint)
 
     def _deprecate_tag(self, event: Any, tag: str) -> None:
         if self.on_warning:

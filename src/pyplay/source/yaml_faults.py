@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.source.yaml_mends import Edit, Typo, find_edit, requoted
+from pyplay.source.yaml_fixes import Edit, Typo, find_edit, requoted
 from pyplay.startup.dataclass import replace
 from pyplay.startup.patterns import late_pattern
 from pyplay.startup.yaml_library import yaml
@@ -18,9 +18,9 @@ from pyplay.startup.yaml_library import yaml
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.source.yaml_mends import Judge
+    from pyplay.source.yaml_fixes import Judge
 
-DEPTH_MEND = "move nested parts into separate variables or files"
+DEPTH_HINT = "move nested parts into separate variables or files"
 _CLOSING = {"[": "]", "{": "}"}
 _TEMPLATE_VALUE = late_pattern(r"(?:^\s*(?:-\s+)*|:\s+|-\s+)(\{\{.*)$")
 _QUOTED_START = late_pattern(r"""(?:^\s*-\s+|:\s+)((["']).*)$""")
@@ -39,7 +39,7 @@ def explain(
 ) -> Diagnostic:
     """Return the diagnostic for a YAML parser `error` in `text`, which starts at `first_line` of the file `name`.
 
-    `judge` ranks the edits that would make it valid (see `yaml_mends`). The help never quotes a `secret` text.
+    `judge` ranks the edits that would make it valid (see `yaml_fixes`). The help never quotes a `secret` text.
     """
     fault = _explained(error, text, name, first_line, judge, secret=secret)
     shows_text = secret and fault.help.startswith(("write", "quote the whole value:"))
@@ -83,7 +83,7 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
     """Return the diagnostic for the slip that `edit` undoes, with the line as it should be."""
     old, new = place.lines[edit.row], edit.line
     width = len(new) - len(new.lstrip(" "))
-    mend = f"write: {new.strip()}"
+    hint = f"write: {new.strip()}"
     column, label = edit.column, ""
     if edit.slip is Typo.UNQUOTED:
         code, message, label = _of_value(old[edit.column :])
@@ -94,10 +94,10 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
             message = f"this line is indented by {_spaces(edit.column)}, which matches none of the lines around it"
             label = f"column {edit.column + 1}"
         if old.lstrip() == new.lstrip():
-            mend = f"indent it by {_spaces(width)}" if width else "do not indent it"
-            mend += ", and move its nested lines with it" if edit.slip is Typo.SHIFT else ""
+            hint = f"indent it by {_spaces(width)}" if width else "do not indent it"
+            hint += ", and move its nested lines with it" if edit.slip is Typo.SHIFT else ""
     elif edit.slip is Typo.DASH and width != len(old) - len(old.lstrip(" ")):
-        mend = f"indent it by {_spaces(width)} and write: {new.strip()}"
+        hint = f"indent it by {_spaces(width)} and write: {new.strip()}"
         column = len(old) - len(old.lstrip(" "))
     elif code == "colon-in-value":
         column = old.index(": ", edit.column)
@@ -107,7 +107,7 @@ def _undone(place: _Place, edit: Edit) -> Diagnostic:
         column -= 1
     column = max(0, min(column, len(old) - 1))
     length = len(old[column:].rstrip()) if code == "unquoted-template" else 0
-    return Diagnostic(code, message, place.origin(edit.row, column), length=min(length, 80), label=label, help=mend)
+    return Diagnostic(code, message, place.origin(edit.row, column), length=min(length, 80), label=label, help=hint)
 
 
 def _of_value(value: str) -> tuple[str, str, str]:
@@ -165,9 +165,9 @@ class _Place:
         )
 
     def fault(
-        self, code: str, message: str, origin: Origin | None = None, *, label: str = "", mend: str = ""
+        self, code: str, message: str, origin: Origin | None = None, *, label: str = "", hint: str = ""
     ) -> Diagnostic:
-        return Diagnostic(code, message, origin or self.origin(), label=label, help=mend)
+        return Diagnostic(code, message, origin or self.origin(), label=label, help=hint)
 
     def rows_back(self, limit: int = 2) -> list[int]:
         """Return the row where the parser stopped and those with text before it, nearest first."""
@@ -206,7 +206,7 @@ def _tab(place: _Place) -> Diagnostic | None:
                 "YAML must be indented with spaces, not tabs",
                 place.origin(row, column),
                 label="a tab",
-                mend="replace the tab with spaces",
+                hint="replace the tab with spaces",
             )
     return None
 
@@ -249,7 +249,7 @@ def _bad_escape(place: _Place) -> Diagnostic | None:
         "bad-escape",
         "unknown escape in a double-quoted string",
         label="not a valid YAML escape",
-        mend="use single quotes, or double the backslash",
+        hint="use single quotes, or double the backslash",
     )
 
 
@@ -264,7 +264,7 @@ def _unclosed_quote(place: _Place) -> Diagnostic | None:
         "missing closing quote",
         place.origin(row, match.start(1) if match else 0),
         label="the quote opens here",
-        mend="close the quote; inside single quotes, write a literal quote twice ('')",
+        hint="close the quote; inside single quotes, write a literal quote twice ('')",
     )
 
 
@@ -283,7 +283,7 @@ def _text_after_quote(place: _Place) -> Diagnostic | None:
                 "unexpected text after a quoted value",
                 place.origin(row, match.start(1) + end),
                 label="the quoted value ends here",
-                mend=f"quote the whole value: {_requote(value)}",
+                hint=f"quote the whole value: {_requote(value)}",
             )
     return None
 
@@ -303,12 +303,12 @@ def _colon_in_value(place: _Place) -> Diagnostic | None:
             "colon-in-value",
             "a value that contains ': ' must be quoted, or it is read as a second key",
             label="this colon",
-            mend=f"write {_requote(value)}",
+            hint=f"write {_requote(value)}",
         )
     return _indent(place) or place.fault(
         "bad-indent",
         "a key is not allowed here: the line above already has a value, or is indented less",
-        mend="indent the line like its siblings",
+        hint="indent the line like its siblings",
     )
 
 
@@ -322,7 +322,7 @@ def _no_space(place: _Place) -> Diagnostic | None:
                 f"missing space after '{match.group(1)}:'",
                 place.origin(row, match.end() - 1),
                 label="a key needs ': '",
-                mend="put a space after the colon",
+                hint="put a space after the colon",
             )
     row = next((r for r in place.rows_back(2) if not _KEY.match(place.lines[r])), place.row)
     line = place.lines[row]
@@ -331,7 +331,7 @@ def _no_space(place: _Place) -> Diagnostic | None:
         "missing ': ' in a line of a mapping",
         place.origin(row, len(line) - len(line.lstrip())),
         label="neither a key nor a continued value",
-        mend="write 'key: value', or indent the line below its key",
+        hint="write 'key: value', or indent the line below its key",
     )
 
 
@@ -358,7 +358,7 @@ def _indent(place: _Place) -> Diagnostic | None:
         f"this line is indented by {_spaces(width)}, which matches none of the lines above it",
         place.origin(place.row, width),
         label=f"column {width + 1}",
-        mend=f"indent it by {_spaces(wanted)}" if wanted else "do not indent it",
+        hint=f"indent it by {_spaces(wanted)}" if wanted else "do not indent it",
     )
 
 
@@ -373,7 +373,7 @@ def _bad_start(place: _Place) -> Diagnostic | None:
     return place.fault(
         "bad-character",
         f"a value cannot start with '{character}'" if character else "a value cannot start here",
-        mend="quote the value",
+        hint="quote the value",
     )
 
 
@@ -385,19 +385,19 @@ def _list_in_mapping(place: _Place) -> Diagnostic | None:
                 "list-in-mapping",
                 "a list item cannot appear among the keys of a mapping",
                 label="an item",
-                mend="indent it below the key that it belongs to, or like the items above",
+                hint="indent it below the key that it belongs to, or like the items above",
             )
         return place.fault(
             "bad-indent",
             "this line does not match the structure above it",
-            mend="indent it like its siblings above, and close open quotes",
+            hint="indent it like its siblings above, and close open quotes",
         )
     if "block collection" in place.problem or "'-' indicator" in place.problem or "block sequence" in place.problem:
         return place.fault(
             "mapping-in-list",
             "this line is inside a list but is not a list item",
             label="no '- '",
-            mend="start it with '- ', or indent it below the item that it belongs to",
+            hint="start it with '- ', or indent it below the item that it belongs to",
         )
     return None
 
@@ -415,7 +415,7 @@ def _flow(place: _Place) -> Diagnostic | None:
         f"unclosed '{bracket}', or a missing ',' inside it",
         place.origin(row, column) if at_end else None,
         label="opened here" if at_end else "",
-        mend=f"close it with '{_CLOSING[bracket]}', and quote values that contain brackets, commas or ': '",
+        hint=f"close it with '{_CLOSING[bracket]}', and quote values that contain brackets, commas or ': '",
     )
 
 
@@ -449,13 +449,13 @@ def _innermost(place: _Place) -> tuple[str, int, int] | None:
 def _tag(place: _Place) -> Diagnostic | None:
     if "tag handle" not in place.problem and "scanning a tag" not in place.problem:
         return None
-    return place.fault("unknown-tag", "invalid YAML tag", mend="quote the value if you meant a literal '!'")
+    return place.fault("unknown-tag", "invalid YAML tag", hint="quote the value if you meant a literal '!'")
 
 
 def _depth(place: _Place) -> Diagnostic | None:
     if "nesting depth" not in place.problem:
         return None
-    return place.fault("nested-too-deep", "the YAML is nested too deeply", label="the reader's limit", mend=DEPTH_MEND)
+    return place.fault("nested-too-deep", "the YAML is nested too deeply", label="the reader's limit", hint=DEPTH_HINT)
 
 
 _SURE: tuple[Callable[[_Place], Diagnostic | None], ...] = (_depth, _bad_escape, _tag)

@@ -104,9 +104,9 @@ def _boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | No
     message = f"the condition '{_shorten(condition)}' evaluates to {kind}; conditions must have a boolean result"
     if not templar.environment.broken_conditionals:
         raise TemplateError.of(
-            "condition-not-boolean", message, origin, label=f"{kind} here", help=_mend(result, condition)
+            "condition-not-boolean", message, origin, label=f"{kind} here", help=_hint(result, condition)
         )
-    _accept(templar, message, origin, _mend(result, condition))
+    _accept(templar, message, origin, _hint(result, condition))
     return bool(result)
 
 
@@ -119,7 +119,7 @@ def _kind(value: Any) -> str:
     return f"a {type(value).__name__}"
 
 
-def _mend(result: Any, condition: Any) -> str:
+def _hint(result: Any, condition: Any) -> str:
     text = str(condition).strip()
     if text.startswith(("{{", "{%")):
         return "write a boolean expression without delimiters"
@@ -145,15 +145,15 @@ def _not_an_expression(templar: Renderer, condition: Any) -> bool:
 
 
 def _empty(templar: Renderer, condition: str) -> bool:
-    message, mend = "the condition is empty", "remove it, or add an expression"
+    message, hint = "the condition is empty", "remove it, or add an expression"
     if not templar.environment.broken_conditionals:
-        raise TemplateError.of("empty-condition", message, origin_of(condition), help=mend)
-    _accept(templar, message, origin_of(condition), mend)
+        raise TemplateError.of("empty-condition", message, origin_of(condition), help=hint)
+    _accept(templar, message, origin_of(condition), hint)
     return True
 
 
-def _accept(templar: Renderer, message: str, origin: Origin | None, mend: str) -> None:
-    templar.notices.append(Diagnostic("broken-condition", message, origin, help=mend, severity=Severity.WARNING))
+def _accept(templar: Renderer, message: str, origin: Origin | None, hint: str) -> None:
+    templar.notices.append(Diagnostic("broken-condition", message, origin, help=hint, severity=Severity.WARNING))
 
 
 def _shorten(condition: Any) -> str:

@@ -22,8 +22,8 @@ from pyplay.templating.compiler.named_calls import named_calls
 from pyplay.templating.scope import MISSING
 from pyplay.templating.undefined import Undefined, UndefinedUse
 
-with late_modules("pyplay.templating.template_mends"):
-    from pyplay.templating import template_mends
+with late_modules("pyplay.templating.template_fixes"):
+    from pyplay.templating import template_fixes
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -121,10 +121,10 @@ def _syntax_error(
     match = _NO_CALL.search(message)
     if match is not None:
         return TemplateError([unknown_call(match[1], match[2], text, origin, templar)])
-    foreign = next((mend for pattern, mend in _FOREIGN if pattern.search(message)), "")
-    mended = _mend(text, origin, templar)
-    helps = "; ".join(filter(None, (foreign, mended))) or next(
-        (mend for pattern, mend in _UNFINISHED if pattern.search(message)), ""
+    foreign = next((hint for pattern, hint in _FOREIGN if pattern.search(message)), "")
+    fixed = _hint(text, origin, templar)
+    helps = "; ".join(filter(None, (foreign, fixed))) or next(
+        (hint for pattern, hint in _UNFINISHED if pattern.search(message)), ""
     )
     where, length = _narrowed_to_token(origin, text, message)
     shown = f"template {_shown(text)}" if text else "this template"
@@ -132,7 +132,7 @@ def _syntax_error(
     return TemplateError([diagnostic])
 
 
-def _mend(text: str, origin: Origin | None, templar: Renderer) -> str:
+def _hint(text: str, origin: Origin | None, templar: Renderer) -> str:
     """Return the corrected line as help for a template with a syntax error, or "" if there is none."""
     jinja: Any = templar.environment.jinja
     is_expression = "{{" not in text and "{%" not in text
@@ -145,11 +145,11 @@ def _mend(text: str, origin: Origin | None, templar: Renderer) -> str:
         tables = {"filter": jinja.filters, "test": jinja.tests}
         return all(name in tables[kind] for kind, name, _ in named_calls(tree))
 
-    mended = template_mends.mended(text, is_good)
-    if not mended or "\n" in text.strip("\n"):
+    fixed = template_fixes.fixed(text, is_good)
+    if not fixed or "\n" in text.strip("\n"):
         return ""
     line = (source_line(origin) or "").strip() if origin is not None else ""
-    return f"write: {line.replace(text.strip(), mended.strip(), 1) if text.strip() in line else mended.strip()}"
+    return f"write: {line.replace(text.strip(), fixed.strip(), 1) if text.strip() in line else fixed.strip()}"
 
 
 def unknown_call(kind: str, name: str, text: str, origin: Origin | None, templar: Renderer) -> Diagnostic:

@@ -67,6 +67,6 @@ def _managed(text: str, changed: float) -> str:
     try:
         filled = text.format(**{field: f"{{{{ {name} }}}}" for field, name in fields.items()})
     except (KeyError, IndexError, ValueError) as error:
-        mend = "the valid fields are {host}, {uid} and {file}; double all other braces"
-        raise TemplateError.of("bad-setting", f"invalid ansible_managed setting: {error}", help=mend) from error
+        hint = "the valid fields are {host}, {uid} and {file}; double all other braces"
+        raise TemplateError.of("bad-setting", f"invalid ansible_managed setting: {error}", help=hint) from error
     return Trusted(outside.constant(("clock", filled, changed), lambda: time.strftime(filled, time.localtime(changed))))

@@ -59,8 +59,8 @@ class FactCache:
         except OSError as error:
             self._writable = False
             message = f"facts are no longer cached in {self.directory}: {error.strerror}"
-            mend = "set fact_caching_connection to a writable directory"
-            self._on_warning(Diagnostic("fact-cache", message, help=mend, severity=Severity.WARNING))
+            hint = "set fact_caching_connection to a writable directory"
+            self._on_warning(Diagnostic("fact-cache", message, help=hint, severity=Severity.WARNING))
 
     def remove(self, host: str) -> None:
         """Forget the facts of `host`."""
@@ -81,8 +81,8 @@ def fact_cache(
         if plugins is not None and (cache := plugins.cache(kind, _plugin_options(settings))):
             return cache
         message = f"facts are not cached between runs: unknown fact_caching '{settings.fact_caching}'"
-        mend = home_hint("cache", kind) or "set fact_caching to jsonfile, and fact_caching_connection to a directory"
-        on_warning(Diagnostic("fact-cache", message, help=mend, severity=Severity.WARNING))
+        hint = home_hint("cache", kind) or "set fact_caching to jsonfile, and fact_caching_connection to a directory"
+        on_warning(Diagnostic("fact-cache", message, help=hint, severity=Severity.WARNING))
         return None
     directory = settings.fact_caching_connection
     if not directory:

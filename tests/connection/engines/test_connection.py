@@ -127,7 +127,7 @@ def test_what_an_engine_says_before_is_no_output(programs: Path) -> None:
     assert over(docker(), lambda connection: output(connection, ["echo", "mine"])) == (0, b"mine\n", b"")
 
 
-def test_a_container_without_python_is_named_with_the_mend(programs: Path) -> None:
+def test_a_container_without_python_is_named_with_the_hint(programs: Path) -> None:
     async def check(connection: Connection) -> None:
         await RunnerClient.start(connection, host="h1", address="web1")
 

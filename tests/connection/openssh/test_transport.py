@@ -117,7 +117,7 @@ def test_refusals_say_why(tmp_path: Path, changes: dict[str, Any], match: str) -
     drive(go())
 
 
-def test_a_changed_key_is_refused_with_the_mend(tmp_path: Path) -> None:
+def test_a_changed_key_is_refused_with_the_hint(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
             other = asyncssh.generate_private_key("ssh-ed25519").export_public_key().decode()

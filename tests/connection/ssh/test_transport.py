@@ -248,7 +248,7 @@ def test_a_link_local_address_needs_its_scope(tmp_path: Path) -> None:
     refused(tmp_path, "fe80::1 is a link-local address and needs a scope: append %INTERFACE", {"address": "fe80::1"})
 
 
-def test_too_many_keys_are_told_with_the_mend() -> None:
+def test_too_many_keys_are_told_with_the_hint() -> None:
     error = asyncssh.DisconnectError(2, "Too many authentication failures")
     plan = plan_login(ConnectionOptions(host="h", address="h", port=22, ssh_args="-F none"), SshConfigs().get)
     said = explain_login(error, plan.target, Offered(tried=["9 keys from the agent"]), ConnectionOptions())
@@ -260,7 +260,7 @@ def test_too_many_keys_are_told_with_the_mend() -> None:
 # -- host keys ------------------------------------------------------------------------------------------------------
 
 
-def test_a_changed_key_is_refused_with_the_mend(tmp_path: Path) -> None:
+def test_a_changed_key_is_refused_with_the_hint(tmp_path: Path) -> None:
     def forge(fleet: Fleet) -> str:
         other = asyncssh.generate_private_key("ssh-ed25519").export_public_key().decode()
         fleet.known_hosts.write_text(f"[127.0.0.1]:{fleet.hosts[0].port} {other}")

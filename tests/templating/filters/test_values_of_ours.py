@@ -90,7 +90,7 @@ def test_type_names_are_those_of_playbooks(value: Any, name: str) -> None:
     assert type_name(value) == name
 
 
-def test_errors_say_what_would_mend_them() -> None:
+def test_errors_say_what_would_fix_them() -> None:
     with pytest.raises(FilterError) as caught:
         FILTERS["basename"](["/a/b"])
     assert caught.value.help == "to apply it to every item of a list, use map('basename')"

@@ -344,7 +344,7 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
 
 
 @pytest.mark.parametrize(
-    ("kind", "mend"),
+    ("kind", "hint"),
     [
         ("winrm", "Windows hosts are not supported"),
         ("ansible.builtin.psrp", "Windows hosts are not supported"),
@@ -357,12 +357,12 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
         ("carrier_pigeon", "choose from buildah, chroot, docker"),
     ],
 )
-def test_another_connection_fails_the_task_that_needs_it_with_the_mend(bench: Bench, kind: str, mend: str) -> None:
+def test_another_connection_fails_the_task_that_needs_it_with_the_hint(bench: Bench, kind: str, hint: str) -> None:
     bench.variables = {"ansible_connection": kind}
     debug, ping = (bench.run(text) for text in ("debug:", "ping:"))
     assert not debug.failed
     assert ping.failed
-    fault = "was not found" if "pyplay install" in mend else "is not supported"
+    fault = "was not found" if "pyplay install" in hint else "is not supported"
     assert f"connection {kind!r} {fault}" in ping.result["msg"]
-    assert mend in ping.result["msg"]
+    assert hint in ping.result["msg"]
     assert "\n" not in ping.result["msg"]

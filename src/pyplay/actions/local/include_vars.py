@@ -106,8 +106,8 @@ def _check_names(args: Mapping[str, Any]) -> None:
     for option in args:
         if option not in known:
             guess = nearest(option, known)
-            mend = f"; did you mean {guess}?" if guess else ""
-            raise ActionRefused(f"'{option}' is not a valid option in include_vars{mend}")
+            hint = f"; did you mean {guess}?" if guess else ""
+            raise ActionRefused(f"'{option}' is not a valid option in include_vars{hint}")
 
 
 def _check_list(option: str, value: Any) -> None:

@@ -72,9 +72,9 @@ REFUSED = (
 def command(context: click.Context, **params: Any) -> int:
     """Describe modules, keywords and plugins; without names, describe all of the chosen kind."""
     if params["metadata_dump"] or params["no_fail_on_errors"]:
-        mend = "run `pyplay doc --list --json` to see what is available"
+        hint = "run `pyplay doc --list --json` to see what is available"
         raise OptionsError.of(
-            "metadata-dump", "--metadata-dump is not supported: it only builds Ansible's own documentation", help=mend
+            "metadata-dump", "--metadata-dump is not supported: it only builds Ansible's own documentation", help=hint
         )
     if sum(params[name] for name in ("as_list", "as_files", "snippet", "schema")) > 1:
         raise click.UsageError("--list, --list_files, --snippet and --schema are mutually exclusive")
@@ -166,7 +166,7 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
         name = written if written in paths else short_name(written).removeprefix(POSIX_PREFIX)
         path = paths.get(name)
         if path is None and name not in own:
-            raise OptionsError.of("no-doc", f"unknown {kind} '{name}'", help=_mend(name, kind, {**own, **paths}))
+            raise OptionsError.of("no-doc", f"unknown {kind} '{name}'", help=_hint(name, kind, {**own, **paths}))
         entry = own[name] if path is None else files.entry(kind, name, path, point)
         if entry is None:
             raise OptionsError.of("no-doc", f"the {kind} '{name}' has no entry point '{point}'")
@@ -174,7 +174,7 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
     return described
 
 
-def _mend(name: str, kind: str, entries: Mapping[str, Any]) -> str:
+def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
     """Suggest where to find the unknown `name`: under another kind, in Jinja, or under a similar name."""
     from pyplay.source.plugin_refusals import refusal  # noqa: PLC0415  # --help needs none of it
 

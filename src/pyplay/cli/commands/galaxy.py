@@ -85,9 +85,9 @@ class _ContentGroup(click.Group):
 
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Return the command called `cmd_name`. Raises UsageError for those that pyplay does not have."""
-        mend = _REFUSED[str(self.name)].get(cmd_name)
-        if mend:
-            raise click.UsageError(f"`ansible-galaxy {self.name} {cmd_name}` is not supported: {mend}")
+        hint = _REFUSED[str(self.name)].get(cmd_name)
+        if hint:
+            raise click.UsageError(f"`ansible-galaxy {self.name} {cmd_name}` is not supported: {hint}")
         return super().get_command(ctx, cmd_name)
 
 

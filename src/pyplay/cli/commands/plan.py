@@ -69,6 +69,6 @@ def command(**params: Any) -> int:
 
 def check_options(params: Mapping[str, Any]) -> None:
     """Raise OptionsError for the options of a run that mean nothing for a plan."""
-    for name, mend in _REFUSED.items():
+    for name, hint in _REFUSED.items():
         if params[name]:
-            raise OptionsError.of("plan-option", f"--{name} cannot be used with a plan", help=mend)
+            raise OptionsError.of("plan-option", f"--{name} cannot be used with a plan", help=hint)

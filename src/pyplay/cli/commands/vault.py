@@ -105,8 +105,8 @@ class Vault:
         Raises OptionsError without a terminal or a configured editor, since vi would wait forever.
         """
         if "editor" not in self.settings.origins and not (sys.stdin.isatty() and sys.stdout.isatty()):
-            mend = "set EDITOR to another program, or use `pyplay vault decrypt` and `encrypt`"
-            raise OptionsError.of("no-terminal", f"{self.settings.editor} needs a terminal", help=mend)
+            hint = "set EDITOR to another program, or use `pyplay vault decrypt` and `encrypt`"
+            raise OptionsError.of("no-terminal", f"{self.settings.editor} needs a terminal", help=hint)
         return files.edited(data, self.settings.editor, suffix=Path(name).suffix)
 
 

@@ -64,14 +64,14 @@ def restore(path: str) -> Proposal:
     return read_proposal(path, find_key(os.environ), own_version())
 
 
-def check_can_ask(params: Mapping[str, Any], mend: str = "") -> None:
+def check_can_ask(params: Mapping[str, Any], hint: str = "") -> None:
     """Raise AuthorError if approval is needed and nobody can give it."""
     if not params.get("auto_approve") and not sys.stdin.isatty():
-        mend = mend or "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
+        hint = hint or "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
         missing = next((path for path in params.get("playbooks") or () if not exists(path)), None)
         if missing and split_name(missing) is None:
             raise AuthorError.of("missing-playbook", f"plan or playbook {missing} not found")
-        raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help=mend)
+        raise OptionsError.of("no-approval", "cannot ask for approval: no terminal", help=hint)
 
 
 def is_approved(session: Session) -> bool:

@@ -60,8 +60,8 @@ def _show(session: Session, plan: Plan | None) -> int:
         session.check_limit()
         hosts = {host for play in survey.plays for host in survey.hosts(play)}.union(plan.hosts if plan else ())
         if words.host and words.host not in hosts:
-            mend = did_you_mean(words.host, hosts) or "specify its inventory with -i"
-            raise OptionsError.of("unknown-host", f"no play includes the host '{words.host}'", help=mend)
+            hint = did_you_mean(words.host, hosts) or "specify its inventory with -i"
+            raise OptionsError.of("unknown-host", f"no play includes the host '{words.host}'", help=hint)
         drawn = pictures(survey, plan, words.host, auditing=session.loader if words.audit else None)
         document = document_of(
             drawn, lambda text: printable(session.secrets.mask(text)), str(Path.cwd()), reduced=not words.all_edges
@@ -82,12 +82,12 @@ def _svg(dot: str) -> str:
     """Return the picture that Graphviz draws of `dot`. Raises OptionsError."""
     program = shutil.which("dot")
     if program is None:
-        mend = "install the graphviz package, or use --format mermaid"
-        raise OptionsError.of("no-graphviz", "--format svg needs the program 'dot'", help=mend)
+        hint = "install the graphviz package, or use --format mermaid"
+        raise OptionsError.of("no-graphviz", "--format svg needs the program 'dot'", help=hint)
     done = subprocess.run(
         [program, "-Tsvg"], input=dot, capture_output=True, encoding="utf-8", check=False
     )  # constant arguments
     if done.returncode:
-        mend = "use --format dot to see its input"
-        raise OptionsError.of("no-graphviz", f"dot failed: {done.stderr.strip()}", help=mend)
+        hint = "use --format dot to see its input"
+        raise OptionsError.of("no-graphviz", f"dot failed: {done.stderr.strip()}", help=hint)
     return done.stdout

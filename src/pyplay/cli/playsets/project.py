@@ -106,8 +106,8 @@ class Project:
         except PlaysetError as error:
             raise error.masked(self.session.secrets.mask) from None
         except OSError as error:
-            mend = f"check the paths in the playset, and the free space and permissions of {self.directory}"
-            raise PlaysetError.of("playset-state", f"{playset.name}: {error!s:.300}", help=mend) from error
+            hint = f"check the paths in the playset, and the free space and permissions of {self.directory}"
+            raise PlaysetError.of("playset-state", f"{playset.name}: {error!s:.300}", help=hint) from error
 
     def endpoint(self, options: Mapping[str, Any]) -> Endpoint:
         """Return the program or server that a part of the file describes."""
@@ -168,8 +168,8 @@ class Project:
             )
         for source in sources if written else ():
             if not Path(source).exists():
-                mend = "`inventory` takes paths, relative to the playset file"
-                raise PlaysetError.of("playset-inventory", f"inventory {source} not found", help=mend)
+                hint = "`inventory` takes paths, relative to the playset file"
+                raise PlaysetError.of("playset-inventory", f"inventory {source} not found", help=hint)
         return load_inventory(
             sources, session.settings.changed(inventory_any_unparsed_is_failed=True), basedir=str(Path.cwd()),
             vault=session.vault, on_warning=session.warn, render=session.render,
@@ -217,5 +217,5 @@ def check_names(kind: str, names: Iterable[str], known: Collection[str]) -> None
     """Raise OptionsError for a name on the command line that is not `known`."""
     for name in names:
         if name not in known:
-            mend = did_you_mean(name, known) or f"available: {', '.join(sorted(known)[:10]) or 'none'}"
-            raise OptionsError.of("playset-option", f"unknown {kind} {name}", help=mend)
+            hint = did_you_mean(name, known) or f"available: {', '.join(sorted(known)[:10]) or 'none'}"
+            raise OptionsError.of("playset-option", f"unknown {kind} {name}", help=hint)

@@ -85,11 +85,11 @@ class Syncer:
             try:
                 self._locks.take([lock_name(playset.name) for playset in self._project.playsets])
             except LockedError as error:
-                mend = (
+                hint = (
                     "a playset can have only one controller: stop the running one, or control it with `pyplay "
                     "rollout` and SIGHUP"
                 )
-                raise PlaysetError.of("playset-locked", summary(error), help=mend) from error
+                raise PlaysetError.of("playset-locked", summary(error), help=hint) from error
             if self._interval:
                 signal.signal(signal.SIGHUP, lambda _number, _frame: self._controller.call_soon(self._reread))
             for managed in self._controller.managed:

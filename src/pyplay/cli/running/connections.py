@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.connection.engines.registry import mend_for
+from pyplay.connection.engines.registry import hint_for
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.playbook.action_table import traits_of
@@ -48,9 +48,9 @@ class RouteCheck:
         except AuthorError:
             return None
         connection = _first(connection, task.connection, options.connection, settings.transport)
-        if self._is_refused("connection", connection, task) and (mend := mend_for(connection)):
+        if self._is_refused("connection", connection, task) and (hint := hint_for(connection)):
             message = f"{host}: connection '{connection}' is not supported"
-            return Diagnostic("connection-unknown", message, origin_of(connection) or play.origin, help=mend)
+            return Diagnostic("connection-unknown", message, origin_of(connection) or play.origin, help=hint)
         become = _first(become, task.become, options.become or None, settings.become)
         method = _first(method, task.become_method, options.become_method, settings.become_method)
         if read_boolean(become) and self._is_refused("become", method, task):

@@ -81,8 +81,8 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
             value = None
         elif stray:  # Packer's ansible-local passes ssh arguments along with its variables
             message = f"these words in the extra variables are ignored: {stray}"
-            mend = "write name=value, and quote values that contain spaces"
-            warn(Diagnostic("stray-extra-vars", message, severity=Severity.WARNING, help=mend))
+            hint = "write name=value, and quote values that contain spaces"
+            warn(Diagnostic("stray-extra-vars", message, severity=Severity.WARNING, help=hint))
     if value is None and word.startswith("@"):
         return {}
     if not isinstance(value, dict):

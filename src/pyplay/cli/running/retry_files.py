@@ -33,8 +33,8 @@ class RetryFiles:
                 file.writelines(f"{host}\n" for host in hosts)
         except OSError as error:
             message = f"cannot write the retry file {path}: {error.strerror}"
-            mend = "set retry_files_save_path to another directory"
-            self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING, help=mend))
+            hint = "set retry_files_save_path to another directory"
+            self._warn(Diagnostic("retry-file", message, severity=Severity.WARNING, help=hint))
         else:
             self._say(f"\tto retry, use: --limit @{path}\n")
 

@@ -37,8 +37,8 @@ def unknown_in_file(path: str) -> list[Diagnostic]:
     for section, values in read_config(path).items():
         if section not in known:
             if not OTHER_SECTIONS.fullmatch(section):
-                mend = did_you_mean(section, known)
-                faults.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=mend))
+                hint = did_you_mean(section, known)
+                faults.append(Diagnostic("unknown-section", f"unknown section [{section}]", Origin(path), help=hint))
             continue
         unknown = [key for key in values if key not in known[section]]
         faults += [_unknown_key(path, section, key, known[section]) for key in unknown]

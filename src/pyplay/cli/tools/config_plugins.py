@@ -38,8 +38,8 @@ def plugin_options(kind: str, names: Sequence[str], settings: Settings, director
             rows = [_setting(key, declared) for key, declared in files.options(paths[name]).items()]
             options += [PluginOption(kind, name, row.name, (row,), row.variables) for row in rows]
         else:
-            mend = did_you_mean(name, {*paths, *(option.plugin for option in builtin)})
-            raise OptionsError.of("unknown-plugin", f"no settings are known for the {kind} plugin '{name}'", help=mend)
+            hint = did_you_mean(name, {*paths, *(option.plugin for option in builtin)})
+            raise OptionsError.of("unknown-plugin", f"no settings are known for the {kind} plugin '{name}'", help=hint)
     return options
 
 

@@ -66,10 +66,10 @@ def method_of(become: BecomeOptions) -> BecomeMethod:
     """Return the way of becoming another user that `become` names. Raises BecomeError if there is none of that name."""
     method = METHODS.get(become.method)
     if method is None:
-        mend = "; ".join(
+        hint = "; ".join(
             filter(None, (f"choose from {', '.join(sorted(METHODS))}", home_hint("become", become.method)))
         )
-        raise BecomeError(become.method, become.user, f"unknown become method; {mend}")
+        raise BecomeError(become.method, become.user, f"unknown become method; {hint}")
     return method
 
 

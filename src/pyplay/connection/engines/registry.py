@@ -37,6 +37,6 @@ _PLAIN: Mapping[str, str] = {
 }
 
 
-def mend_for(kind: str) -> str | None:
+def hint_for(kind: str) -> str | None:
     """Return advice for an Ansible connection that pyplay does not support, or None for an unknown name."""
     return _PLAIN.get(kind.rpartition(".")[2])

@@ -44,7 +44,7 @@ LOGIN_TIMEOUT = 60.0  # beyond the time for connecting
 LONGEST_DIRECTORY = 60  # a socket path is limited to about a hundred bytes
 
 
-_MEND = "install the OpenSSH client, or set ansible_ssh_executable"
+_HINT = "install the OpenSSH client, or set ansible_ssh_executable"
 
 
 class OpensshTransport:
@@ -77,7 +77,7 @@ class OpensshTransport:
             raise HostUnreachable(options.host, options.address, f"{reason} ({why})" if why else reason)
         if shutil.which(options.ssh_executable) is None:
             needed = f" (it is needed: {why})" if why else ""
-            reason = f"the program `{options.ssh_executable}` was not found on the controller{needed}; {_MEND}"
+            reason = f"the program `{options.ssh_executable}` was not found on the controller{needed}; {_HINT}"
             raise HostUnreachable(options.host, options.address, reason)
         try:
             plan = plan_login(options, self._config)

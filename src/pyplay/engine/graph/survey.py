@@ -114,11 +114,11 @@ class PlaySurvey:
             if forward or any(names_set_by(task) or task.lifecycle for task in tasks):  # else there is no cycle
                 self.analysis(play, self.blocks(play), names)
             return ()
-        mend = "move that task up, or set 'strategy: graph' on the play"
+        hint = "move that task up, or set 'strategy: graph' on the play"
         return {
             each.origin: Diagnostic(
                 "later-task", f"'{each.task.label}' waits for '{each.needs.label}', which does not come before it",
-                each.origin, help=mend,
+                each.origin, help=hint,
             )
             for each in forward
         }.values()  # fmt: skip

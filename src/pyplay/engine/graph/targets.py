@@ -46,8 +46,8 @@ class Targets:
         for task in before:
             if task in self._closed and task not in whole:
                 message = f"--target skips '{task.label}', whose tasks are known only at run time"
-                mend = "if it sets variables that a target reads, add it as a target"
-                warn(Diagnostic("target-include", message, task.origin, help=mend, severity=Severity.WARNING))
+                hint = "if it sets variables that a target reads, add it as a target"
+                warn(Diagnostic("target-include", message, task.origin, help=hint, severity=Severity.WARNING))
         addresses = {lasting(each.address) for task in whole for each in (task, *self._around(task))}
         below = tuple(lasting(task.address) + SEPARATOR for task in whole if is_include(task))
 
@@ -63,13 +63,13 @@ class Targets:
         if tasks:
             return tasks
         if any(target.startswith(task.address + SEPARATOR) for task in self._closed):
-            mend = "the tasks of that include are known only at run time: target the include"
+            hint = "the tasks of that include are known only at run time: target the include"
         elif "[" in target and any(names.called(target.rpartition("[")[0]) for names in self._names):
-            mend = "a single loop item cannot be a target: target the task"
+            hint = "a single loop item cannot be a target: target the task"
         else:
-            mend = did_you_mean(target, (name for names in self._names for name in names))
-        mend = mend or "run `pyplay PLAYBOOK --list-tasks -v` to see names and addresses"
-        raise OptionsError.of("unknown-target", f"--target '{target}' matches no task", help=mend)
+            hint = did_you_mean(target, (name for names in self._names for name in names))
+        hint = hint or "run `pyplay PLAYBOOK --list-tasks -v` to see names and addresses"
+        raise OptionsError.of("unknown-target", f"--target '{target}' matches no task", help=hint)
 
     def _closure(self, tasks: set[Task]) -> set[Task]:
         pending = list(tasks)

@@ -131,8 +131,8 @@ class Bookkeeper(Follower):
             overwritten[report.key] = resource.before.get("content"), report.claim.name
         elif (file := file_of(report)) and file in overwritten and overwritten[file][0] == resource.edit[-1]:
             message = f"'{overwritten[file][1]}' and '{report.claim.name}' undo each other's changes in every run"
-            mend = "move the edit into the task that writes the whole file"
-            self._warn(Diagnostic("file-and-part", message, help=mend, severity=Severity.WARNING))
+            hint = "move the edit into the task that writes the whole file"
+            self._warn(Diagnostic("file-and-part", message, help=hint, severity=Severity.WARNING))
 
     def flush(self) -> None:
         """Write the pending reports. Raises LedgerError, also if the locks are gone."""

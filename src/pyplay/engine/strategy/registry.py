@@ -62,8 +62,8 @@ def find_strategy(
         base = re.search(r"plugins\.strategy(?:\.| import )(free|host_pinned)\b", text)
         short = base[1] if base else "linear"
         message = f"the strategy plugin '{name}' is not run: the play uses {short}"
-        mend = f"write 'strategy: {short}', or run this play with ansible-core"
-        warn(Diagnostic("foreign-strategy", message, origin, help=mend, severity=Severity.WARNING))
+        hint = f"write 'strategy: {short}', or run this play with ansible-core"
+        warn(Diagnostic("foreign-strategy", message, origin, help=hint, severity=Severity.WARNING))
     strategy = STRATEGIES.get(short)
     if strategy is None:
         close = nearest(short, STRATEGIES)

@@ -14,11 +14,11 @@ def connect(location: str, workspace: str, key: Sealer) -> SqlLedger:
     if not is_url:
         return SqlLedger(Sqlite(location), workspace, Codec(key))
     if scheme not in ("postgresql", "postgres"):
-        mend = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
-        raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=mend)
+        hint = "set `ledger_url` to a file path, or to postgresql://USER@HOST/DATABASE"
+        raise LedgerError.of("ledger", f"unsupported ledger URL scheme {scheme}://", help=hint)
     try:
         from pyplay.ledger.store.postgres import Postgres  # noqa: PLC0415  # an extra
     except ImportError as error:
-        mend = "pip install 'pyplay[postgres]'"
-        raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=mend) from error
+        hint = "pip install 'pyplay[postgres]'"
+        raise LedgerError.of("ledger", "a PostgreSQL ledger needs the psycopg package", help=hint) from error
     return SqlLedger(Postgres(location), workspace, Codec(key))

@@ -97,8 +97,8 @@ class Database(ABC):
             except self.ERRORS as error:
                 self._recover()
                 reason = str(error).strip().partition("\n")[0]
-                mend = "check the setting `ledger_url`; to restore a damaged ledger, see docs/ledger.md"
-                raise LedgerError.of("ledger", f"cannot use the ledger {self.shown}: {reason}", help=mend) from error
+                hint = "check the setting `ledger_url`; to restore a damaged ledger, see docs/ledger.md"
+                raise LedgerError.of("ledger", f"cannot use the ledger {self.shown}: {reason}", help=hint) from error
 
     def _open(self) -> Any:
         self._connection = self._connect()

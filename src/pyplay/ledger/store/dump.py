@@ -85,11 +85,11 @@ def _check(ledger: SqlLedger, header: Any, *, force: bool) -> None:
         raise LedgerError.of(
             "bad-ledger-file", "this version of pyplay does not support the file's format", help="upgrade pyplay"
         )
-    mend = "push to another --workspace, or overwrite this one with --force"
+    hint = "push to another --workspace, or overwrite this one with --force"
     if not force and ledger.lineage() not in ("", header["lineage"]):
-        raise LedgerError.of("ledger-lineage", "the file is from another ledger: their lineages differ", help=mend)
+        raise LedgerError.of("ledger-lineage", "the file is from another ledger: their lineages differ", help=hint)
     if not force and header["serial"] < ledger.serial():
-        raise LedgerError.of("ledger-older", "the ledger has changed since the file was pulled", help=mend)
+        raise LedgerError.of("ledger-older", "the ledger has changed since the file was pulled", help=hint)
 
 
 def _checked(ledger: SqlLedger, rows: Iterable[Any]) -> Iterator[Any]:

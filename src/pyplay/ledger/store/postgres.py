@@ -35,8 +35,8 @@ class Postgres(Database):
         try:
             options: dict[str, Any] = {"connect_timeout": 10, **conninfo_to_dict(self.location)}
         except psycopg.Error:  # its message quotes the URL with the password
-            mend = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
-            raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=mend) from None
+            hint = "write postgresql://USER@HOST/DATABASE, and put the password in PGPASSWORD or ~/.pgpass"
+            raise LedgerError.of("ledger", "the setting `ledger_url` is not a valid URL", help=hint) from None
         options["client_encoding"] = "utf8"
         return psycopg.connect(autocommit=True, **options)
 

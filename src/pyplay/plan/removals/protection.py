@@ -55,11 +55,11 @@ class Protections:
                     f"{shown.kind} {shown.identity} on {shown.scope} is protected by {RULE} (set at {place}), but "
                     f"{wish} it"
                 )
-                mend = (
+                hint = (
                     f"to allow this, apply its task with `lifecycle: {{{RULE}: false}}`, or drop it with `pyplay "
                     "ledger forget`"
                 )
-                yield Diagnostic("prevent-destroy", message, help=mend)
+                yield Diagnostic("prevent-destroy", message, help=hint)
 
 
 def destruction_of(resource: Resource) -> str:

@@ -62,9 +62,9 @@ def _check(chain: Sequence[Step]) -> None:
     needs = ", which needs ".join(f"'{step.name}' ({step.place})" for step in chain[1:])
     start = f"'{first.name}' ({first.place}) has {CREATE_FIRST}{needs and ' and needs '}{needs}"
     if last.lifecycle.get(CREATE_FIRST) is False:
-        mend = f"remove `{CREATE_FIRST}: false`: the old resource's dependencies cannot be removed before it"
-        raise ReplacementError.of("create-before-destroy", f"{start}, which turns it off", help=mend)
+        hint = f"remove `{CREATE_FIRST}: false`: the old resource's dependencies cannot be removed before it"
+        raise ReplacementError.of("create-before-destroy", f"{start}, which turns it off", help=hint)
     if any(each.change is Change.REPLACE for each in last.managed):
-        mend = f"set the rule on '{last.name}' itself, so that its module receives it" if needs else "remove the rule"
+        hint = f"set the rule on '{last.name}' itself, so that its module receives it" if needs else "remove the rule"
         message = f"{start}, but {last.action} would remove the old resource first"
-        raise ReplacementError.of("create-before-destroy", message, help=mend)
+        raise ReplacementError.of("create-before-destroy", message, help=hint)

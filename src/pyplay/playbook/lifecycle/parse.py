@@ -70,9 +70,9 @@ def rules_of(
     own_names = frozenset(name for name in written for raw in own if isinstance(raw, SourceMap) and name in raw)
     for name in () if traits_of(action).may_manage else _FOR_RESOURCES:
         if values.pop(name, None) and name in own_names:
-            mend = f"put it on the task that manages the resource, or on a {DATA} task"
+            hint = f"put it on the task that manages the resource, or on a {DATA} task"
             space.fault(
-                "bad-lifecycle", f"'{name}' has no effect: {action} manages no resource", places[name], mend=mend
+                "bad-lifecycle", f"'{name}' has no effect: {action} manages no resource", places[name], hint=hint
             )
     return Rules(**values, places=places, own=own_names)
 
@@ -125,8 +125,8 @@ class _Reader:
                 continue
             path = option_path(entry)
             if path is None:
-                mend = 'name an option or part of one, such as mode, groups[0] or labels["a"]; or write all'
-                self._fault(f"invalid entry in 'ignore_changes': {describe(entry)}", entry, origin, mend)
+                hint = 'name an option or part of one, such as mode, groups[0] or labels["a"]; or write all'
+                self._fault(f"invalid entry in 'ignore_changes': {describe(entry)}", entry, origin, hint)
             elif path[0] in keywords_of(TASK) and path[0] not in self._args:
                 message = f"'ignore_changes' takes module options, but '{path[0]}' is a task keyword"
                 self._fault(message, entry, origin, "remove it")
@@ -176,7 +176,7 @@ class _Reader:
         try:
             return READERS[takes](value)
         except BadValueError as error:
-            self._fault(error.message_for(name), value, origin, error.mend)
+            self._fault(error.message_for(name), value, origin, error.hint)
             return None
 
     def _passes(self, check: Callable[..., object], *values: Any) -> bool:
@@ -188,9 +188,9 @@ class _Reader:
             return False
         return True
 
-    def _fault(self, message: str, value: Any, origin: Origin | None, mend: str) -> None:
+    def _fault(self, message: str, value: Any, origin: Origin | None, hint: str) -> None:
         length = len(value) if isinstance(value, str) else 0
-        self._space.fault("bad-lifecycle", message, origin_of(value) or origin, mend=mend, length=length)
+        self._space.fault("bad-lifecycle", message, origin_of(value) or origin, hint=hint, length=length)
 
 
 def _entries(value: Any) -> list[Any]:

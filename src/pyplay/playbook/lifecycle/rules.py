@@ -99,8 +99,8 @@ def reference_of(value: Any, origin: Origin | None) -> Reference:
     parts = value if is_map(value) else {"task": value}
     texts = isinstance(parts.get("task"), str) and isinstance(parts.get("attribute", ""), str)
     if not texts or parts.keys() - {"task", "item", "attribute"}:
-        mend = f"write the name or id of a task, or {{task: NAME, item: ITEM, attribute: NAME}}; {DATA} holds a value"
-        raise PlaybookError.of("bad-lifecycle", f"'{TRIGGERED_BY}' takes tasks", origin_of(value) or origin, help=mend)
+        hint = f"write the name or id of a task, or {{task: NAME, item: ITEM, attribute: NAME}}; {DATA} holds a value"
+        raise PlaybookError.of("bad-lifecycle", f"'{TRIGGERED_BY}' takes tasks", origin_of(value) or origin, help=hint)
     return Reference(**parts)
 
 

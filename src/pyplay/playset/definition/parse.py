@@ -28,8 +28,8 @@ def parse_playsets(document: Any, path: str) -> list[Playset]:
     """Return the playsets of the YAML document of the file `path`. Raises PlaysetError with all its errors."""
     Limits(trusted=True).check(document, path)
     if holds_decrypted(document):
-        mend = "decrypt it, and encrypt individual values with `pyplay vault encrypt_string`"
-        raise PlaysetError.of("playset-secret", f"{path} is encrypted as a whole", help=mend)
+        hint = "decrypt it, and encrypt individual values with `pyplay vault encrypt_string`"
+        raise PlaysetError.of("playset-secret", f"{path} is encrypted as a whole", help=hint)
     faults = list(FILE.faults(document, path, Origin(path, 1, 1))) or list(_inconsistencies(document["playsets"]))
     if faults:
         raise PlaysetError(dict.fromkeys(faults))

@@ -79,6 +79,6 @@ def parse_selector(written: Any) -> Selector:
 def _condition(written: Mapping[str, Any]) -> Condition:
     operator, values = written["operator"], frozenset(map(_word, as_list(written.get("values", []))))
     if operator not in OPERATORS or bool(values) != (operator in ("In", "NotIn")):
-        mend = "In and NotIn take `values`; Exists and DoesNotExist take none"
-        raise PlaysetError.of("playset-value", "the operator does not match the values", origin_of(written), help=mend)
+        hint = "In and NotIn take `values`; Exists and DoesNotExist take none"
+        raise PlaysetError.of("playset-value", "the operator does not match the values", origin_of(written), help=hint)
     return Condition(str(written["key"]), str(operator), values)

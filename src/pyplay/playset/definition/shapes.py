@@ -108,11 +108,11 @@ class Record:
                 yield from shape.faults(member, key, place)
                 continue
             misspelt = True
-            mend = (
+            hint = (
                 did_you_mean(str(key), self.fields)
                 or f"the keys are {', '.join(self.fields) or 'strings: quote this one'}"
             )
-            yield Diagnostic("playset-key", f"`{name}` has no key `{key}`", place, len(str(key)), help=mend)
+            yield Diagnostic("playset-key", f"`{name}` has no key `{key}`", place, len(str(key)), help=hint)
         if misspelt:
             return
         for key in self.required:

@@ -50,7 +50,7 @@ def normalized(text: str, length: int = 253) -> str:
 def checked_sets(value: Any, source: str, limits: Limits) -> list[Parameters]:
     """Return `value` if it is a list of mappings within `limits`. Raises PlaysetError that names `source`."""
     if not is_list(value) or not all(is_map(each) and all(isinstance(key, str) for key in each) for each in value):
-        mend = "a parameter set must be a mapping with string keys"
-        raise PlaysetError.of("playset-generator", f"{source} did not return a list of parameter sets", help=mend)
+        hint = "a parameter set must be a mapping with string keys"
+        raise PlaysetError.of("playset-generator", f"{source} did not return a list of parameter sets", help=hint)
     limits.check(value, source)
     return value

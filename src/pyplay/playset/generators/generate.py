@@ -81,8 +81,8 @@ def _joined(first: Parameters, second: Parameters, prefix: str = "") -> Paramete
             joined[key] = _joined(first[key], second[key], f"{prefix}{key}.")
         elif first[key] != second[key] or isinstance(first[key], bool) != isinstance(second[key], bool):
             message = f"the matrix gives `{prefix}{key}` two values: {describe(first[key])} and {describe(second[key])}"
-            mend = "rename one parameter; for two git generators, set `path_param_prefix`"
-            raise PlaysetError.of("playset-collision", message, help=mend)
+            hint = "rename one parameter; for two git generators, set `path_param_prefix`"
+            raise PlaysetError.of("playset-collision", message, help=hint)
     return joined
 
 
@@ -100,8 +100,8 @@ def _by_keys(generator: Mapping[str, Any], keys: Sequence[str], context: Context
         identity = json.dumps(shown(encode(values)), sort_keys=True)
         if None in values.values() or identity in sets:
             message = f"the merge keys {describe(values)} are {'not unique' if identity in sets else 'incomplete'}"
-            mend = "each parameter set of a generator needs all merge keys, with a unique combination of values"
-            raise PlaysetError.of("playset-collision", message, origin_of(generator), help=mend)
+            hint = "each parameter set of a generator needs all merge keys, with a unique combination of values"
+            raise PlaysetError.of("playset-collision", message, origin_of(generator), help=hint)
         sets[identity] = each
     return sets
 

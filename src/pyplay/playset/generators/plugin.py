@@ -27,8 +27,8 @@ def from_plugin(options: Mapping[str, Any], context: Context) -> list[Parameters
         document = json.loads(answer)
         json.dumps(document, allow_nan=False)  # Python reads NaN, which is not JSON
     except (ValueError, RecursionError) as error:
-        mend = 'it must return {"output": {"parameters": [...]}}'
-        raise PlaysetError.of("playset-generator", "the plugin's response is not valid JSON", help=mend) from error
+        hint = 'it must return {"output": {"parameters": [...]}}'
+        raise PlaysetError.of("playset-generator", "the plugin's response is not valid JSON", help=hint) from error
     sets = checked_sets(
         value_at(document, "output.parameters"), "`output.parameters` in the plugin's response", Limits()
     )

@@ -95,5 +95,5 @@ class Order:
         return chosen
 
     def _refusal(self, reason: str) -> PlaysetError:
-        mend = "run `pyplay rollout status` to see its state"
-        return PlaysetError.of("rollout-order", f"{self.playset.name}: {reason}", help=mend)
+        hint = "run `pyplay rollout status` to see its state"
+        return PlaysetError.of("rollout-order", f"{self.playset.name}: {reason}", help=hint)

@@ -35,8 +35,8 @@ class Claims:
         with self._lock:
             for key, other in self._others(name, keys):
                 message = f"{name} and {other} both manage {key.kind}:{key.identity} on {key.scope}"
-                mend = "manage it in only one of them, or list it in `shared_resources`"
-                raise PlaysetError.of(SHARED, message, help=mend)
+                hint = "manage it in only one of them, or list it in `shared_resources`"
+                raise PlaysetError.of(SHARED, message, help=hint)
             self._planned |= dict.fromkeys(keys, name)
 
     def release(self, name: str) -> None:

@@ -19,8 +19,8 @@ def check_extensions(names: Iterable[str]) -> None:
         reason = _fault(name)
         if reason:
             message = f"jinja2_extensions names {name}, which cannot be loaded: {reason}"
-            mend = "install it in pyplay's Python environment, or remove it from the setting"
-            raise OptionsError.of("jinja-extension", message, help=mend)
+            hint = "install it in pyplay's Python environment, or remove it from the setting"
+            raise OptionsError.of("jinja-extension", message, help=hint)
 
 
 def _fault(name: str) -> str:

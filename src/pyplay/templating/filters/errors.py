@@ -1,7 +1,7 @@
 """The exceptions of filters, tests and lookups.
 
 jinja2.TemplateRuntimeError
-└── PluginError        message and mend; the templating engine adds place and expression
+└── PluginError        message and hint; the templating engine adds place and expression
     ├── FilterError    a filter or a test
     └── LookupFailed   a lookup (in lookups/base.py)
 """

@@ -130,8 +130,8 @@ def _missing(name: str, plugin: str | None, on_missing: str, call: LookupCall) -
 
     message = f"lookup 'config': No config definition exists for {name!r}" + (f" of {plugin}" if plugin else "")
     near = nearest(name, [ansible_name(row) for row in BASE] + [row.name for row in BASE if row.own])
-    mend = f"did you mean {near}?" if near else ""
+    hint = f"did you mean {near}?" if near else ""
     if on_missing == "warn":
-        call.on_warning(Diagnostic("unknown-setting", message, help=mend, severity=Severity.WARNING))
+        call.on_warning(Diagnostic("unknown-setting", message, help=hint, severity=Severity.WARNING))
         return
-    raise LookupFailed(message, help=mend)
+    raise LookupFailed(message, help=hint)

@@ -216,8 +216,8 @@ class VarsPlugins:
                 yield self._start(file, enabled=True)
             else:
                 message = f"vars plugin '{name}' not found, so its variables are missing"
-                mend = home_hint("vars", name) or "put it in vars_plugins/, or remove it from vars_plugins_enabled"
-                on_warning(Diagnostic("vars-plugin", message, help=mend, severity=Severity.WARNING))
+                hint = home_hint("vars", name) or "put it in vars_plugins/, or remove it from vars_plugins_enabled"
+                on_warning(Diagnostic("vars-plugin", message, help=hint, severity=Severity.WARNING))
 
     def _start(self, file: PluginFile, *, enabled: bool) -> _Plugin | None:
         """Return the plugin, unless it must be enabled and is not."""

@@ -24,7 +24,7 @@ _DENIED = late_pattern(
 _TEXTS = ("msg", "stderr", "module_stderr")
 
 
-def mend_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
+def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
     """Return the result's hint entry for any of `diagnostics` in REPORTED_ONCE, or an empty dict."""
     mends = [d.help for d in diagnostics if d.code in REPORTED_ONCE and d.help]
     return {HINT: mends[0]} if mends else {}

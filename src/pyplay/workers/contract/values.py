@@ -11,7 +11,7 @@ from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import replace
 from pyplay.templating.own_variables import read_option
 from pyplay.workers.contract import outcome
-from pyplay.workers.contract.hints import REPORTED_ONCE, mend_of
+from pyplay.workers.contract.hints import REPORTED_ONCE, hint_of
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic, Origin
@@ -56,7 +56,7 @@ def author_failure(error: AuthorError) -> dict[str, Any]:
     origins = [d.origin.shown for d in error.diagnostics if d.origin is not None and d.origin.shown]
     place = {"_ansible_origin": origins[0]} if origins else {}
     explanation = "; ".join(explain_diagnostic(_without_repeated_help(d)) for d in error.diagnostics)
-    return outcome.failure(f"Task failed: {explanation}", **place, **mend_of(error.diagnostics))
+    return outcome.failure(f"Task failed: {explanation}", **place, **hint_of(error.diagnostics))
 
 
 def _without_repeated_help(diagnostic: Diagnostic) -> Diagnostic:

@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Any
 
 from pyplay.connection.base import ConnectionOptions
-from pyplay.connection.engines.registry import ALL, ENGINES, mend_for
+from pyplay.connection.engines.registry import ALL, ENGINES, hint_for
 from pyplay.connection.login.names import check_no_option
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
@@ -28,7 +28,7 @@ OTHERS = ("ssh", "openssh", "local")
 
 def may_be_plugin(kind: str) -> bool:
     """Whether the connection `kind` is neither an engine nor in a refused collection."""
-    return kind not in ENGINES and not (network_hint(kind) and mend_for(kind))
+    return kind not in ENGINES and not (network_hint(kind) and hint_for(kind))
 
 
 def engine_name(kind: str, host: str, origin: Origin | None) -> str:
@@ -38,13 +38,13 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
         return engine.name
     fault = "was not found" if may_be_plugin(kind) and home_hint("connection", kind) else "is not supported"
     known = sorted((*OTHERS, *(engine.name for engine in ALL)))
-    mend = (
-        mend_for(kind)
+    hint = (
+        hint_for(kind)
         or home_hint("connection", kind)
         or did_you_mean(kind, known)
         or f"choose from {', '.join(known)}"
     )
-    raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {fault}", origin, help=mend)
+    raise OptionsError.of("connection-unknown", f"{host}: connection {kind!r} {fault}", origin, help=hint)
 
 
 def read_engine(

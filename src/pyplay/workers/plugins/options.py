@@ -43,8 +43,8 @@ def read_options(plugin: PluginCode, words: OptionWords, keywords: Mapping[str, 
     except AnsibleError as error:
         file = plugin.file
         message = f"{words.host}: the {file.kind} plugin '{file.name}': {error}"
-        mend = f"run `pyplay doc -t {file.kind} {file.name}` to list its options"
-        raise OptionsError.of("plugin-option", message, words.task.origin, help=mend) from error
+        hint = f"run `pyplay doc -t {file.kind} {file.name}` to list its options"
+        raise OptionsError.of("plugin-option", message, words.task.origin, help=hint) from error
     values = {name: words.host if value == "inventory_hostname" else value for name, value in values.items()}
     if _SHELL_SYNTAX.search(words.host) and words.host in values.values():  # add_host may take a name from a result
         message = f"the host name {words.host!r} contains shell syntax, and a plugin may use it in a command"

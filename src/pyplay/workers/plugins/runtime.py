@@ -155,5 +155,5 @@ def _check_choice(file: PluginFile, words: OptionWords, keyword: str) -> None:
     raw = words.templar.scope.get(name) if name in words.defined else getattr(words.task, keyword)
     if resolve_tracking_data(raw, words.templar)[1]:
         message = f"the {file.kind} plugin '{file.name}' runs on the controller, but its name came from a result"
-        mend = f"write the name literally in {name} or `{keyword}`, and use 'when' to select the hosts that need it"
-        raise OptionsError.of("data-as-option", message, words.task.origin, help=mend)
+        hint = f"write the name literally in {name} or `{keyword}`, and use 'when' to select the hosts that need it"
+        raise OptionsError.of("data-as-option", message, words.task.origin, help=hint)

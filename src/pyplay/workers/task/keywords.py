@@ -85,7 +85,7 @@ def check_values(templar: Templar, task: Task) -> None:
             READERS[row.takes](value)
         except BadValueError as error:
             message = f"{KEYWORD.format(row.name)} it {error}"
-            raise PlaybookError.of("bad-value", message, origin_of(raw), help=error.mend) from error
+            raise PlaybookError.of("bad-value", message, origin_of(raw), help=error.hint) from error
     if _reads_environment(task):
         try:
             environment_of(templar, task)

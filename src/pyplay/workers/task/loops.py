@@ -178,9 +178,9 @@ def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
         warnings.append(_SPELLED.format("loop"))
         return spelled
     listed = "write a list, or a single template that returns a list"
-    mend = "to loop over a mapping, use `… | dict2items`" if isinstance(items, dict) else listed
+    hint = "to loop over a mapping, use `… | dict2items`" if isinstance(items, dict) else listed
     message = f"loop needs a list, not a {_kind(items)}"
-    raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=mend)
+    raise PlaybookError.of("loop-not-list", message, origin_of(task.loop) or task.origin, help=hint)
 
 
 def _spelled(text: str) -> list[Any] | dict[Any, Any] | None:

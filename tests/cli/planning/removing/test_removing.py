@@ -47,10 +47,10 @@ def test_prune_undo_and_destroy(pyplay: CommandLine) -> None:
 
 def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> None:
     pyplay.write({"t/log": ""})
-    tasks = [copy("config", notify="restart"), {"command": "test -e mended"}]
+    tasks = [copy("config", notify="restart"), {"command": "test -e fixed"}]
     handlers = [{"name": "restart", "shell": "echo ran >>t/log"}]
     assert apply(pyplay, tasks, handlers=handlers).code == 2
-    pyplay.write({"mended": ""})
+    pyplay.write({"fixed": ""})
     assert "! shell echo ran >>t/log  [handler: restart]" in apply(pyplay, tasks, handlers=handlers).out
     apply(pyplay, tasks, handlers=handlers)
     assert tree(pyplay)["log"] == "ran\n"

@@ -39,8 +39,8 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
     scopes, left_out = _scopes_by_machine(ledger, stack, hosts, session.inventory.hosts)
     if not scopes:
         message = f"the ledger's workspace {ledger.workspace} has no entries for these hosts"
-        mend = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
-        raise LedgerError.of("empty-ledger", message, help=mend)
+        hint = "apply a playbook first, or check -i, --limit, --stack, --workspace and the current directory"
+        raise LedgerError.of("empty-ledger", message, help=hint)
     known, machines = known_machines(ledger), dict[str, dict[str, Any]]()
 
     def judge(machine: str, answer: Surveyed | VisitFailure) -> None:
@@ -51,8 +51,8 @@ def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) ->
         if accepts:
             locks.take(names)
         elif busy := {name: holder for name, holder in ledger.locks().items() if name in names and not is_dead(holder)}:
-            mend = "its changes may show up as drift"
-            session.warn(Diagnostic("ledger-locked", describe(busy), help=mend, severity=Severity.WARNING))
+            hint = "its changes may show up as drift"
+            session.warn(Diagnostic("ledger-locked", describe(busy), help=hint, severity=Severity.WARNING))
         visits = {machine: LedgerSurvey(ledger, machine, each, stack, hosts) for machine, each in scopes.items()}
         words = {machine: known.get(machine, {}).get("words", {}) for machine in scopes}
         for machine, answer in visit_hosts(session, visits, words=words, on_answer=judge, early=early).items():

@@ -46,8 +46,8 @@ def check_each_matches(entries: Sequence[Entry], patterns: Sequence[str]) -> Non
     """Raise LedgerError for a pattern that fits none of `entries`."""
     for pattern in patterns:
         if not any(matches(entry, [pattern]) for entry in entries):
-            mend = "keys look like web1:path:/etc/motd and may contain *; run `pyplay ledger list` to see them"
-            raise LedgerError.of("no-entry", f"'{pattern}' is not in the ledger", help=mend)
+            hint = "keys look like web1:path:/etc/motd and may contain *; run `pyplay ledger list` to see them"
+            raise LedgerError.of("no-entry", f"'{pattern}' is not in the ledger", help=hint)
 
 
 def edit(session: Session, ledger: Ledger, operation: str, change: Callable[[Entry], Entry]) -> list[Entry]:

@@ -42,8 +42,8 @@ def uses_ledger(session: Session) -> bool:
 def open_ledger(session: Session) -> SqlLedger:
     """Return the session's workspace; close it after use. Reading creates no file. Raises AuthorError."""
     if not uses_ledger(session):
-        mend = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
-        raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=mend)
+        hint = "set `ledger = apply` under [pyplay], or PYPLAY_LEDGER=apply"
+        raise OptionsError.of("no-ledger", "this needs the ledger, but the setting `ledger` is `never`", help=hint)
     ledger = connect(_location(session), session.words.workspace or session.settings.workspace, _key(session))
     moves = _moves(session) if session.words.playbooks else ()
     return MovedLedger(ledger, moves) if moves else ledger

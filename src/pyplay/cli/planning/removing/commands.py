@@ -108,13 +108,13 @@ def _find_run(ledger: Ledger, name: str) -> Document:
     named = applies[-1:] if name == "last" else [each for each in runs if each.name.startswith(name)]
     if len(named) != 1:
         newest = ", ".join(each.name for each in reversed((named or applies)[-5:]))
-        mend = (
+        hint = (
             f"the most recent runs are {newest}"
             if newest
             else "only `pyplay apply` records runs by default; check --workspace"
         )
         raise OptionsError.of(
-            "unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=mend
+            "unknown-run", f"the ledger has {'several runs' if named else 'no run'} '{name}'", help=hint
         )
     if (operation := named[0].body["operation"]) in _TAKING_BACK:
         message = f"the {operation} of run {named[0].name} cannot be undone"

@@ -24,8 +24,8 @@ def edges_of(session: Session) -> list[tuple[str, str]]:
     except AuthorError as error:
         fault = error.diagnostics[0]
         message = f"removals are ordered by the ledger alone: {fault.message}"
-        mend = "this matters only if the playbook uses depends_on"
-        session.warn(Diagnostic("destroy-order", message, fault.origin, help=mend, severity=Severity.WARNING))
+        hint = "this matters only if the playbook uses depends_on"
+        session.warn(Diagnostic("destroy-order", message, fault.origin, help=hint, severity=Severity.WARNING))
         return []
 
 

@@ -142,8 +142,8 @@ def _check_number(session: Session, removals: Sequence[Removal]) -> None:
     for scope, count in named.most_common(1):
         if 0 < most < count:
             message = f"--prune would remove or restore {count} resources on {scope}, but max_prune is {most}"
-            mend = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
-            raise LedgerError.of("max-prune", message, help=mend)
+            hint = f"review them in a plan without --prune, then add --max-prune {count} to confirm"
+            raise LedgerError.of("max-prune", message, help=hint)
 
 
 def prune(session: Session, ledger: Ledger, orphans: Orphans, stack: str, run: str, *, code: int) -> int:

@@ -86,8 +86,8 @@ class Remover:
     def notes(self) -> tuple[str, ...]:
         """Return notes about the hosts that are skipped."""
         names = ", ".join(sorted(self.unknown)[:5]) + (" …" if len(self.unknown) > 5 else "")
-        mend = "To revert the changes on such a host, run `pyplay destroy` with `-i NAME, --limit NAME`."
-        return (f"Skipped because they are in the ledger but not in the inventory: {names}.", mend) if names else ()
+        hint = "To revert the changes on such a host, run `pyplay destroy` with `-i NAME, --limit NAME`."
+        return (f"Skipped because they are in the ledger but not in the inventory: {names}.", hint) if names else ()
 
     @cached_property
     def machines(self) -> dict[str, Any]:

@@ -55,11 +55,11 @@ def _checked_option(entry: str, task: Task, rules: Rules, options: Mapping[str, 
     name, *_ = option_path(entry) or ("",)
     if name in task.args or name in options or name in _ALWAYS_KNOWN:
         return name
-    mend = did_you_mean(entry, task.args)
-    if name and not mend and not (options and "ignore_changes" in rules.own):
+    hint = did_you_mean(entry, task.args)
+    if name and not hint and not (options and "ignore_changes" in rules.own):
         return name
-    message, mend = f"'ignore_changes' names an unknown option of {task.action}: '{entry}'", mend or "see `pyplay doc`"
-    raise PlaybookError.of("bad-lifecycle", message, rules.places["ignore_changes"], help=mend)
+    message, hint = f"'ignore_changes' names an unknown option of {task.action}: '{entry}'", hint or "see `pyplay doc`"
+    raise PlaybookError.of("bad-lifecycle", message, rules.places["ignore_changes"], help=hint)
 
 
 def covers(ignored: Sequence[str], resources: Sequence[Resource]) -> bool:

@@ -77,9 +77,9 @@ def _chosen(templar: Templar, raw: Any, choices: tuple[str, ...]) -> list[str]:
     values = value if is_list(value) else [value]
     for each in values:
         if each not in choices:
-            mend = f"choose from {', '.join(choices)}"
+            hint = f"choose from {', '.join(choices)}"
             raise PlaybookError.of(
-                "bad-lifecycle", f"'action_trigger' does not take {each!r}", origin_of(raw), help=mend
+                "bad-lifecycle", f"'action_trigger' does not take {each!r}", origin_of(raw), help=hint
             )
     return values
 

@@ -31,11 +31,11 @@ def triggered(templar: Templar, task: Task, play: Play, host: str, records: Reco
     for watch in (each for each in names if each.attribute):
         known = {name for event in records.history.events(host, Watch(watch.address)) for name in event.observed}
         if known and watch.attribute not in known:
-            message, mend = (
+            message, hint = (
                 f"{TRIGGERED_BY} refers to {names[watch]}, which has no such attribute",
                 ", ".join(sorted(known)),
             )
-            raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=f"it has {mend}")
+            raise PlaybookError.of("bad-lifecycle", message, task.lifecycle.places[TRIGGERED_BY], help=f"it has {hint}")
     fired = [
         (watch._replace(key=event.key or watch.key), event.sure, name)
         for watch, name in names.items()

@@ -72,7 +72,7 @@ class ModuleUndo:
         made = await examine(remote, self._module, self._args, Terms(approved=approved), check_mode=False)
         if made.contradicted:
             return _CHANGED
-        result = made.result if made.result.get("failed") else await self._mend_groups(remote, made.resources)
+        result = made.result if made.result.get("failed") else await self._fix_groups(remote, made.resources)
         return failure(result) if result.get("failed") else Outcome(Status.DONE, lost)
 
     def _against(self, probe: Finding, leaving: Collection[ResourceId]) -> Outcome | None:
@@ -99,7 +99,7 @@ class ModuleUndo:
         )
         return _CHANGED if differs else None
 
-    async def _mend_groups(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
+    async def _fix_groups(self, remote: Remote, resources: Collection[Resource]) -> Mapping[str, Any]:
         """Recreate the group that userdel removed. If it should be removed, it has its own removal."""
         for each in resources:
             if each.implied and each.id.kind == "group" and each.change is Change.REMOVE and each.before:
