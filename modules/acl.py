@@ -113,7 +113,7 @@ def lines_of(module, words, batch=None):
 
 
 def targets(args):
-    """Yield (`files.Held`, path) of `path` and, with `recursive`, of all below it. The caller closes them."""
+    """Yield (`files.Held`, path) of `path` and, with `recursive`, of everything below it. The caller closes them."""
     top = os.path.realpath(args["path"]) if args["follow"] else os.path.abspath(args["path"])
     yield files.Held(top), args["path"]
     if not args["recursive"] or not os.path.isdir(top):
@@ -126,13 +126,13 @@ def targets(args):
 
 
 def unless_gone(error):
-    """Raise the error of a walk, unless it is about something that was removed meanwhile."""
+    """Raise the error of a walk, unless its path was removed in the meantime."""
     if not isinstance(error, FileNotFoundError):
         raise error
 
 
 def takes_entry(args, mode):
-    """Whether setfacl would change a file with this mode: no link, and no default list of a file in a tree."""
+    """Whether setfacl applies to a file with this mode. It skips links, and default ACLs of files in a tree."""
     return stat.S_ISDIR(mode) or not (stat.S_ISLNK(mode) or (args["recursive"] and args["default"]))
 
 
@@ -156,7 +156,7 @@ def change(module, action, entry):
 
 
 def unknown_entity(args):
-    """Return the user or group that the entry is for, (kind, name), where the host does not know it; else None."""
+    """Return (kind, name) of the entry's user or group if it does not exist on the host, otherwise None."""
     kind, name = args["etype"], args["entity"]
     find = {"user": accounts.find_user, "group": accounts.find_group}.get(kind)
     return None if not name or find is None or name.isdigit() or find(name) is not None else (kind, name)

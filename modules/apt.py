@@ -143,7 +143,7 @@ class Apt:
         self.cache = {"cache_updated": updated, "cache_update_time": apt.cache_time()}
 
     def get(self, *words):
-        """Run apt-get; returns the result. Fails with its output where it does."""
+        """Run apt-get and return the result. If it fails, the module fails with its output."""
         argv = ["apt-get"] + self.options() + list(words)
         with RcPolicy(None if self.check else self.args["policy_rc_d"]):
             rc, out, err = apt.patiently(argv, self.args["lock_timeout"])
@@ -187,7 +187,7 @@ class RcPolicy:
 
 
 def update_cache(task):
-    """Fetch the package lists where they are too old; returns whether they changed."""
+    """Update the package lists if they are too old; return whether they changed."""
     args = task.args
     if not (args["update_cache"] or (args["update_cache"] is None and args["cache_valid_time"])):
         return False
@@ -212,7 +212,7 @@ def update_cache(task):
 
 
 def expand(task, texts):
-    """Return the specs of all names, globs replaced by the packages that they fit."""
+    """Return the specs of all names, with globs expanded to the matching packages."""
     specs = []
     every = None
     for text in texts:
@@ -295,7 +295,7 @@ def mark_manual(task, specs):
 
 
 def install(task, names):
-    """Bring the packages to present or latest."""
+    """Install the packages, or upgrade them for state=latest."""
     specs = expand(task, names)
     words = missing(task, specs)
     extra = ["--auto-remove"] if task.args["autoremove"] else []

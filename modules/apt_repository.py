@@ -131,7 +131,7 @@ def plan(table, line, path, state):
 
 
 def apply_plan(module, changes, originals):
-    """Write the files; one in sources.list.d that has no source any more is removed."""
+    """Write the files; remove those in sources.list.d that have no sources left."""
     mode = module.args["mode"]
     for path, lines in changes.items():
         if not any(line.strip() for line in lines) and path.startswith(DIRECTORY):
@@ -144,7 +144,7 @@ def apply_plan(module, changes, originals):
 
 
 def update(module, changes, table):
-    """Fetch the package lists; where that fails, the files are put back."""
+    """Update the package lists; if that fails, restore the files."""
     import time  # noqa: PLC0415  # after a change alone
 
     delay = 1.0

@@ -29,7 +29,7 @@ OPTIONS = {
 
 
 def join(module, directory):
-    """Return the fragments joined: each ends its line, the delimiter between them too."""
+    """Return the joined fragments. Each fragment and each delimiter ends with a newline."""
     args = module.args
     delimiter = None
     if args["delimiter"] is not None:

@@ -80,7 +80,7 @@ def location(module):
 
 
 def asked_keys(module):
-    """Return the keys of the option, fetched where it is a URL."""
+    """Return the keys in the option, downloading them if it is a URL."""
     args = module.args
     text = args["key"]
     if text.startswith(("http://", "https://", "ftp://", "file://")):
@@ -131,7 +131,7 @@ def edit(lines, asked, args):
 
 
 def update(module, path, entry, asked, directory):
-    """Edit the file in a held directory (None if there is none); return (changed, text before, text after)."""
+    """Edit the file in an open directory (None if there is none); return (changed, text before, text after)."""
     args = module.args
     try:
         original, data = (None, None) if directory is None else directories.read_for(entry, path, directory)

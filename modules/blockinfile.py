@@ -72,7 +72,7 @@ def split(text):
 def find_run(lines, wanted, start=0):
     """Return the index of the last run of lines equal to `wanted` (carriage returns at line ends aside), -1 for none.
 
-    A marker may be several lines long; each is looked for whole.
+    A marker may be several lines long; it must match as a whole.
     """
     wanted = [line.rstrip("\r") for line in wanted]
     size = len(wanted)

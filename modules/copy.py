@@ -4,9 +4,9 @@ Only files that differ are sent and written. A directory is copied recursively; 
 are copied.
 """
 
-# The controller's half of copy and template calls this with `checksum` (SHA-1 of the content), `_size`, `_name` (the
+# The copy and template actions call this with `checksum` (SHA-1 of the content), `_size`, `_name` (the
 # file name if `dest` is a directory) and offers the content under the name `src`; it is requested only if the file
-# differs. Run by hand it takes `content`, or `src` as a file of this host.
+# differs. When run directly, it takes `content`, or `src` as a file of this host.
 
 import errno
 import os
@@ -68,7 +68,7 @@ class Source:
     def __init__(self, args, held=None):
         """Choose between the text in the arguments, a file of this host, and the controller.
 
-        `held` is a name by which the file of this host is read, in place of its path.
+        `held` is a name for the already open file, which is read instead of its path.
         """
         self.text = None if args["content"] is None else args["content"].encode("utf-8", "surrogateescape")
         self.path = None
@@ -107,7 +107,7 @@ def side(prefix, data, header, limit):
 
 
 def content_diff(module, source, path, target, exists):
-    """Return the diff between the file that is there (`path`, called `target`) and the new content."""
+    """Return the diff between the existing file (`path`, called `target`) and the new content."""
     old, limit = b"", module.args["_diff_limit"]
     if exists:
         old = files.read_bytes(path) if not limit or os.path.getsize(path) <= limit else None
@@ -122,7 +122,7 @@ def content_diff(module, source, path, target, exists):
 
 
 def destination(module, name):
-    """Return the path of the file to write; makes the directories that a trailing / asks for."""
+    """Return the path of the file to write; create its directories if `dest` ends with /."""
     dest = module.args["dest"]
     if dest.endswith("/") or os.path.isdir(dest):
         if not name:
@@ -253,7 +253,7 @@ def _write(module, source, path, wanted, directory):
 
 
 def copy_tree(module, source, target):
-    """Bring a directory of the host to another place; returns whether anything changed (there)."""
+    """Copy a directory on the host; return whether the destination changed."""
     from pyplay.remote.module_utils import trees  # noqa: PLC0415  # for directories alone
 
     changed = False
@@ -325,7 +325,7 @@ class Trees:
         return False
 
     def make(self, below, inside, mode):
-        """Make a directory, with `mode` unless `directory_mode` says another one; returns its descriptor."""
+        """Make a directory, with `mode` unless `directory_mode` is set; return its descriptor."""
         above, name = os.path.split(below)
         place = self.tree.enter(above)
         try:
@@ -342,7 +342,7 @@ class Trees:
         return bool(files.apply(".", wanted, self.module.check_mode, inside, place))
 
     def copy_link(self, entry, target, place):
-        """Copy a link as it is, with the wanted owner; return whether that changes anything."""
+        """Copy a link as a link, with the wanted owner; return whether that changes anything."""
         text = entry.link()
         status = files.lstat(entry.name, place)
         same = status is not None and stat.S_ISLNK(status.st_mode) and os.readlink(entry.name, dir_fd=place) == text

@@ -59,7 +59,7 @@ class Crontab:
     """A crontab as lines: a user's, through crontab(1), or a file."""
 
     def __init__(self, module):
-        """Read it; one that is not there is empty."""
+        """Read the crontab; a missing one counts as empty."""
         self.module = module
         self.user = module.args["user"]
         self.path = module.args["cron_file"]
@@ -90,7 +90,7 @@ class Crontab:
         return "".join(line + "\n" for line in self.lines)
 
     def write(self):
-        """Put the new text in place; a file of cron.d whose last entry has gone is removed."""
+        """Install the new text. A cron.d file without entries is removed."""
         if not self.path:
             rc, out, err = self.module.run_command(self._argv("-"), stdin=self.render())
             if rc != 0:

@@ -116,7 +116,7 @@ def read(module, path):
 
 
 def keep_key(module, base):
-    """Put a key that is fetched into the directory of keyrings; return (value for Signed-By, path, changed)."""
+    """Save a downloaded key in the keyring directory; return (value for Signed-By, path, changed)."""
     value = module.args["signed_by"]
     if value is None or not re.match(r"[a-z][a-z+.-]*://", value):
         return value, None, False

@@ -1,4 +1,4 @@
-"""Answer a question of a Debian package before the package asks it."""
+"""Preseed the answer to a Debian package's configuration question."""
 
 import re
 

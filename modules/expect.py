@@ -40,7 +40,7 @@ OPTIONS = {
     },
 }
 
-WINDOW = 2000  # bytes in which a question is looked for, as the documentation of the options says
+WINDOW = 2000  # bytes of output to search for a prompt
 PAUSE = 0.05  # seconds to wait before answering: turning echo off discards earlier input
 
 
@@ -154,7 +154,7 @@ class Dialogue:
         return True
 
     def close(self):
-        """End the program if it still runs, with all that it started."""
+        """Kill the program and its children if it is still running."""
         import signal  # noqa: PLC0415  # as above
 
         if self.child.poll() is None:

@@ -78,9 +78,9 @@ class Task:
         self.changed = True
 
     def attributes(self, path, begin=None, within=None):
-        """Apply the attributes to `path`; `begin` is the mode that it would have, were this not check mode.
+        """Apply the attributes to `path`; in check mode, `begin` is the mode that it would have in a real run.
 
-        `within` holds its directory by a descriptor, in which nobody can put another one in its place.
+        `within` is a descriptor of its directory, so that the directory cannot be swapped.
         """
         if self.check and begin is not None and files.lstat(path) is None:
             status = os.stat_result((begin, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
@@ -106,7 +106,7 @@ class Task:
 
 
 def times(task, status):
-    """Return the two times (atime, mtime; nanoseconds) that the options ask for, None for one that stays."""
+    """Return the two times (atime, mtime; nanoseconds) from the options, with None for an unchanged one."""
     args = task.module.args
     fresh = "now" if args["state"] == "touch" else "preserve"
     now = time.time_ns() if hasattr(time, "time_ns") else int(time.time() * 1e9)
@@ -182,7 +182,7 @@ def ensure_absent(task, status):
             else:
                 os.unlink(task.path)
         except FileNotFoundError:
-            pass  # somebody else was quicker
+            pass  # another process created it first
         except OSError as error:
             task.module.fail("cannot remove %s: %s" % (task.path, error))
     return task.result()
@@ -198,7 +198,7 @@ def content(path):
 
 
 def ensure_file(task, status):
-    """Set attributes and times of something that must be there; a file is never made."""
+    """Set attributes and times of an existing path; never create a file."""
     if task.follow and status is not None and stat.S_ISLNK(status.st_mode):
         status = task.follow_link()
     kind = files.kind_of(status)
@@ -215,7 +215,7 @@ def ensure_file(task, status):
 
 
 def ensure_directory(task, status):
-    """Make the directory and its missing parents; those made get the attributes."""
+    """Make the directory and its missing parents; the new ones get the attributes."""
     if task.follow and status is not None and stat.S_ISLNK(status.st_mode):
         status = task.follow_link()
     kind = files.kind_of(status)
@@ -289,7 +289,7 @@ def ensure_touch(task, status):
 
 
 def _fail(task, msg, kind, target):
-    """Fail because `target` is missing, including the path's attributes if it exists."""
+    """Fail because `target` is missing. The result includes the path's attributes if the path exists."""
     if kind == "absent":
         task.module.fail(msg, lacks=("path", target), path=task.path, src=task.src)
     files.fail(task.path, msg, lacks=("path", target), src=task.src)
@@ -336,7 +336,7 @@ def _make_way(task, kind, new):
 
 
 def _put_link(task, make, source):
-    """Make a link under another name and rename it, so that the path is never empty."""
+    """Make a link under another name and rename it, so that the path never goes missing."""
     try:
         files.put_link(task.path, make, source)
     except OSError as error:

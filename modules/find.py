@@ -157,7 +157,7 @@ class Filter:
         return have == wanted if args["exact_mode"] else have & wanted == wanted
 
     def content(self, path):
-        """Whether the content fits. Raises LookupError, UnicodeError if it is not of the encoding."""
+        """Whether the content matches. Raises LookupError, or UnicodeError if it cannot be decoded."""
         if self.contains is None or self.args["file_type"] != "file":
             return True
         try:

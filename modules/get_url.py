@@ -78,7 +78,7 @@ def request(args, url=None, headers=None):
 
 
 def expected_checksum(module, result):
-    """Return (algorithm, digest) of the option checksum, ("", "") where it is not given."""
+    """Return (algorithm, digest) from the checksum option, or ("", "") if it is unset."""
     text = module.args["checksum"].strip()
     if not text:
         return "", ""
@@ -94,7 +94,7 @@ def expected_checksum(module, result):
 
 
 def listed_checksum(module, url):
-    """Find the digest of our file in a file of digests, as sha256sum and its like write them."""
+    """Find the download's digest in a checksum file in the format of sha256sum."""
     try:
         text = urls.content(request(module.args, url)).decode("utf-8", "replace")
     except (urls.RequestFailed, OSError) as error:
@@ -127,7 +127,7 @@ def file_name(url, headers):
 
 
 def settle(module, result, dest):
-    """Apply owner, mode and the like to the file that is there; returns the result."""
+    """Apply the owner, mode and other attributes to the existing file; return the result."""
     changes = files.apply(os.path.realpath(dest), files.Wanted.from_args(module.args), module.check_mode, dest)
     result.update(files.describe(dest), changed=result["changed"] or bool(changes))
     return result

@@ -76,7 +76,7 @@ class Repository:
             args["repo"] = "file://" + args["repo"]  # a depth means nothing to git for a mere path
         self.git = args["executable"] or module.find_program("git", required=True)
         self.environment = {"GIT_TERMINAL_PROMPT": "0", "GIT_SSH_COMMAND": ssh_command(args)}
-        self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # looking at a work tree writes nothing, and waits for nobody
+        self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # inspecting a work tree writes nothing and takes no locks
         self.bare = args["bare"]
         self.behind = False  # whether `version` has moved on since the commit was approved
 
@@ -126,7 +126,7 @@ class Repository:
         return approved, kind
 
     def _resolve(self, heads):
-        """Return (commit, kind) that the version means at the remote; kind is branch, tag, commit or other."""
+        """Return (commit, kind) that the version resolves to on the remote; kind is branch, tag, commit or other."""
         version = self.args["version"]
         if version == "HEAD":
             return heads.get("HEAD"), "branch"
@@ -147,7 +147,7 @@ class Repository:
 
 
 def ssh_command(args):
-    """Return the ssh that git shall use."""
+    """Return the ssh command for git."""
     words = shlex.split(os.environ.get("GIT_SSH_COMMAND", "")) or ["ssh"]
     words += ["-o", "BatchMode=yes"]
     if args["accept_hostkey"]:
@@ -201,13 +201,13 @@ def fetch(repository, kind):
 
 
 def ensure_commit(repository, commit):
-    """Fetch a commit that is not there yet."""
+    """Fetch a missing commit."""
     if repository.ask("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
         repository.do("fetch", repository.args["remote"], commit)
 
 
 def check_out(repository, commit, kind):
-    """Put the version into the working tree."""
+    """Check out the version."""
     args = repository.args
     if args["bare"]:
         return
@@ -228,7 +228,7 @@ def check_out(repository, commit, kind):
 
 
 def submodules(repository):
-    """Bring the submodules to their commits; return whether one moved."""
+    """Update the submodules; return whether any changed."""
     args = repository.args
     if args["bare"] or not args["recursive"] or not os.path.exists(os.path.join(repository.dest, ".gitmodules")):
         return False
@@ -240,7 +240,7 @@ def submodules(repository):
 
 
 def verify(repository):
-    """Check the signature of the version; fails if it is missing or not by one of those allowed."""
+    """Check the signature of the version; fail if it is missing or its key is not allowed."""
     args = repository.args
     tag = repository.ask("rev-parse", "--verify", "--quiet", "refs/tags/%s" % args["version"])[0] == 0
     what = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
@@ -313,7 +313,7 @@ def update(repository, result):
 
 
 def run(module):
-    """Bring the repository to the version."""
+    """Update the repository to the version."""
     args = module.args
     if args["umask"] is not None:
         text = str(args["umask"])

@@ -40,7 +40,7 @@ OPTIONS = {
 
 
 class Static:
-    """The name for the next boot, kept in a file that holds it alone."""
+    """The name for the next boot, kept in a file of its own."""
 
     path = "/etc/hostname"
 
@@ -60,7 +60,7 @@ class Static:
         files.replace_content(self.path, (name + "\n").encode(), original=self.original())
 
     def original(self):
-        """Return the file as it is, as `files.Original`."""
+        """Return the current file as `files.Original`."""
         try:
             return files.Original(self.path)
         except OSError as error:

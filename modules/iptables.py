@@ -274,16 +274,16 @@ class Tables:
         return self.call("-L", ["--numeric"] if self.args["numeric"] else [], check=check)
 
     def policy(self):
-        """Return the policy of the chain, None for a chain of the user's."""
+        """Return the policy of the chain, or None for a user-defined chain."""
         head = self.listing()[1].splitlines()[0]
         return head.split("(policy ", 1)[1].split()[0].rstrip(")") if "(policy " in head else None
 
     def has_chain(self):
-        """Whether the chain is there."""
+        """Whether the chain exists."""
         return self.listing(check=False)[0] == 0
 
     def has_rule(self, words):
-        """Whether the rule is there."""
+        """Whether the rule exists."""
         return self.call("-C", words, check=False)[0] == 0
 
 

@@ -39,7 +39,7 @@ _KINDS = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
 
 
 def fits(pattern, name):
-    """Whether the first field of a line means the server: a list of names, or one that is hashed.
+    """Whether a line's first field, a list of names or a hashed name, matches the server.
 
     Source: sshd(8), SSH_KNOWN_HOSTS FILE FORMAT: |1|salt|HMAC-SHA1 of the name|.
     """
@@ -71,7 +71,7 @@ def parse(line):
 
 
 def asked(module):
-    """Return the line of the option key and its parts (see `parse`); fails if it is not one for this server."""
+    """Return the line in the `key` option and its parts (see `parse`); fail if it is for another server."""
     name, text = module.args["name"], module.args["key"].strip()
     parsed = parse(text)
     if parsed is None:
@@ -106,7 +106,7 @@ def edit(module, lines):
 
 
 def _goes(parts, name, wanted):
-    """Whether a line is to be removed: the one that is named, else those that are keys of the server itself."""
+    """Whether to remove a line: the specified key if there is one, otherwise any of the server's own keys."""
     if parts is None or not fits(parts[1], name):
         return False
     return not parts[0] if wanted is None else _same(parts, wanted)

@@ -73,10 +73,10 @@ def compiled(pattern):
 
 
 class Matcher:
-    """Which lines the task is about: by pattern, by contained text, or by the whole line."""
+    """Selects the task's lines: by pattern, by contained text, or by the whole line."""
 
     def __init__(self, args):
-        """Compile the pattern. A newline at the end of `line` (YAML's `|`) is the one that every line has."""
+        """Compile the pattern. A newline at the end of `line` (from YAML's `|`) counts as its line ending."""
         self.pattern = None if args["regexp"] is None else compiled(args["regexp"])
         self.text = args["search_string"]
         self.line = args["line"][:-1] if args["line"] and args["line"].endswith("\n") else args["line"]
@@ -117,7 +117,7 @@ def find_all(lines, text):
 
 
 def insert(lines, line, before, after, first):
-    """Put `line` at its place; returns the message."""
+    """Insert `line` at the right position; return the message."""
     if before == "BOF":
         lines.insert(0, ended(line))
         return "line added"
@@ -139,7 +139,7 @@ def insert(lines, line, before, after, first):
 
 
 def present(lines, args):
-    """Edit `lines` so that the line is there; returns the message, or "" if nothing is to be done."""
+    """Edit `lines` so that the line is present; return the message, or "" if nothing changed."""
     matcher = Matcher(args)
     index, match = last_or_first(lines, matcher, args["firstmatch"])
     line = matcher.line
@@ -147,7 +147,7 @@ def present(lines, args):
         if args["backrefs"] and matcher.pattern is not None:
             line = match.expand(line)
         if matcher.pattern is None and matcher.text is None:
-            line = lines[index]  # the very line is there; only its end may be missing
+            line = lines[index]  # the exact line exists; only its line ending may be missing
         if lines[index] == ended(line):
             return ""
         if "\n" in line.rstrip("\n") and any(at <= index <= at + line.count("\n") for at in find_all(lines, line)):
@@ -176,7 +176,7 @@ def absent(lines, args):
 
 
 def read_lines(module, path, encoding):
-    """Return the file and its lines as text with their ends, None for no file; undecodable bytes survive."""
+    """Return the file and its lines with their endings, or None if it is missing. Invalid bytes are kept."""
     try:
         original = files.Original(path)
     except OSError as error:

@@ -53,7 +53,7 @@ FIELDS = ("src", "name", "fstype", "opts", "dump", "passno")
 
 
 def escape(text):
-    r"""Return a field as fstab holds it: blanks as \040. Source: fstab(5)."""
+    r"""Return a field escaped for fstab, with spaces as \040. Source: fstab(5)."""
     return text.replace("\\", "\\134").replace(" ", "\\040").replace("\t", "\\011") if text else text
 
 
@@ -88,7 +88,7 @@ def is_ours(fields, wanted):
 
 
 def edit(lines, wanted, present):
-    """Return the lines of fstab with the entry set or without it; fields that the task leaves open stay."""
+    """Return the fstab lines with the entry set or removed. Fields that the task omits are kept."""
     kept, done = [], False
     for line in lines:
         fields = parse(line)
@@ -152,7 +152,7 @@ def call(module, words):
 
 
 def mount(module, direct):
-    """Mount, by the line of fstab or with all that the task says."""
+    """Mount using the fstab entry, or using the task's options."""
     args = module.args
     if direct:
         words = ["mount", "-t", args["fstype"], args["src"], args["path"]]

@@ -138,7 +138,7 @@ def wanted_sources(module):
         if name in ("all", "dynamic"):
             chosen += DYNAMIC
             if program is not None:
-                chosen.append(False)  # the program, where none of the files is there
+                chosen.append(False)  # use the program if none of the files exists
         if name in ("all", "static"):
             chosen += STATIC
         elif name in ("mount", program) and program is not None:
@@ -210,7 +210,7 @@ def uuids():
 
 
 def uuid_of(device, known):
-    """Return the UUID of a device, as it is named by or as udev knows it."""
+    """Return the UUID of a device, from its name or from udev."""
     if device.upper().startswith("UUID="):
         return device[5:].strip('"')
     return known.get(os.path.realpath(device)) if device.startswith("/") else None
@@ -244,7 +244,7 @@ def run(module):
 
 
 def complete(module, every, known):
-    """Add sizes and UUIDs to the mounts; a mount point is asked once."""
+    """Add sizes and UUIDs to the mounts; each mount point is queried once."""
     asked = {}
     for info in every:
         path = info["mount"]

@@ -47,7 +47,7 @@ class Patch:
         return self.module.run_command(words, cwd=directory, **how)
 
     def is_applied(self, directory):
-        """Whether the patch could be applied the other way, which means that it is applied this way."""
+        """Whether the patch is already applied, judging by whether it can be reversed."""
         return self._run(directory, not self.reverse, "--quiet", "--dry-run")[0] == 0
 
     def touched(self, directory):
@@ -138,7 +138,7 @@ def received(module):
 
 
 def apply(module, source):
-    """Apply or take back the patch in `source`; returns whether that changes anything."""
+    """Apply or revert the patch in `source`; returns whether that changes anything."""
     directory, name = locate(module.args)
     patch = Patch(module, source, name)
     try:

@@ -25,7 +25,7 @@ OPTIONS = {
 
 
 def running(module):
-    """Return the value that is in effect, or None if it cannot be asked."""
+    """Return the value that is in effect, or None if it cannot be queried."""
     rc, out, err = module.run_command([module.find_program("getsebool", required=True), module.args["name"]])
     match = re.search(r"--> (on|off)", out)
     if match is None:

@@ -136,7 +136,7 @@ def number(line):
 
 
 def picked(out):
-    """Return the lines of svn info that tell revision and URL."""
+    """Return the revision and URL lines of svn info."""
     revision, url = _REVISION.search(out), _URL.search(out)
     return [
         revision.group() if revision else "Unable to get revision",
@@ -159,7 +159,7 @@ def create(svn, module):
 
 
 def refresh(svn, module):
-    """Bring a working copy to the revision."""
+    """Update a working copy to the revision."""
     args = module.args
     if not args["update"]:
         return {"changed": False}

@@ -42,7 +42,10 @@ def plain(text):
 
 
 def proc_path(name):
-    """Return the parameter's file in /proc/sys. Source: sysctl(8): the first separator tells which one is used."""
+    """Return the parameter's file in /proc/sys.
+
+    Source: sysctl(8): the first separator decides between dots and slashes.
+    """
     first = re.search(r"[./]", name)
     if first and first.group() == ".":
         name = name.translate(str.maketrans("./", "/."))

@@ -37,7 +37,7 @@ class Script(initscripts.InitScript):
     """An init script with the options of this module."""
 
     def enable(self, wanted):
-        """Enable it in the runlevels that are asked for, else in the script's own."""
+        """Enable it in the requested runlevels, or in the script's default ones."""
         levels = self.module.args["runlevels"]
         if not levels:
             initscripts.InitScript.enable(self, wanted)
@@ -54,7 +54,7 @@ class Script(initscripts.InitScript):
         self.module.run_command([tool, "--level", "".join(levels), self.name, word], check=True)
 
     def enabled(self):
-        """Whether it starts in the runlevels that are asked for, or in any."""
+        """Whether it starts in the requested runlevels, or in any if none are requested."""
         levels = set(self.module.args["runlevels"] or ())
         return levels <= self.runlevels() if levels else bool(self.runlevels())
 

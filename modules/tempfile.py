@@ -20,7 +20,7 @@ OPTIONS = {
 
 
 def run(module):
-    """Make it, readable by its owner alone."""
+    """Create it, readable only by its owner."""
     args = module.args
     for option in ("prefix", "suffix"):
         if "/" in args[option]:

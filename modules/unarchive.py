@@ -3,7 +3,7 @@
 The archive comes from the controller unless `remote_src` is set.
 """
 
-# The controller's half offers the archive under the name `src` unless `remote_src` is set; `_name` is its name.
+# The action on the controller offers the archive under the name `src` unless `remote_src` is set; `_name` is its name.
 
 import bisect
 import errno
@@ -113,7 +113,7 @@ class Tar:
         return ["tar", verb] + ([self.pack] if self.pack else []) + ["-f", self.path]
 
     def members(self):
-        """Return the archive's entries, unpacking as a stream where Python does not know the packing."""
+        """Return the archive's entries, decompressing as a stream if Python lacks the compression format."""
         modes = {"-z": "r:gz", "-j": "r:bz2", "-J": "r:xz", "": "r:"}
         if self.pack in modes:
             with tarfile.open(self.path, modes[self.pack]) as archive:
@@ -256,7 +256,7 @@ class Zip:
 
 
 def inside(module, top, name):
-    """Return the path of a member below `top`; fails for one that would lie elsewhere."""
+    """Return the path of a member below `top`; fail if it would land outside."""
     path = os.path.normpath(os.path.join(top, name))
     real = os.path.realpath(os.path.dirname(path))
     base = os.path.realpath(top)
@@ -266,7 +266,7 @@ def inside(module, top, name):
 
 
 def refuse(module, name):
-    """Fail for a member that would lie elsewhere."""
+    """Fail if a member would land outside the destination."""
     module.fail("the archive member %r is outside %s" % (name, module.args["dest"]))
 
 
@@ -274,7 +274,7 @@ class Destination:
     """The destination directory, held open so that members are checked and changed through descriptors."""
 
     def __init__(self, module, directory):
-        """Hold `dest`, or the `directory` that tar's -C leads to from there. Raises ModuleFailed."""
+        """Open `dest`, or its subdirectory `directory` from tar's -C. Raises ModuleFailed."""
         self.module = module
         dest = module.args["dest"]
         path = os.path.join(dest, directory)

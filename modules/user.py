@@ -136,7 +136,7 @@ class Account:
         self.shadow = accounts.find_shadow(self.name) if self.entry is not None else None
 
     def do(self, change, *words, **how):
-        """Note a change and, unless this is check mode, have one of the programs' methods make it."""
+        """Record a change and, outside check mode, make it by calling a method of the account programs."""
         self.changed = True
         if not self.module.check_mode:
             change(*words, **how)
@@ -154,7 +154,7 @@ class Account:
         return names
 
     def primary(self):
-        """Return the primary group's entry that is asked for; fails if it is missing."""
+        """Return the entry of the requested primary group; fail if it is missing."""
         group = accounts.find_group(self.args["group"], self.args["local"])
         if group is None:
             self.module.fail("the group %s does not exist" % self.args["group"], lacks=("group", self.args["group"]))
@@ -317,7 +317,7 @@ def login_umask():
 
 
 def fill(home, skeleton):
-    """Copy all that is in a skeleton into a home that nobody else may enter yet."""
+    """Copy a skeleton's contents into a home that other users cannot enter yet."""
     for name in sorted(os.listdir(skeleton)):
         source, target = os.path.join(skeleton, name), os.path.join(home, name)
         if os.path.isdir(source) and not os.path.islink(source):

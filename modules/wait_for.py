@@ -195,7 +195,7 @@ def _resolve(names):
 
 
 def connections(args):
-    """Return how many connections to the port there are, of the states and peers that count."""
+    """Return the number of connections to the port in an active state, ignoring excluded peers."""
     states = {_STATES[name] for name in args["active_connection_states"] if name in _STATES}
     excluded = _resolve(args["exclude_hosts"] or ())
     anywhere = args["host"] in ("0.0.0.0", "::", "")  # compared, not bound

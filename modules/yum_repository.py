@@ -157,7 +157,7 @@ def dump(parser):
 
 
 def edit(parser, args):
-    """Put the section in, or take it out."""
+    """Add or remove the section."""
     name = args["name"]
     if parser.has_section(name) and args["state"] == "absent":
         parser.remove_section(name)

@@ -88,7 +88,7 @@ def _text_of(content: Any) -> bytes:
 
 
 async def _put(call: ActionCall, content: Content, *, name: str, source: str) -> dict[str, Any]:
-    """Have the host compare checksums and request the content if they differ."""
+    """Send the checksum to the host, which requests the content if its file differs."""
     args = with_mode({key: value for key, value in call.args.items() if key not in _OURS}, source)
     return await put_content(call, args, content, name=name, source=source)
 
@@ -96,7 +96,7 @@ async def _put(call: ActionCall, content: Content, *, name: str, source: str) ->
 async def put_content(
     call: ActionCall, args: dict[str, Any], content: Content, *, name: str, source: str
 ) -> dict[str, Any]:
-    """Run the copy module with `content` on offer. `name` is for a directory as `dest`, `source` for the diff.
+    """Run the copy module, offering `content`. `name` is used if `dest` is a directory, and `source` in the diff.
 
     A `checksum` that the task demands is compared here. Raises ActionFailed if it differs.
     """

@@ -129,7 +129,7 @@ class _Incoming:
                 self._open()
             if self._stream is not None:
                 self._stream.close()
-                os.chmod(self._name, _mode_for(self._target))  # noqa: PTH101  # a file of ours
+                os.chmod(self._name, _mode_for(self._target))  # noqa: PTH101  # a temporary file that pyplay created
                 os.replace(self._name, self._target)  # noqa: PTH105  # as above
                 self._name = ""
         except OSError as error:

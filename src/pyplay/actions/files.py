@@ -74,7 +74,7 @@ def preserved_mode(path: str) -> str:
 def with_mode(args: dict[str, Any], path: str) -> dict[str, Any]:
     """Return `args` with `mode: preserve` replaced by the mode of the local file `path`.
 
-    With no path, for content of the task itself, that is 0600: Ansible puts it into a temporary file of this mode.
+    For inline content, which has no path, the mode is 0600, because Ansible uses a temporary file with that mode.
     """
     if args.get("mode") != "preserve":
         return args

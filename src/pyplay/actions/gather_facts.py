@@ -28,7 +28,7 @@ _GATHERED = "_ansible_facts_gathered"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Run the modules that the variable `ansible_facts_modules`, or else the setting, names (`smart` is setup)."""
+    """Run the modules listed in `ansible_facts_modules`, or else in the setting (`smart` means setup)."""
     args = {name: value for name, value in call.args.items() if value is not None and name != "parallel"}
     named = await call.render(_named, call)
     modules = list(dict.fromkeys("setup" if name == "smart" else name for name in named)) or ["setup"]

@@ -1,4 +1,4 @@
-"""The action of most modules: ship the module as it is, with the task's arguments."""
+"""The action of most modules: ship the module with the task's arguments."""
 
 from __future__ import annotations
 
@@ -15,7 +15,8 @@ if TYPE_CHECKING:
 def module_name(task: Task) -> str:
     """Return the name to search the module by.
 
-    A bare name stays bare, so that `library/NAME.py` may override the built-in; a redirected one is taken as resolved.
+    A bare name stays bare, so that `library/NAME.py` may override the built-in; a redirected name is replaced by its
+    target.
     """
     short = task.resolved_action.rpartition(".")[2]
     return short if task.action in (short, LEGACY_PREFIX + short) else task.resolved_action

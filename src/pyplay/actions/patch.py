@@ -16,7 +16,7 @@ _BLOB = "patch"
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Have the module patch with the content of `src`, decrypted if it is a vault file."""
+    """Run the patch module with the content of `src`, decrypted if it is a vault file."""
     name = module_name(call.task)
     src = call.args.get("src", call.args.get("patchfile"))
     if src is None or boolean(call.args, "remote_src"):

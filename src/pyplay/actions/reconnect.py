@@ -22,9 +22,9 @@ class StillAwayError(Exception):
 async def wait_until(
     attempt: Callable[[], Awaitable[None]], *, seconds: float, pause: float, each: float, least: float = LEAST
 ) -> None:
-    """Call `attempt` until it raises nothing, with `pause` seconds between; each may take `each` seconds.
+    """Retry `attempt` until it succeeds, waiting `pause` seconds in between. An attempt may take `each` seconds.
 
-    The last one is cut off when the time is over, but has `least` seconds.
+    The last attempt is cut off at the deadline, but gets at least `least` seconds.
     Raises StillAwayError once `seconds` have passed.
     """
     end = time.monotonic() + seconds

@@ -19,7 +19,7 @@ ACTIONS = {name: row.file for name, row in SHORT_NAMES.items() if row.file}
 
 @cache
 def find_action(name: str) -> Action | None:
-    """Return the action of the module called `name` (short or full), or None if the module is shipped as it is."""
+    """Return the action of the module called `name` (short or full), or None if the module has none."""
     file = traits_of(name).file.replace("/", ".")
     return cast("Action", import_module(f"pyplay.actions.{file}").run) if file else None
 

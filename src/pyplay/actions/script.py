@@ -88,7 +88,7 @@ def _split(call: ActionCall, line: str) -> tuple[str, str]:
 
 
 def _rest(line: str) -> str:
-    """Return what follows the first word of a shell line, as it was written."""
+    """Return a shell line without its first word, otherwise unchanged."""
     stream = io.StringIO(line)
     lexer = shlex.shlex(stream, posix=True)
     lexer.whitespace_split, lexer.commenters = True, ""

@@ -37,7 +37,7 @@ _MINUTE = 60
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Shut the host down, by systemd where it has no shutdown. Raises ActionFailed."""
+    """Shut the host down, using systemd if it has no shutdown program. Raises ActionFailed."""
     args = _OPTIONS.check(call.args)
     if await call.remote.is_local():
         raise ActionFailed(

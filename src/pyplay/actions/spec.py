@@ -14,7 +14,7 @@ _host_side = cast("Any", host_code)  # code for hosts has no full types
 
 
 class Fault(Protocol):
-    """One thing wrong with arguments: `option` is the dotted name, as in `rules[0].port`."""
+    """One error in the arguments. `option` is the dotted name, as in `rules[0].port`."""
 
     @property
     def code(self) -> str:

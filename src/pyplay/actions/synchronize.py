@@ -1,4 +1,4 @@
-"""synchronize: rsync runs here, or on the delegate, and reaches the task's host over SSH, or through an engine."""
+"""synchronize: run rsync on the controller or the delegate, and reach the task's host over SSH or an engine."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 async def _through_engine(
     call: ActionCall, args: dict[str, Any], connection: ConnectionOptions, become: BecomeOptions | None
 ) -> dict[str, Any]:
-    """Have rsync start its other half in a container, pod or root."""
+    """Make rsync start its remote side in a container, pod or chroot."""
     from pyplay.connection.engines.connection import entry_of  # noqa: PLC0415  # few hosts are reached that way
 
     if connection.plugin is not None:
@@ -80,7 +80,8 @@ async def _here(
 ) -> dict[str, Any]:
     """Run the module as a program of the controller: it starts rsync and reads what that prints.
 
-    Other hosts go on meanwhile, and cancelling ends it. It has no terminal on which the host's sshd could prompt.
+    Other hosts continue meanwhile, and cancelling the task kills it. It has no terminal on which the host's sshd could
+    prompt.
     """
     from pyplay.connection.local import LocalConnection  # noqa: PLC0415  # checking a playbook does not need it
 
@@ -106,7 +107,7 @@ async def _all(read: Callable[[int], Awaitable[bytes]]) -> bytes:
 
 
 def _check_expansion(call: ActionCall) -> None:
-    """Raise ActionFailed if data may have put `$NAME` into a path: rsync would tell the host the variable's value."""
+    """Raise ActionFailed if data may have put `$NAME` into a path: rsync would send its value to the host."""
     for option in ("src", "dest"):
         path, raw = str(call.args[option]), call.task.args.get(option, call.args[option])
         names = [name for name in _VARIABLE.findall(path) if call.delegate or name in os.environ]

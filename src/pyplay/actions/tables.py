@@ -71,7 +71,7 @@ def _kind(option: Mapping[str, Any]) -> str:
 
 
 def read_table(path: str | Path, *, ours: bool = True) -> dict[str, Any] | None:
-    """Return the literal OPTIONS of a file, or None if it has none. `ours`: a file of this project."""
+    """Return the literal OPTIONS of a file, or None if it has none. `ours` means that it is part of pyplay."""
     try:
         with outside.open_bytes(path) as file:
             source = file.read()
@@ -137,7 +137,7 @@ class OptionTables:
         return None if file is None else self._made(short, own, file)
 
     def _made(self, short: str, own: Mapping[str, Any] | None, file: ModuleFile | None) -> OptionTable | None:
-        """Return the table of an action alone, of a module alone, or of both."""
+        """Return the table of an action, of a module, or of both combined."""
         key = ("" if own is None else short, None if file is None else file.place)
         if key not in self._of_files:
             spec = None if file is None else read_table(file.place, ours=file.builtin)

@@ -89,7 +89,7 @@ async def run(call: ActionCall) -> dict[str, Any]:
 
 
 def rendered(call: ActionCall, path: str) -> bytes:
-    """Return the text of the template in `path` by the options among the arguments. Raises ActionRefused."""
+    """Return the text of the template in `path` using the options in the arguments. Raises ActionRefused."""
     args = call.args
     source = read_bytes(call, path)
     encoding = text(args, "output_encoding") or "utf-8"

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Have the module unpack `src`, whose content it asks for only if it needs it."""
+    """Run the module to unpack `src`. It requests the content only if it needs it."""
     name, args = module_name(call.task), call.args
     remote = boolean(args, "remote_src") or not boolean(args, "copy", default=True)
     if remote or not args.get("src") or not args.get("dest"):

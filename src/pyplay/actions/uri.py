@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 async def run(call: ActionCall) -> dict[str, Any]:
-    """Have the module send the request; `src` and the files of a form are read on the controller."""
+    """Run the module to send the request; `src` and the files of a form are read on the controller."""
     if call.check_mode:  # before checking the options, as core does
         return {"skipped": True, "changed": False, "msg": "uri does not support check mode"}
     name, args = module_name(call.task), dict(call.args)

@@ -13,8 +13,8 @@ if TYPE_CHECKING:
 def written_out(args: Sequence[str], parameters: Sequence[click.Parameter]) -> Iterator[str]:
     """Yield `args` with unambiguous prefixes of long options expanded, and `-x=value` as `-xvalue`.
 
-    A short option alone becomes its long one, too: click compares all names to look up a short one. A word that is the
-    value of the option before it stays as it is. Raises click's UsageError for a prefix that several options share.
+    A lone short option is expanded too, because click is slow to look up short options. Option values are left
+    unchanged. Raises click's UsageError for a prefix that several options share.
     Source: the documentation of Python's argparse, "Argument abbreviations".
     """
     options = {name: each for each in parameters if isinstance(each, click.Option) for name in each.opts}

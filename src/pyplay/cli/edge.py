@@ -1,7 +1,7 @@
 """The top-level handler: dispatch the command, and turn exceptions into messages and exit codes.
 
 Exit codes are ansible-core's: 0 fine, 1 error, 2 failed hosts (or wrong usage), 4 unreachable hosts or a playbook that
-cannot be parsed, 5 wrong options, 99 interrupted, 250 a bug of ours.
+cannot be parsed, 5 wrong options, 99 interrupted, 250 a bug in pyplay.
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ def _check_command(word: str) -> None:
     """Raise click's UsageError if the first word is a misspelt command."""
     if word.startswith("-") or not word.isalpha() or os.path.exists(word):  # noqa: PTH110  # str paths
         return
-    from pyplay.diagnostics.suggest import nearest  # noqa: PLC0415  # only for words that are no file
+    from pyplay.diagnostics.suggest import nearest  # noqa: PLC0415  # only for arguments that are not files
 
     match = nearest(word, COMMANDS)
     if match is not None:
@@ -93,7 +93,7 @@ def guarded(run: Callable[[], int], program: Program | None = None) -> int:
         if _is_output(error):
             return _unwritable(error)
         return _unforeseen(error, name) if _has_directory(name) else 1
-    except Exception as error:  # noqa: BLE001  # the edge: a bug of ours is reported, never shown as a traceback
+    except Exception as error:  # noqa: BLE001  # the top level: report a bug without a traceback
         return _unforeseen(error, name)
 
 
@@ -189,5 +189,5 @@ def _flushed(code: int) -> int:
         try:
             stream.flush()
         except OSError:
-            silence(stream)  # else Python tries once more and ends with a code of its own
+            silence(stream)  # otherwise Python retries the flush and changes the exit code
     return code

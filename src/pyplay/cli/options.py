@@ -1,4 +1,4 @@
-"""The command line options that several commands share, and how their words become values."""
+"""The command line options that several commands share, and their conversion to values."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ class Command(click.Command):
         return self._help
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
-        """Write abbreviated options out, parse, and refuse options that exclude each other."""
+        """Expand abbreviated options, parse, and reject mutually exclusive options."""
         parameters = self.get_params(ctx)
         try:
             words = list(written_out(args, parameters))

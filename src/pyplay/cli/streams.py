@@ -1,6 +1,6 @@
 """The three standard streams of the process, whatever state they come in.
 
-A program started with one of them closed would give its number to the next file it opens, and write its output there.
+If one of them is closed at start-up, the next file to be opened gets its descriptor and receives the output.
 """
 
 from __future__ import annotations
@@ -37,11 +37,11 @@ def open_missing() -> None:
 
 
 def _take_any_character(stream: object) -> None:
-    """Let `stream` write text that its encoding cannot represent.
+    """Allow `stream` to write text that its encoding cannot represent.
 
     In a locale without UTF-8 these are characters, which are written as escapes. In UTF-8 they are lone surrogates:
-    those that stand for a byte of a file name become that byte; others, which JSON of a host may hold, become escapes,
-    too.
+    those that stand for a byte of a file name become that byte; others, which a host's JSON may contain, become
+    escapes, too.
     """
     if isinstance(stream, io.TextIOWrapper) and stream.errors in ("strict", "surrogateescape"):
         is_utf8 = codecs.lookup(stream.encoding).name == "utf-8"

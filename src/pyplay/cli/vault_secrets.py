@@ -33,8 +33,8 @@ def vault_secrets(
 ) -> VaultSecrets:
     """Return the vault passwords of a command whose options are the attributes of `words`.
 
-    The settings contribute too: their ids first, their password file last. With `ask` one is asked for if neither names
-    any; `to_encrypt`: only files of the settings' identity list may be missing. Raises AuthorError.
+    The settings contribute too: their ids first, their password file last. With `ask`, prompt if there is no password.
+    With `to_encrypt`, only files in the configured identity list may be missing. Raises AuthorError.
     """
     files = [
         *(words.vault_password_file or ()),

@@ -52,7 +52,7 @@ class Connection(Protocol):
     async def start(self, argv: Sequence[str], *, pty: bool = False) -> Process:
         """Start `argv` on the host, its three standard streams connected as bytes.
 
-        Takes words, not a shell line: quoting for the remote shell is the implementation's work. How the program ended
+        `argv` is not a shell line: the implementation quotes it for the remote shell. How the program ended
         is a return value (`Process.wait`), not an error. Raises HostUnreachable if there is no connection or it is
         lost.
         """
@@ -98,7 +98,7 @@ class CommandConnection(Connection, Protocol):
 
 
 class ConnectionPlugin(Protocol):
-    """A connection plugin with the values of its options. Those with equal values are equal."""
+    """A connection plugin with the values of its options. Instances compare by those values."""
 
     @property
     def values(self) -> Mapping[str, Any]:
@@ -111,7 +111,7 @@ class ConnectionPlugin(Protocol):
 
 
 class BecomePlugin(Protocol):
-    """A become plugin with the values of its options. Those with equal values are equal."""
+    """A become plugin with the values of its options. Instances compare by those values."""
 
     async def method(self, become: BecomeOptions, argv: Sequence[str]) -> Any:
         """Return the `BecomeMethod` that starts `argv`. Raises BecomeError."""
@@ -152,7 +152,7 @@ class ConnectionOptions:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BecomeOptions:
-    """As whom to run. Equal options on one connection share a Runner."""
+    """The user to run as. Equal options on one connection share a Runner."""
 
     method: str = "sudo"
     user: str = "root"
@@ -161,7 +161,7 @@ class BecomeOptions:
     flags: str | None = None
     plugin: BecomePlugin | None = None
     chdir: str | None = None  # sudo: the directory to go to before it is called
-    prompts: tuple[str, ...] = ()  # more words for "Password" in its prompts
+    prompts: tuple[str, ...] = ()  # extra translations of "Password" in its prompts
     timeout: float | None = None  # seconds that it may take; None: as the caller says
 
 

@@ -32,7 +32,7 @@ class _Reader(asyncio.Protocol):
         self.queue = queue
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
-        assert isinstance(transport, asyncio.ReadTransport)  # noqa: S101  # what connect_read_pipe gives
+        assert isinstance(transport, asyncio.ReadTransport)  # noqa: S101  # the type that connect_read_pipe returns
         self.queue.stop_with(FlowControl(transport.pause_reading, transport.resume_reading))
 
     def data_received(self, data: bytes) -> None:
@@ -60,7 +60,7 @@ class _Writer(asyncio.BaseProtocol):
 
 
 class LocalProcess:
-    """A program on the controller, in a session of its own, so that Ctrl-C at the terminal does not reach it."""
+    """A program on the controller, in its own session, so that Ctrl-C at the terminal does not reach it."""
 
     def __init__(self, child: subprocess.Popen[bytes]) -> None:
         self._child = child
@@ -169,7 +169,7 @@ class LocalConnection:
         environment: Mapping[str, str] | None = None,
         descriptors: Sequence[int] = (),
     ) -> LocalProcess:
-        """Start `argv`; a program that cannot be started ends with 127 and says why, as under a shell.
+        """Start `argv`; as in a shell, a program that cannot start prints why and exits with 127.
 
         `environment` is the program's whole environment, None for ours; it keeps our open `descriptors`.
         """

@@ -36,7 +36,8 @@ class LoginTrace(logging.Handler):
     def __init__(self, tell: Callable[[Diagnostic], None], *, protocol: bool) -> None:
         super().__init__()
         self._tell, self.protocol = tell, protocol
-        # asyncio runs a connection's callbacks in the context that opened it: that tells whose log records they are.
+        # asyncio runs a connection's callbacks in the context that opened it, which identifies the host of each log
+        # record.
         self._current: ContextVar[ConnectionOptions | None] = ContextVar("login", default=None)
         self._connections: dict[str, ConnectionOptions | None] = {}  # by asyncssh's number
 

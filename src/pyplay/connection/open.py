@@ -29,7 +29,7 @@ PLAIN_PROGRAMS = frozenset({"ssh", "/usr/bin/ssh", "/bin/ssh"})
 
 
 def load_ssh() -> ModuleType:
-    """Return the module `ssh.transport`. It brings asyncssh, which takes long to load and which not every run needs."""
+    """Return the module `ssh.transport`. It imports asyncssh, which is slow to load and which not every run needs."""
     load_asyncssh()
     return import_module("pyplay.connection.ssh.transport")
 
@@ -160,7 +160,7 @@ def _through_engine(options: ConnectionOptions) -> Connection:
 
 
 def _needs_program(options: ConnectionOptions) -> str | None:
-    """Return why the system's ssh is needed, if the options themselves say so."""
+    """Return why the system's ssh is needed, if the options alone decide that."""
     if options.ssh_executable not in PLAIN_PROGRAMS:
         return f"ssh_executable is {options.ssh_executable}"
     if options.pkcs11_provider:

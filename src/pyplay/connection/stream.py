@@ -70,7 +70,7 @@ class ByteQueue:
         self._full = False
 
     def stop_with(self, brake: FlowControl) -> None:
-        """Set the brake that pauses the transport; the queues of one transport share it."""
+        """Set the flow control that pauses the transport; the queues of one transport share it."""
         self._brake = brake
 
     def feed(self, data: bytes) -> None:
@@ -83,7 +83,7 @@ class ByteQueue:
         self._wake()
 
     def end(self, error: Exception | None = None) -> None:
-        """Nothing more will come; with `error`, the reader gets it once the buffer is empty."""
+        """End the stream. The reader gets `error`, if any, once the buffer is empty."""
         if not self._ended:
             self._ended, self._error = True, error
             self._wake()

@@ -133,7 +133,7 @@ class Collections:
         return Staged(entry, path, None, read_collection(path).dependencies)
 
     def _versions(self, named: Sequence[Requirement], placed: Mapping[str, Staged]) -> dict[str, str]:
-        """Return the version of each collection. No server is asked if the installed ones meet everything."""
+        """Return the version of each collection. No server is contacted if the installed ones suffice."""
         options, locked = self._work.options, {name: each.version for name, each in self._locked.items()}
         needs = [Need(each.name, each.version or ANY, str(each.origin or "the command line")) for each in named]
         if options.frozen:

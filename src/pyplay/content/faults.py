@@ -6,7 +6,7 @@ from pyplay.diagnostics.errors import AuthorError
 
 
 class ContentError(AuthorError):
-    """A role or collection, or the file that asks for it, is at fault."""
+    """An error in a role or collection, or in the file that requires it."""
 
 
 class NotFoundError(ContentError):

@@ -1,4 +1,4 @@
-"""Galaxy servers: collections by version 3 of its interface, roles by version 1.
+"""Galaxy servers: API version 3 for collections, and version 1 for roles.
 
 Source: the answers of galaxy.ansible.com; the requests of ansible-galaxy 2.21.
 """
@@ -28,7 +28,7 @@ _MAX_PAGES = 1000
 
 
 class GalaxyServer:
-    """One server at `url`; `token` goes to it alone."""
+    """One server at `url`; `token` is sent only to it."""
 
     def __init__(self, url: str, web: Web, *, token: str = "", name: str = "") -> None:
         self.name = name
@@ -74,7 +74,7 @@ class GalaxyServer:
         return self._web.json(url, headers=self._headers_for(url))
 
     def _headers_for(self, url: str) -> dict[str, str]:
-        """Return the headers for a URL that the server named. Raises ContentError if it leads from https to http."""
+        """Return the headers for a URL that the server named. Raises ContentError if it downgrades https to http."""
         own, other = origin_of_url(self.url), origin_of_url(url)
         if own[0] == "https" and other[0] != "https":
             message = f"{shown(self.url)} points from https to {shown(url)}"

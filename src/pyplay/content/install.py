@@ -1,4 +1,4 @@
-"""Installing: from requirements to versions, to unpacked directories, and only then into their places.
+"""Install in steps: choose versions, unpack them, and only then move them into place.
 
 A failure at any step leaves the existing installation intact.
 """

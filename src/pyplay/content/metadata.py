@@ -133,7 +133,7 @@ def sha256_of(path: Path) -> str:
 
 
 def tree_hash(directory: Path, *, leave_out: str = "") -> str:
-    """Return the hash `h1:` of the files below `directory`: of their names and contents alone."""
+    """Return the hash `h1:` of the files below `directory`, which covers only their names and contents."""
     names = (name for name in tree(directory) if not _is_bytecode(name) and name != leave_out)
     lines = [f"{_entry_hash(directory / name)}  {name}\n" for name in names]
     return "h1:" + b64encode(hashlib.sha256(os.fsencode("".join(lines))).digest()).decode()
@@ -189,7 +189,7 @@ def _dependency(entry: Any, base: Path) -> list[Requirement]:
     else:
         text = ""
     role = role_of_text(text, base) if text else None
-    # a plain name is another role of the same project, a name of three parts a collection's: neither is fetched
+    # a plain name is a role in the same project, and a three-part name is in a collection: neither is fetched
     if role is None or (role.type is Origins.GALAXY and (role.place or role.name).count(".") != 1):
         return []
     # nor is a path: a downloaded role must not have files of this machine copied into a mirror

@@ -1,6 +1,6 @@
-"""Packing a collection: the same files give the same bytes, whoever packs them, whenever.
+"""Packing a collection: the same files always produce the same bytes.
 
-Source: the Ansible documentation, "Collection Galaxy metadata structure" (`build_ignore`); observed of
+Source: the Ansible documentation, "Collection Galaxy metadata structure" (`build_ignore`); observed with
 `ansible-galaxy collection build`.
 """
 

@@ -1,4 +1,4 @@
-"""Which version of each collection is installed, so that every requirement and every dependency is met."""
+"""Choose a version of each collection that satisfies all requirements and dependencies."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class ConflictError(ContentError):
 
 @dataclass(frozen=True, slots=True)
 class Need:
-    """A collection that is needed in a range of versions; `by` says by whom, for messages."""
+    """A collection that is needed in a range of versions; `by` names what requires it, for messages."""
 
     name: str
     range: str
@@ -43,7 +43,7 @@ class Index(Protocol):
     """The collection metadata that the resolver needs."""
 
     def versions(self, name: str) -> Sequence[str]:
-        """Return the versions there are, in any order. Raises ContentError if there are none."""
+        """Return the available versions, in any order. Raises ContentError if there are none."""
         ...
 
     def dependencies(self, name: str, version: str) -> Mapping[str, str]:
@@ -61,7 +61,7 @@ def resolve(
 ) -> dict[str, str]:
     """Return the version of each collection that meets `needs` and all that they depend on.
 
-    `prefer` names versions that are taken where they fit (installed or locked ones), else the newest is taken.
+    The versions in `prefer` (installed or locked ones) are used if they match; otherwise the newest is used.
     Pre-releases count with `pre` or where a range names one. Raises ContentError listing the conflicting requirements.
     """
     provider = _Provider(index, prefer or {}, pre=pre, dependencies=dependencies)

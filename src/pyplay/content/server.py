@@ -31,7 +31,7 @@ class Release:
 class Server(Protocol):
     """A source of roles and collections; `url` identifies it in messages and locks.
 
-    All methods raise NotThereError for a missing item, and another ContentError if the source fails.
+    All methods raise NotFoundError for a missing item, and another ContentError if the source fails.
     """
 
     name: str

@@ -27,7 +27,7 @@ _BAD = frozenset(
 
 @dataclass(frozen=True, slots=True)
 class Keys:
-    """The signature settings. `required` is a number or `all`, with `+` in front if there must be some.
+    """The signature settings. `required` is a number or `all`, with a leading `+` to require at least one.
 
     `ignored` are gpg's status codes to ignore; without a `keyring` nothing can be checked.
     """
@@ -41,7 +41,7 @@ class Keys:
 def check(name: str, directory: Path, named: Sequence[str], served: Sequence[str], *, keys: Keys, web: Web) -> None:
     """Check the signatures of the unpacked collection in `directory`. Raises ContentError if too few are good.
 
-    `named` are URLs or paths that the requirements name, `served` are the texts that a server gives.
+    `named` are URLs or paths that the requirements name, `served` are the signatures that a server supplied.
     """
     if keys.disabled:
         return

@@ -65,7 +65,7 @@ def api_document(*, roles: bool) -> dict[str, Any]:
 
 
 def _by_name(archives: Iterable[Archive]) -> dict[str, list[Archive]]:
-    """Return the archives of each name; where one version is there twice, the first is taken."""
+    """Return the archives of each name; for duplicate versions, the first is used."""
     by_name: dict[str, dict[str, Archive]] = {}
     for each in archives:
         by_name.setdefault(each.name, {}).setdefault(each.version, each)

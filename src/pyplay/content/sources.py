@@ -1,4 +1,4 @@
-"""The places that roles and collections come from, in their order: the first that has something is its source."""
+"""The sources of roles and collections, in order. Each item comes from the first source that has it."""
 
 from __future__ import annotations
 

@@ -107,7 +107,7 @@ class _Unpacking:
             raise self._refused(member.name, "exceeds the limit on the number of files")
 
     def _claim(self, name: str, member: tarfile.TarInfo) -> None:
-        """Raise if `name`, or a directory on its way, is there already as something else, or in another case."""
+        """Raise if `name` or one of its parents already exists with another type or in another letter case."""
         parts = name.split("/")
         for end in range(1, len(parts) + 1):
             way = "/".join(parts[:end])

@@ -16,6 +16,6 @@ def arrows(names: Sequence[str]) -> str:
 
 
 def places(names: Sequence[str], origins: Sequence[Origin | None]) -> tuple[str, ...]:
-    """Return a note for each step of `names`: `origins` tells where the first names the second, and so on."""
+    """Return a note for each step of `names`. `origins` holds the place where each refers to the next."""
     steps = zip(names, names[1:], origins, strict=False)
     return tuple(f"{first} refers to {second} at {origin}" for first, second, origin in steps if origin is not None)

@@ -8,7 +8,7 @@
     │   └── TemplateError      in a template or an expression (often found only on a host)
     │       └── UndefinedError a variable or attribute that is not defined
     ├── HostUnreachable        no connection to a host, or it was lost
-    │   └── RunnerEnded        the Runner ended by itself; the host may still be there
+    │   └── RunnerEnded        the Runner exited; the host may still be up
     ├── BecomeError            becoming another user was refused
     ├── RunnerError            a host was reached but could not run our code (no usable Python, …)
     └── WorkerError            there is no process for a worker: refused by the system, or the zygote is gone
@@ -86,7 +86,7 @@ class UndefinedError(TemplateError):
 
 
 class HostUnreachable(PyplayError):  # noqa: N818  # the established term
-    """There is no connection to `host` at `address`, or it was lost; `reason` says why in the transport's words."""
+    """There is no connection to `host` at `address`, or it was lost; `reason` is the transport's message."""
 
     def __init__(self, host: str, address: str, reason: str) -> None:
         self.host, self.address, self.reason = host, address, reason
@@ -98,7 +98,7 @@ class RunnerEnded(HostUnreachable):
 
 
 class BecomeError(PyplayError):
-    """Becoming `user` by `method` was refused; `reason` tells how, without any secret."""
+    """Becoming `user` by `method` was refused; `reason` explains why, without secrets."""
 
     def __init__(self, method: str, user: str, reason: str) -> None:
         self.method, self.user, self.reason = method, user, reason
@@ -106,7 +106,7 @@ class BecomeError(PyplayError):
 
     @property
     def no_such_user(self) -> bool:
-        """Whether the host does not know the user, in the words of sudo, su, doas and the like."""
+        """Whether the message from sudo, su or doas says that the user does not exist."""
         reason = self.reason.lower()
         return any(words in reason for words in ("unknown user", "does not exist", "no passwd entry", "unknown id"))
 

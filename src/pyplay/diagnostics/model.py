@@ -20,14 +20,14 @@ class Severity(StrEnum):
 
 
 PLUGIN_MESSAGE = "plugin-message"
-"""The code of text that a plugin displays: it is shown as it is, and each time."""
+"""The code of text that a plugin displays: it is shown unchanged, and repeats are not suppressed."""
 
 AD_HOC = "<adhoc>"
 """The `path` of the play generated for an ad-hoc command. Locations in it are not shown."""
 
 
 class Origin(NamedTuple):
-    """Where a piece of user-written text starts: one for every text of every file, so making it must be cheap.
+    """Where a piece of user-written text starts. Every string in every file has one, so it must be cheap to create.
 
     `path` is a file, or a name in angle brackets such as `<command line>`; `line` and `column` count from 1,
     0 says that they are not known.

@@ -94,7 +94,7 @@ def escape(text: str) -> str:
 
 
 class _Paint:
-    """Wraps text in terminal colours, or leaves it alone."""
+    """Wraps text in terminal colours, if they are enabled."""
 
     def __init__(self, color: bool) -> None:  # noqa: FBT001  # its only argument
         self.color = color

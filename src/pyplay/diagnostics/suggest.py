@@ -30,9 +30,9 @@ def distance(left: str, right: str, limit: int) -> int:
 
 
 def nearest(word: str, known: Iterable[str]) -> str | None:
-    """Return the word of `known` that is nearest to `word`, or None where none is near enough to be meant.
+    """Return the word of `known` that is nearest to `word`, or None if none is close enough.
 
-    Case, and `-` for `_`, count as no difference. Of equally near words the first in alphabetical order wins.
+    Case is ignored, and `-` equals `_`. Ties go to the first word in alphabetical order.
     """
     folded = _fold(word)
     limit = 1 if len(word) < 5 else 2 if len(word) < 10 else 3

@@ -92,7 +92,7 @@ class Observer:
         """Record all failed and unreachable hosts after a play."""
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:
-        """Whether the run goes on with the next play, although this one raised `error`."""
+        """Whether the run continues with the next play, although this one raised `error`."""
         del play, error
         return False
 
@@ -110,7 +110,7 @@ class Observer:
         """Record that `hosts` reached a meta task or a flush point of a play with these `handlers`."""
 
     def needs_planned_order(self, task: Task) -> bool:
-        """Whether a plan holds only if the tasks around `task` run one at a time."""
+        """Whether a plan is valid only if the tasks around `task` run one at a time."""
         del task
         return False
 

@@ -20,7 +20,7 @@ _OPTIONS = ("gather_subset", "gather_timeout", "fact_path")
 def gather_task(play: Play, settings: Settings, loader: Loader) -> Task:
     """Return the task that gathers the facts of the play's hosts, with the play's keywords.
 
-    It runs whatever --tags says, unless the play has tags of its own.
+    It runs regardless of --tags, unless the play has its own tags.
     """
     fields = inherited(play) | {"name": NAME, "tags": tuple(play.tags) or ("always",)}
     return loader.make_task(play, "ansible.builtin.gather_facts", _arguments(play, settings), **fields)

@@ -147,7 +147,7 @@ class Includes:
             self._batch.leave(host)
 
     def _is_of_hosts(self, error: AuthorError, task: Task, hosts: Sequence[str]) -> bool:
-        """Whether `error` fails only the `hosts` that met it: what a host says must not end the run for others."""
+        """Whether `error` fails only the `hosts` that met it: one host's data must not end the run for others."""
         if isinstance(error, MissingIncludeError):
             return True
         if self._batch.context.failed_hosts.out.union(hosts).issuperset(self._batch.hosts):

@@ -35,7 +35,7 @@ class Renderer:
         return self._variables.templar(host, self._play, task).resolve(raw)
 
     def reads_data(self, raws: Iterable[Any], host: str, task: Task | None = None) -> bool:
-        """Whether a fact or a result goes into `raws` on `host`. Then a fault in them is that host's."""
+        """Whether `raws` depend on a fact or result of `host`. If so, an error in them fails only that host."""
         from pyplay.variables.trust import reads_data  # noqa: PLC0415  # only after a fault
 
         return reads_data(raws, self._variables.templar(host, self._play, task))

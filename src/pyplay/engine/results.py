@@ -119,7 +119,7 @@ class Results:
         self._mark_fatal(task, result)
 
     def fail_host(self, task: Task, host: str) -> bool:
-        """Move `host` to where the failure of `task` leads; return whether that is a rescue."""
+        """Advance `host` past the failure of `task`; return whether it enters a rescue."""
         del task
         return self._batch.fail(host)
 

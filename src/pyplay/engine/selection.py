@@ -15,7 +15,7 @@ def select(blocks: Iterable[Block], wanted: Callable[[Task], bool]) -> list[Bloc
     """Return copies of `blocks` with the tasks that are `wanted`; the compiler's flush points always stay.
 
     A block left without tasks is left out, with its rescue and always; the block that ends a role stays, since hosts
-    that pass it have completed the role. The compiler's mark inside it is not walked.
+    that pass it have completed the role. The compiler's end marker inside it is skipped.
     """
     return [block for item in blocks if (block := _selected_block(item, wanted)) is not None]
 

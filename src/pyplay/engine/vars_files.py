@@ -38,10 +38,10 @@ class VarsFiles:
         self._merged: dict[tuple[str, ...], dict[str, Any]] = {}
 
     def read(self, hosts: Iterable[str]) -> list[str]:
-        """Let `hosts` (or, where nothing varies, all at once) see the values of their files.
+        """Load the files for `hosts`, or once for all hosts if the names do not vary.
 
-        A name whose variables are not known yet is left out until they are; a file that is not there is warned about.
-        Returns the hosts that fail, because their facts lead to a fault. Raises AuthorError for any other fault.
+        A name is skipped until its variables are known. A missing file causes a warning.
+        Returns the hosts that fail because their facts cause an error. Raises AuthorError for any other error.
         """
         failed: list[str] = []
         for host in list(hosts) if self.varying else [""]:

@@ -75,7 +75,7 @@ def add_orphans(draft: Draft) -> None:
         for name in numbers.keys() & orphan.needs:
             graph.connect(numbers[name], numbers[orphan.name], Edge(Reason.RESOURCE, detail=name))
     while loops := [cycle for cycle in cycles(graph.needs) if graph.nodes[cycle[0]].kind is NodeKind.DESTROY]:
-        for cycle in loops:  # such as a user and its home: nobody could fix that in a playbook
+        for cycle in loops:  # such as a user and its home: a playbook cannot fix that
             del graph.needs[cycle[-1]][cycle[0]]
 
 
@@ -184,7 +184,7 @@ def _add_block(draft: Draft, block: Block, around: tuple[int, ...]) -> tuple[int
 
 
 def _connect(draft: Draft, dependencies: Iterable[Dependency]) -> None:
-    """Add edges. One that crosses the border of a block leads to the block's first node, or comes from its last."""
+    """Add edges. An edge that crosses a block's boundary ends at the block's first node, or starts at its last."""
     for task, needs, reason, origin, detail in dependencies:
         own, other = draft.blocks[task], draft.blocks[needs]
         common = sum(map(int.__eq__, own, other))

@@ -1,4 +1,4 @@
-"""What one template or expression reads, found in its syntax tree without rendering it."""
+"""Find what a template or expression reads from its syntax tree, without rendering it."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ _IMPORTS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 
 
 class TextReads(NamedTuple):
-    """What a text reads.
+    """The variables and files that a template reads.
 
     Attributes:
         names: The variables that it may read.
@@ -80,7 +80,7 @@ def _named_call(part: nodes.Node) -> list[nodes.Expr]:
 
 
 def _words(parts: list[nodes.Node]) -> Iterator[str]:
-    """Yield all that may be the name of a variable in `hostvars[x].name` or `lookup('vars', 'name')`."""
+    """Yield everything that may be the name of a variable in `hostvars[x].name` or `lookup('vars', 'name')`."""
     for part in parts:
         word = part.attr if isinstance(part, nodes.Getattr) else _constant(part)
         if word.isidentifier():

@@ -43,7 +43,7 @@ def links_of(tasks: Iterable[Task], preview: Preview) -> Links:
 
 
 def through(links: Links, task: Task, uses: Iterable[Use]) -> list[Use]:
-    """Return the `uses` of `task`, also under the names that `links` lead to."""
+    """Return the `uses` of `task`, including those of the targets of `links`."""
     if not links:
         return list(uses)
     return list(dict.fromkeys(each for use in uses for each in _names(links, task, use)))

@@ -14,7 +14,10 @@ if TYPE_CHECKING:
 
 
 class HostBarriers:
-    """Holds jobs back from `slots` until all `hosts` are done with what they need. A failure skips nothing here."""
+    """Holds jobs back from `slots` until their dependencies have finished on all `hosts`.
+
+    A failure skips nothing here.
+    """
 
     def __init__(self, dependencies: Iterable[Dependency], hosts: int, slots: Slots) -> None:
         self._slots = slots

@@ -49,7 +49,7 @@ class NodeKind(StrEnum):
 
     TASK = "task"
     HANDLER = "handler"
-    EXPANDING = "expanding"  # an include or loop whose contents are known only in the run
+    EXPANDING = "expanding"  # an include or loop whose contents are known only at run time
     ITEM = "item"
     GROUP = "group"  # the meta-node behind the planned items of a loop
     DESTROY = "destroy"
@@ -94,7 +94,7 @@ class Graph:
         return len(self.nodes) - 1
 
     def connect(self, node: int, needed: int, edge: Edge) -> None:
-        """Let `node` wait for `needed`. The first reason is kept, unless it is mere order."""
+        """Make `node` wait for `needed`. The first reason is kept, unless it is only `order`."""
         known = self.needs[node].get(needed)
         if known is None or known.reason is Reason.ORDER:
             self.needs[node][needed] = edge

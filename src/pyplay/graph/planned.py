@@ -22,7 +22,7 @@ _BY_WEIGHT = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.C
 
 
 def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step]]:
-    """Return the steps of each task; for an include, those of everything that it brings."""
+    """Return the steps of each task; for an include, those of all included tasks."""
     below: defaultdict[str, list[Step]] = defaultdict(list)
     for step in plan.steps:
         address = lasting(step.address)

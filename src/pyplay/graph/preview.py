@@ -35,7 +35,7 @@ _DEPTH = 20
 class Preview:
     """Renders for one host. It calls no lookup with effects, and reads no variable that is `changing`.
 
-    With `symbolic`, a fact that has not been gathered stands for itself. `consulted` collects the variables read.
+    With `symbolic`, a fact that has not been gathered becomes a placeholder. `consulted` collects the variables read.
     """
 
     def __init__(

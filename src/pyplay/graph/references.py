@@ -97,7 +97,7 @@ def _may_have_item(task: Task, item: Any) -> bool:
 
 
 def fact_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator[Dependency]:
-    """Yield what lets tasks see the facts of third-party modules that `depends_on` keeps from being barriers."""
+    """Yield the dependencies on third-party modules that have `depends_on` and may return facts."""
     sources: list[Task] = []
     for task in tasks:
         if sources and (name := _possible_fact(task, profiles)):

@@ -38,7 +38,7 @@ class Slots:
         self._parked: defaultdict[Hashable, list[Job]] = defaultdict(list)
 
     def add(self, job: Job) -> None:
-        """Let `job` wait for its slots."""
+        """Queue `job` until its slots are free."""
         heapq.heappush(self._ready, (job, None))
 
     def start(self) -> Iterator[Job]:

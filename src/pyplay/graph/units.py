@@ -1,6 +1,6 @@
-"""Units: tasks, and blocks with `rescue` or `always`. Other blocks only hand keywords down, and play no part.
+"""Units: tasks, and blocks with `rescue` or `always`. Other blocks only pass keywords down, and are ignored.
 
-A block is one unit because only at its end is it known whether a failure was rescued.
+A block is one unit because whether a failure was rescued is known only at its end.
 """
 
 from __future__ import annotations

@@ -63,7 +63,7 @@ class PlayVariables:
         """Return the templar of `task` on `host`."""
         try:
             return self._templars(host, self.play, task)
-        except AuthorError:  # a file of the host's variables cannot be read: its first task will say so
+        except AuthorError:  # a file of the host's variables cannot be read: its first task will report that
             return self._templars(None, self.play, task)
 
     def is_defined(self, name: str, task: Task) -> bool:

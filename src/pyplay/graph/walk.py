@@ -1,4 +1,4 @@
-"""One host's way through a graph: which nodes are ready, and which are left out because of a failure."""
+"""One host's progress through a graph: which nodes are ready, and which are skipped because of a failure."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ UNUSED = -2
 
 
 class Route:
-    """What all hosts with one graph share."""
+    """The data shared by all hosts with the same graph."""
 
     def __init__(self, graph: Graph) -> None:
         self.graph, self.dependents, self.heights = graph, dependents(graph.needs), heights(graph.needs)

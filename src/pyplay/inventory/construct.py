@@ -139,7 +139,7 @@ class Constructor:
         return [entry for each in entries if (entry := self.entry(each)) is not None]
 
     def entry(self, written: Any) -> Mapping[str, Any] | None:
-        """Return one entry of `keyed_groups`, checked; None for one without a key, which only `strict` refuses."""
+        """Validate an entry of `keyed_groups`. Without a key, return None, or raise under `strict`."""
         entry = as_mapping(written)
         if entry is None or (self.strict and entry.get("key") is None):
             raise self.fault("a keyed group must be a mapping with 'key'", origin_of(written))

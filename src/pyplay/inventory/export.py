@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 
 class InventoryView:
-    """One way of looking at an inventory.
+    """A view of an inventory.
 
     With `export` variables are shown where they were set (groups and hosts), else each host shows all of its own.
     `hosts` bounds the hosts shown (`--limit`), None for all. `playbook_vars` are the vars files next to a playbook;
@@ -204,7 +204,7 @@ def _variables(values: Mapping[str, Any], depth: int) -> list[str]:
 
 
 def _shown(value: Any) -> Any:
-    """Return `value` for display, with encrypted values masked (`ansible-inventory` would show them in clear)."""
+    """Return `value` for display, with encrypted values masked (`ansible-inventory` would show them)."""
     return MASK if isinstance(value, VaultText) else plain(value)
 
 

@@ -1,7 +1,7 @@
 """The contents of one inventory source, before they are merged into the inventory.
 
-A parser gives a Fragment or raises; only whole fragments are merged, so that a broken source leaves nothing half-read
-behind (Ansible keeps what was read up to the fault).
+A parser returns a Fragment or raises; only whole fragments are merged, so that a broken source leaves nothing half-read
+behind (Ansible keeps what it read before the error).
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class GroupPart:
-    """A source's definition of one group. `children` tells where each child was named."""
+    """A source's definition of one group. `children` records where each child was named."""
 
     vars: SourceMap = field(default_factory=SourceMap)
     hosts: dict[str, None] = field(default_factory=dict[str, None])

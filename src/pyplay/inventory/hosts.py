@@ -75,7 +75,7 @@ class Hosts(MutableMapping[str, Host]):
                 held[name] = Host(name, NO_VARS, kind.groups, kind.source)
 
     def put_into(self, group: str, names: Sequence[str]) -> None:
-        """Add `group` to the groups of the hosts `names`, all of which are there."""
+        """Add `group` to the groups of the hosts `names`, all of which must exist."""
         held = self._held
         longer: dict[tuple[str, ...], tuple[str, ...]] = {}
         kind = new = Kind()

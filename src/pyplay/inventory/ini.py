@@ -39,7 +39,7 @@ def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: b
 
 
 def own_copy(variables: SourceMap) -> SourceMap:
-    """Return a copy of `variables` whose lists and mappings belong to one host alone."""
+    """Return a copy of `variables` whose lists and mappings are not shared with other hosts."""
     copied = SourceMap(variables, variables.origin, variables.key_origins)
     for key, value in variables.items():
         if isinstance(value, SourceList | SourceMap):
@@ -153,7 +153,7 @@ class _Reader:
                 variables = own_copy(variables)
 
     def names(self, text: str, origin: Origin) -> tuple[list[str], int | None]:
-        """Return the names of the hosts that `text` stands for, and their port."""
+        """Return the names of the hosts that `text` expands to, and their port."""
         if text.endswith(":"):
             raise self.fault(
                 "ini-host",
@@ -220,7 +220,7 @@ class _Reader:
             self.parents.setdefault(child, []).append((parent, origin))
 
     def check_pending(self) -> None:
-        """Take groups of earlier sources as defined. Raise for all others that are defined nowhere."""
+        """Raise for groups that are defined neither here nor in an earlier source."""
         faults: list[Diagnostic] = []
         for name, (_, origin) in [each for each in self.pending.items() if each[0] in self.earlier]:
             self.define(name, origin)

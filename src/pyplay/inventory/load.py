@@ -48,8 +48,9 @@ def load_inventory(
     """Return the inventory that `sources` describe, read in this order, later values winning.
 
     A source is a file, a directory or a list of hosts with a comma; relative paths count from `basedir`. `render` is
-    for the plugins that make groups and variables from expressions; `find_plugin` gives parsers for others; `fresh`
-    bypasses plugin caches. An unreadable source causes a warning, or an InventoryError if the settings say so.
+    for the plugins that make groups and variables from expressions; `find_plugin` returns the parsers of third-party
+    plugins; `fresh` bypasses plugin caches. An unreadable source causes a warning, or an InventoryError if the settings
+    say so.
     """
     inventory = Inventory(
         precedence=settings.precedence,
@@ -155,7 +156,7 @@ class _Loader:
     def attempt(
         self, name: str, parser: SourceParser, source: str, where: str | None, reasons: list[tuple[str, Diagnostic]]
     ) -> bool:
-        """Let one parser try; its warnings count only if it succeeds."""
+        """Try one parser; its warnings count only if it succeeds."""
         warnings: list[Diagnostic] = []
         try:
             fragment = parser.parse(source, replace(self.context, on_warning=warnings.append))

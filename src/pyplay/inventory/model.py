@@ -173,7 +173,7 @@ class Inventory:
         return list(seen)
 
     def depth(self, name: str) -> int:
-        """Return how many groups at most lie between `all` (depth 0) and the group `name`."""
+        """Return the length of the longest path from `all` (depth 0) to the group `name`."""
         cache = self.cache()
         depths: dict[str, int] | None = cache.get("depths")
         if depths is None:
@@ -446,7 +446,7 @@ def merge_vars(
 def cycle_fault(path: list[str], origins: list[Origin | None]) -> Diagnostic:
     """Return the diagnostic for groups that contain each other; `path` leads from a group down to its new parent.
 
-    `origins` tell where the parent names the group, and then where each of `path` names the next.
+    `origins` are the places where the parent names the group, and where each of `path` names the next.
     """
     names = [path[-1], *path]
     message = (

@@ -46,7 +46,7 @@ class Parser:
 
 
 def find_parser(name: str, context: ParseContext) -> SourceParser | None:
-    """Return the parser that goes by `name` (with or without `ansible.builtin.`), or None if there is none."""
+    """Return the parser called `name` (with or without `ansible.builtin.`), or None if there is none."""
     short = short_name(name)
     return _PARSERS.get(short) or context.find_plugin(name)
 
@@ -175,7 +175,7 @@ def _is_config(source: str, context: ParseContext) -> bool:
 
 
 def _parse_auto(source: str, context: ParseContext) -> Fragment:
-    """Read a file that says with `plugin:` which plugin it is for."""
+    """Read a file that selects its plugin with `plugin:`."""
     data = document(source, context)
     name = data.get("plugin") if isinstance(data, SourceMap) else None
     if not isinstance(data, SourceMap) or name is None:
@@ -229,4 +229,4 @@ _PARSERS: dict[str, SourceParser] = {
 }
 
 PLACED = frozenset({"host_list", "advanced_host_list", "script", "yaml", "ini", "toml"})
-"""Parsers that mark every text as written by a user themselves; the others compute values."""
+"""Parsers that mark their own strings as trusted. The others compute their values."""

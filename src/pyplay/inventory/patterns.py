@@ -40,9 +40,9 @@ def select(
 ) -> list[Host]:
     """Return the hosts that `pattern` names and `limit` allows, in the order of the pattern, each once.
 
-    A part that names nothing is reported to `on_warning` and matches nothing; where the inventory says so it is not
-    reported, or raised as InventoryError. Raises InventoryError for a pattern that cannot be parsed, and for a `limit`
-    under which no host at all is left.
+    A part that names nothing is reported to `on_warning` and matches nothing; the inventory's `mismatch` can make that
+    silent or an InventoryError. Raises InventoryError for a pattern that cannot be parsed, and for a `limit` under
+    which no host at all is left.
     """
     names = _allowed(inventory, pattern, limit, on_warning)
     hosts = (inventory.get_host(name) for name in names)
@@ -56,7 +56,7 @@ def select_names(
     limit: str | Sequence[str] | None = None,
     on_warning: OnWarning | None = None,
 ) -> Sequence[str]:
-    """Return the names of the hosts that `select` gives."""
+    """Return the names of the hosts that `select` returns."""
     names = _allowed(inventory, pattern, limit, on_warning)
     if all(map(inventory.hosts.keys().__contains__, names)):
         return names
@@ -100,7 +100,7 @@ def names_within(
 ) -> dict[str, None]:
     """Return the names of the hosts that `--limit` leaves, which may be none.
 
-    `@file` stands for the patterns in a file, one a line.
+    `@file` stands for the patterns in a file, one per line.
     """
     parts = _limit_parts(limit)
     return dict.fromkeys(_names(inventory, parts, on_warning) if parts else inventory.hosts)
@@ -127,7 +127,7 @@ def split_pattern(pattern: str | Sequence[str]) -> list[str]:
 
 
 def _names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWarning | None) -> list[str]:
-    """Return the names of the hosts for `pattern`, remembered for as long as the inventory stays as it is."""
+    """Return the names of the hosts for `pattern`, cached until the inventory changes."""
     cache = inventory.cache()
     key = ("pattern", pattern if isinstance(pattern, str) else tuple(pattern))
     cached: tuple[list[str], list[Diagnostic]] | None = cache.get(key)

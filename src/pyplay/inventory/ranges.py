@@ -63,8 +63,8 @@ def split_port(text: str) -> tuple[str, int | None]:
 def expand_range(text: str) -> list[str]:
     """Return the names that `text` expands to: `web[01:03]` is web01, web02, web03.
 
-    Several ranges in one name vary like nested loops, the last one fastest. Raises RangeFault, for more than
-    `MOST_NAMES` names, too, before any is made.
+    Several ranges in one name vary like nested loops, the last one fastest. Raises RangeFault for an invalid range, or
+    one of more than `MOST_NAMES` names.
     """
     if "[" not in text:
         return [text]
@@ -152,7 +152,7 @@ class _Numbers(Sequence[str]):
 
 
 def expand_host(text: str) -> tuple[list[str], int | None]:
-    """Return the host names that `text` stands for and the port written after them. Raises RangeFault."""
+    """Return the host names that `text` expands to and the port written after them. Raises RangeFault."""
     name, port = split_port(text)
     if "[" in name:
         return expand_range(name), port

@@ -46,7 +46,7 @@ def _key(name: str) -> str:
 
 
 def _text(text: str) -> str:
-    """Return a basic string: JSON's escapes are TOML's too, but for DEL, which TOML wants escaped."""
+    """Return a basic string: JSON's escapes are valid TOML, but TOML also needs DEL escaped."""
     return json.dumps(str.__str__(text), ensure_ascii=False).replace("\x7f", "\\u007f")
 
 

@@ -103,7 +103,7 @@ class _Reader:
         raise InventoryError([Diagnostic("inventory-tree", message, where, help=hint)])
 
     def names(self, text: str, origin: Origin) -> tuple[list[str], int | None]:
-        """Return the hosts that `text` stands for, and their port."""
+        """Return the hosts that `text` expands to, and their port."""
         try:
             return expand_host(text)
         except RangeFault as error:

@@ -78,7 +78,7 @@ def parse_value(text: str, origin: Origin) -> Any:
 
     `1` is an int, `True` a bool, `[1, 2]` a list, `'05'` the text 05; `yes`, `0644` and `a b` stay text. Types that
     playbooks lack are converted at any depth: tuples and sets to lists, `1j` and `...` to strings. A mapping with such
-    keys is text as a whole.
+    keys stays a string.
     """
     if _PLAIN_TEXT.match(text):
         bare = text.rstrip()

@@ -24,7 +24,7 @@ class _Dumper(yaml.SafeDumper):
 
 
 class _RevealingDumper(_Dumper):
-    """Shows text from encrypted files in clear."""
+    """Shows text from encrypted files unmasked."""
 
 
 def yaml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:

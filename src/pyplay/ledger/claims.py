@@ -33,7 +33,7 @@ def recorded(entry: Entry | None, report: Report, run: str, order: int) -> Entry
     resource = report.resource
     entry = entry or Entry(key=report.key, attributes=own_attributes(resource.before))
     if entry.ownership is Ownership.OWNED and entry.attributes is None and resource.before is not None:
-        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")  # ours was gone: somebody else made this one
+        entry = replace(entry, ownership=Ownership.OBSERVED, kept="")  # ours was gone: pyplay did not create this one
     if entry.ownership is Ownership.OBSERVED and resource.changes:
         entry = _first_changed(entry, resource, run)
     return replace(

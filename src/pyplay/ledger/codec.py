@@ -65,7 +65,7 @@ class Codec:
         self._short_key = b""
 
     def digest(self, value: Any, *, secret: bool) -> str:
-        """Return the digest of a JSON value; an HMAC if it is secret, so that nobody can try guesses against it."""
+        """Return the digest of a JSON value; an HMAC if it is secret, so that guesses cannot be checked against it."""
         data = dumps(value).encode()
         return (self._key.digest(data) if secret else hashlib.sha256(data).hexdigest())[:32]
 
@@ -80,7 +80,7 @@ class Codec:
         return self.arguments_digest(arguments, secret), blob
 
     def arguments_digest(self, arguments: Mapping[str, Any], secret: Collection[str]) -> str:
-        """Return the digest that `arguments` gives, without sealing anything."""
+        """Return the digest that `arguments` returns, without sealing anything."""
         return self.digest([arguments, sorted(secret)], secret=bool(secret))
 
     def read_arguments(self, blob: bytes) -> tuple[dict[str, Any], list[str]]:

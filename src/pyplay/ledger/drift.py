@@ -1,4 +1,4 @@
-"""Comparing what a host has with what was applied."""
+"""Compare a host's state with the applied state."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: 
     if kind == "path" and (edits or keeps or module == "file"):
         unasked.add("content")
     if kind == "part" and resource.id.identity.partition("#")[2].startswith("edit:"):
-        unasked.add("content")  # that of the whole file: only a probe tells whether the edit still holds
+        unasked.add("content")  # the whole file's digest: only a probe shows whether the edit is still there
     pinned = args.get("state") == "latest" or "version" in args or any("=" in str(each) for each in args.values())
     if not pinned:
         unasked.add("version")

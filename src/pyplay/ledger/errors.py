@@ -1,9 +1,9 @@
 """Ledger errors. Like option errors, each is shown as one line with a suggested fix.
 
 LedgerError          the database cannot be opened, read or written
-├── ConflictError    a row is no longer of the version that was read
-├── StaleError       the ledger has moved on since a plan was made
-└── LockedError      somebody else holds a lock
+├── ConflictError    a row has changed since it was read
+├── StaleError       the ledger has changed since a plan was made
+└── LockedError      another process holds a lock
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ class LedgerError(AuthorError):
 
 
 class ConflictError(LedgerError):
-    """Somebody else wrote a row since it was read; nothing of the batch was written."""
+    """Another process changed a row after it was read, so the batch was not written."""
 
 
 class StaleError(LedgerError):

@@ -133,7 +133,7 @@ def _differs(before: Mapping[str, Any] | None, after: Mapping[str, Any] | None) 
 
 
 def _fits(planned: Mapping[str, Any] | None, actual: Mapping[str, Any] | None, *, edited: bool) -> bool:
-    """Whether the `actual` state can be our work. Files are written whole; modes and owners may be half set."""
+    """Whether pyplay may have caused the `actual` state. Files are written whole; modes and owners may be half set."""
     if planned is None or actual is None:
         return planned is actual
     decisive = ("type", "target") if edited else ("type", "target", "content")

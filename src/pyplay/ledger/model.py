@@ -54,7 +54,7 @@ class Ownership(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class Unreadable:
-    """A secret value that was sealed under another key. It is written back as it was."""
+    """A secret value that was sealed under another key. It is written back unchanged."""
 
     sealed: str
 
@@ -124,12 +124,12 @@ class Entry:
     Attributes:
         key: Which resource it is.
         ownership: What pyplay has done to it.
-        attributes: What it was like after its last claim, None if it did not exist then.
-        original: What it was like before pyplay first changed it, None if it did not exist or was never changed.
+        attributes: Its state after its last claim, None if it did not exist then.
+        original: Its state before pyplay first changed it, None if it did not exist or was never changed.
         kept: The digest under which `Ledger.content` finds its original content, if that was kept.
-        needs: What must exist for it, in the same scope.
-        claims: Who asks for it.
-        tainted: Whether a change of it began and did not end well.
+        needs: The resources that it depends on, in the same scope.
+        claims: The tasks that manage it.
+        tainted: Whether a change to it failed or was interrupted.
         pending: Whether a job in the background may still be changing it.
         accepted: Whether `attributes` are drift that was accepted, so that its claims may not hold.
         secret: The attributes that are sealed and must not be shown; also `IDENTITY` or `SELECTOR`.

@@ -66,7 +66,7 @@ def renamed(name: str, sort: str, moves: Iterable[Move]) -> str:
 
 
 def moved(entry: Entry, moves: Sequence[Move]) -> Entry:
-    """Return `entry` with the new names. Its version is left as it is."""
+    """Return `entry` with the new names. Its version is unchanged."""
     key = Key(renamed(entry.key.scope, "host", moves), *_id(entry.key.id, moves))
     claims = _distinct(_claim(claim, moves) for claim in entry.claims)
     return replace(entry, key=key, needs=tuple(_id(need, moves) for need in entry.needs), claims=claims)

@@ -1,4 +1,4 @@
-"""Writing what the tasks of a run report, in batches and without locks."""
+"""Write the resource reports of a run's tasks, in batches and without locks."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ class Writer:
             batch.blobs[report.claim.arguments] = report.blob
         if resource.changes:
             older = self._kept(entry.kept, batch)
-            # An original that is sealed under another key stays as it is: that key may come back.
+            # An original that is sealed under another key is kept, since that key may be restored.
             if resource.kept and not has_lost_original(older) and (older or not entry.kept):
                 entry = replace(entry, kept=keep(self._ledger.codec, merged(older, resource.kept), entry.secret, batch))
             record = ChangeRecord(

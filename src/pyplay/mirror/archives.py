@@ -72,7 +72,7 @@ def check_names(path: Path, entries: list[ArchiveEntry], type_: str) -> None:
 
 
 def has_directories(entries: list[ArchiveEntry]) -> bool:
-    """Whether directories are entries of their own: hashes of such an archive and of its files differ."""
+    """Whether the archive has directory entries, which make its hash differ from that of its files."""
     return any(entry.name.endswith(b"/") for entry in entries)
 
 

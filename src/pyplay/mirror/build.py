@@ -1,4 +1,4 @@
-"""Bringing providers into a mirror: fetched concurrently, checked, and published version by version.
+"""Add providers to a mirror: fetch them concurrently, check them, and publish them version by version.
 
 Archives come first, then their `VERSION.json`, then `index.json`. Published archives are not downloaded again, and
 partial downloads of an earlier build are resumed.
@@ -36,7 +36,7 @@ _Fetch = Future[tuple[Source, tuple[str, ...]]]
 
 
 class ProviderBuild:
-    """Publishes providers in `layout`, keeping to `lock`. `source_of` returns where a requirement comes from."""
+    """Publishes providers in `layout`, following `lock`. `source_of` returns where a requirement comes from."""
 
     def __init__(
         self,
@@ -79,7 +79,7 @@ class ProviderBuild:
                     missing.setdefault(platform, source)
 
     def _download(self, plan: _Plan) -> None:
-        """Publish each version when its last archive is there; only a few are queued, however long the plan is."""
+        """Publish each version when its last archive has arrived; only a few are queued, however long the plan is."""
         numbers, total = count(1), sum(map(len, plan.values()))
         queue: deque[tuple[Address, str, list[_Fetch]]] = deque()
         with ThreadPoolExecutor(AT_ONCE) as pool:

@@ -1,7 +1,7 @@
 """Roles and collections in a mirror: archives and the protocol's documents, and Galaxy's documents made from them.
 
-Each archive is there before its `VERSION.json` names it, that before `index.json` lists the version, and Galaxy's
-documents come last, the one that names the newest version after all that it leads to.
+Files are written before the documents that refer to them: first the archive, then its `VERSION.json`, then
+`index.json`, and finally Galaxy's documents.
 """
 
 from __future__ import annotations

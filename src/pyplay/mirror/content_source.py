@@ -36,7 +36,7 @@ _SCHEMES = ("h1:", "zh:")
 class MirrorServer:
     """The mirror at `url`, the directory of a mirror: `https:`, or `file:` with a slash at the end.
 
-    With `unverified`, archives without hashes are taken.
+    With `unverified`, archives without hashes are accepted.
     """
 
     def __init__(self, url: str, web: Web, *, unverified: bool = False) -> None:

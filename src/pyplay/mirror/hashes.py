@@ -1,6 +1,6 @@
 """Hashes of archives of providers: `h1:` of the names and contents of the entries within, `zh:` of the archive itself.
 
-Terraform counts directories that are entries of their own, and entries with one name as often as they are there.
+Terraform hashes directory entries too, and hashes duplicate names once per occurrence.
 
 Source: the provider network mirror protocol; Terraform's documentation of its lock file.
 """

@@ -1,6 +1,6 @@
 """The directory of a mirror: archives and documents, each published by one rename, so that readers see a whole site.
 
-An archive is there before its `VERSION.json` names it, and that before `index.json` lists the version.
+An archive is written first, then its `VERSION.json`, and then `index.json`.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ class Layout:
     def add_version(
         self, address: Address, version: str, sources: Mapping[Source, tuple[str, ...]], say: Callable[[str], None]
     ) -> None:
-        """Move the checked archives of a version, with their hashes, into the mirror; the index is left as it is."""
+        """Move the checked archives of a version, with their hashes, into the mirror; the index is not updated."""
         old = self.packages(address, version)
         new = dict(old)
         for each, hashes in sources.items():
@@ -188,7 +188,7 @@ class Layout:
 def zips_of(directory: Path, place: str = "") -> list[Source]:
     """Return the archives below `directory`: in HOSTNAME/NAMESPACE/TYPE/, others belong to `place`, HOSTNAME/NAMESPACE.
 
-    Raises ContentError for an archive whose name or place says too little, and if there is none.
+    Raises ContentError for an archive whose provider cannot be determined, and if there are no archives.
     """
     paths = [path for path in sorted(directory.rglob("*.zip")) if not _is_apart(path, directory)]
     sources = [_source(path, directory, place) for path in paths]
@@ -252,7 +252,7 @@ def _same_type(address: Address, name: ArchiveName, path: Path) -> Address:
 
 
 def _is_content(path: Path, root: Path) -> bool:
-    """Whether a file belongs to the roles and collections of a mirror, which lie in a directory of their own."""
+    """Whether a file belongs to the roles and collections of a mirror, which have their own directory."""
     return path.relative_to(root).parts[0] == CONTENT
 
 

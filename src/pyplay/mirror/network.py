@@ -26,7 +26,7 @@ _HELP = "write https://HOST/PATH/"
 
 
 class NetworkMirror:
-    """The mirror at `url`; with `unverified`, archives for which it lists no hash are taken.
+    """The mirror at `url`; with `unverified`, archives for which it lists no hash are accepted.
 
     A directory is read by its `file:` URL, with a DirectoryWeb.
     """

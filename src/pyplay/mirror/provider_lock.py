@@ -1,4 +1,4 @@
-"""Providers in `pyplay.lock`: every platform of the chosen versions, read from a mirror's documents alone."""
+"""Providers in `pyplay.lock`: every platform of the chosen versions, read only from a mirror's documents."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class ProviderLock:
         return self._entries.get(str(address), {}).get(version, {})
 
     def choose_versions(self, wanted: WantedProvider, source: ProviderSource) -> list[str]:
-        """Return the versions for a requirement: the locked ones where they fit, else the newest of `source`."""
+        """Return the versions for a requirement: the locked ones if they match, otherwise the newest in `source`."""
         available, chosen = set(source.versions(wanted.address)), list[str]()
         locked = () if self._upgrade else self._entries.get(str(wanted.address), ())
         for constraint in wanted.versions:

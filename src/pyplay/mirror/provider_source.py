@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 class ProviderSource(Protocol):
     """A source of providers; `shown` is its name in messages.
 
-    All methods raise NotThereError for a missing provider, and another ContentError if the source fails or returns
+    All methods raise NotFoundError for a missing provider, and another ContentError if the source fails or returns
     invalid data.
     """
 
@@ -40,7 +40,7 @@ class ProviderSource(Protocol):
 
 
 def no_platform(address: Address, version: str, platform: str, known: Iterable[str], place: str) -> ContentError:
-    """Return the fault that a version has no archive for a platform."""
+    """Return the error for a version without an archive for a platform."""
     there = ", ".join(sorted(known)) or "none"
     return ContentError.of(
         "no-platform", f"{place} has no archive of {address} {version} for {platform}", help=f"available: {there}"

@@ -141,7 +141,7 @@ class Registry:
         return _Offer(resolved(where, url), file, sha256.lower(), links[0], links[1], tuple(filter(None, armours)))
 
     def _expected(self, offer: _Offer, name: str) -> str:
-        """Return the SHA-256 that the archive must have, or "" if nothing says it and that is allowed."""
+        """Return the SHA-256 that the archive must have, or "" if it is unknown and that is allowed."""
         if not offer.sums_url or not offer.signature_url or not offer.keys:
             if not self._unverified:
                 raise ContentError.of(

@@ -42,7 +42,10 @@ class Place:
 
 @dataclass(frozen=True, slots=True)
 class WantedProvider:
-    """One entry. Of each of `versions` the `newest` are wanted, all if that is None; no `platforms` means all."""
+    """One entry. `newest` is the number of matches wanted for each of `versions`, or None for all.
+
+    Empty `platforms` means all.
+    """
 
     address: Address
     versions: tuple[Constraint, ...]

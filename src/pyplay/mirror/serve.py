@@ -129,7 +129,7 @@ class _Handler(BaseHTTPRequestHandler):
             _send(stream, self.wfile, end - first)
 
     def _path(self) -> Path | None:
-        """Return the file that is asked for, None for one outside or hidden."""
+        """Return the requested file, or None if it is hidden or outside the root."""
         parts = unquote(urlsplit(self.path).path).split("/")[1:]
         if any(part.startswith(".") or "\0" in part for part in parts):
             return None

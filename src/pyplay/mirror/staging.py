@@ -60,12 +60,12 @@ def read_document(path: Path) -> Any:
 
 
 def write_document(path: Path, document: Any) -> None:
-    """Write a JSON document to `path` in one step, unless it is there already."""
+    """Write a JSON document to `path` atomically, unless the file already has that content."""
     write_text(path, json.dumps(document, indent=1) + "\n")
 
 
 def write_text(path: Path, text: str) -> None:
-    """Write `text` to `path` in one step, unless it is there already."""
+    """Write `text` to `path` atomically, unless the file already has that content."""
     path.parent.mkdir(parents=True, exist_ok=True)
     if path.is_file() and path.read_bytes() == text.encode():
         return
@@ -91,7 +91,7 @@ def move_file(source: Path, target: Path) -> None:
 
 @contextmanager
 def _staged(target: Path) -> Generator[Path]:
-    """Yield a file beside `target` that takes its place when it is written, and is gone if that fails."""
+    """Yield a temporary file that replaces `target` once it is written, and is removed on failure."""
     descriptor, name = tempfile.mkstemp(prefix=_STAGE, dir=target.parent)
     stage = Path(name)
     try:

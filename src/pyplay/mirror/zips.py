@@ -18,14 +18,14 @@ if TYPE_CHECKING:
 
 
 class ZipDirectory:
-    """The archives in `root`, flat, or in HOSTNAME/NAMESPACE/TYPE/ below it: they are trusted as they are."""
+    """The archives in `root`, flat, or in HOSTNAME/NAMESPACE/TYPE/ below it: they are trusted without verification."""
 
     def __init__(self, root: Path) -> None:
         self.root, self.shown = root, str(root)
         self._of = cache(self._scan)
 
     def versions(self, address: Address) -> list[str]:
-        """Return the versions that there are archives of. Raises NotFoundError if there is none."""
+        """Return the versions that have archives. Raises NotFoundError if there is none."""
         versions = list(self._of(address))
         if not versions:
             message = f"no zip of {address} was found in {self.root} or {self.root / str(address)}"

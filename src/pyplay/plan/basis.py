@@ -72,7 +72,7 @@ def compared(
 
 
 def _with_causes(plan: Plan, causes: Causes) -> Plan:
-    shared: dict[tuple[int, tuple[tuple[int, str], ...]], Step] = {}  # equal hosts go on sharing their steps
+    shared: dict[tuple[int, tuple[tuple[int, str], ...]], Step] = {}  # equal hosts keep sharing their steps
     steps = {host: list(plan.hosts[host].steps) for host in {host for host, _ in causes}}
     for (host, position), by_resource in causes.items():
         step = steps[host][position]
@@ -91,7 +91,7 @@ def _call_with_causes(call: Call, causes: Mapping[int, str]) -> Call:
 def staleness(plan: Plan, ledger: Ledger, *, trusts_unchanged: bool) -> Iterator[str]:
     """Yield the ways in which the ledger has changed since `plan` was made.
 
-    Resources that the plan leaves as they are count only if apply `trusts_unchanged`: otherwise it probes them again.
+    Resources that the plan leaves unchanged count only if apply `trusts_unchanged`: otherwise it probes them again.
     """
     if plan.ledger is None:
         return

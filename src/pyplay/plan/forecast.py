@@ -14,9 +14,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effect:
-    """What the task `task` will do, or may do, to a machine.
+    """The certain or possible effects of `task` on a machine. `paths` may be changed in unknown ways.
 
-    `paths` may be written in a way that is not known. `marks` are further consequences: see the constants here.
+    `marks` are further consequences: see the constants here.
     """
 
     task: str

@@ -13,13 +13,13 @@ class Footprint:
     """What the tasks of one module touch.
 
     Attributes:
-        independent: It needs and changes nothing but what the other attributes name, so it is no barrier.
-        writes: The options that name paths which it changes, with all below them.
+        independent: It needs and changes nothing but what the other attributes name, so it is not a barrier.
+        writes: The options that name paths which it changes, including everything below them.
         reads: The options that name paths which it reads.
         parents: It makes missing directories above what it writes.
         resource: The kind of resource that its option `name` names.
         database: What all tasks with this database change together, one at a time.
-        programs: It runs programs that a package may bring.
+        programs: It runs programs that a package may install.
         downloads: It reads from the network.
     """
 

@@ -43,7 +43,7 @@ class LoaderServices(Protocol):
     def route_module(
         self, name: str, collections: Sequence[str], roles: Sequence[str]
     ) -> tuple[str, Sequence[Diagnostic]]:
-        """Return the full name of a module, and the deprecations on the way to it.
+        """Return the full name of a module, and the deprecations found while resolving it.
 
         It is searched in `collections` and in the directories `roles`. Raises PlaybookError.
         """

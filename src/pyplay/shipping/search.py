@@ -12,7 +12,7 @@ from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action
 from pyplay.source import outside
 from pyplay.source.collection_homes import GROUPS, full_name, install_hint
-from pyplay.source.collections import Collections, Found, split_name
+from pyplay.source.collections import Collections, ResolvedPlugin, split_name
 from pyplay.source.paths import is_dir
 from pyplay.source.prefixes import (
     BUILTIN_PREFIX,
@@ -77,7 +77,7 @@ class ModuleFile:
     builtin: bool
     utils: tuple[str, ...] = ()
     package: str = ""
-    action: Found | None = None
+    action: ResolvedPlugin | None = None
     notices: tuple[Diagnostic, ...] = ()
 
     @property
@@ -137,7 +137,7 @@ class ModuleSearch:
         after = (*module_path, *configured, outside.expanduser(USERS_MODULES))
         self._after = [os.path.normpath(path) for path in after]
         self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
-        self._actions: dict[tuple[object, ...], Found | None] = {}
+        self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
         self._listings: dict[str, dict[str, str]] = {}
         self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], Canonical] = {}
         self._members: dict[str, frozenset[str]] = {}
@@ -189,7 +189,7 @@ class ModuleSearch:
             canonical = self._canonical[key] = self._resolve(*key)
         return canonical
 
-    def action_plugin(self, task: Task) -> Found | None:
+    def action_plugin(self, task: Task) -> ResolvedPlugin | None:
         """Return the action plugin that runs `task`; None if pyplay runs it, or if its module is unknown."""
         if traits_of(task.resolved_action).name:
             return None
@@ -198,7 +198,7 @@ class ModuleSearch:
             self._actions[key] = self._action_of(task)
         return self._actions[key]
 
-    def _action_of(self, task: Task) -> Found | None:
+    def _action_of(self, task: Task) -> ResolvedPlugin | None:
         roles = [role.path for role in (task.role, *task.role.parents)] if task.role else []
         if task.resolved_action.startswith(OVERRIDE_PREFIX):
             return self._users_action(roles, short_name(task.action))
@@ -266,19 +266,19 @@ class ModuleSearch:
                 return ModuleFile(bare, action.path, builtin=False, action=action)
         return self._built_in(bare)
 
-    def _users_action(self, roles: Sequence[str], bare: str) -> Found | None:
+    def _users_action(self, roles: Sequence[str], bare: str) -> ResolvedPlugin | None:
         """Return the user's own action plugin of this name: in `roles`, beside the playbooks, or where settings say."""
         folders = [*(f"{home}/action_plugins" for home in (*roles, *self._beside, *self._roles)), *self._action_folders]
         paths = (self._list(folder).get(bare, "") for folder in folders)
-        return next((Found(bare, path) for path in paths if path.endswith(".py")), None)
+        return next((ResolvedPlugin(bare, path) for path in paths if path.endswith(".py")), None)
 
-    def _collection_action(self, name: str, module: Found | None) -> Found | None:
+    def _collection_action(self, name: str, module: ResolvedPlugin | None) -> ResolvedPlugin | None:
         """Return the action plugin for the full name `name`, which leads to `module`."""
         parts = split_name(name if module is None else module.name)
         collection = self.collections.find(parts[0]) if parts else None
         if parts and collection and (routed := collection.route("modules", parts[1]).action_plugin):
             full = routed if split_name(routed) else f"{parts[0]}.{routed}"
-            action = self.collections.resolve("action", full) or Found(full, "")
+            action = self.collections.resolve("action", full) or ResolvedPlugin(full, "")
         else:
             action = self.collections.resolve("action", name)
             action = action or (module and self.collections.resolve("action", module.name))

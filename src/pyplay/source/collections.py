@@ -68,7 +68,7 @@ class Route:
 
 
 @dataclass(frozen=True, slots=True)
-class Found:
+class ResolvedPlugin:
     """A plugin's full name and file after following redirects. `path` is empty if it is built in or missing.
 
     `notices` are the deprecations found while resolving it, without locations.
@@ -198,7 +198,7 @@ class Collections:
         self._beside = 0
         self._known: dict[str, Collection | None] = {}
         self._installed: dict[str, Collection] | None = None
-        self._resolved: dict[tuple[str, str], Found | None] = {}
+        self._resolved: dict[tuple[str, str], ResolvedPlugin | None] = {}
 
     @classmethod
     def of(
@@ -271,7 +271,7 @@ class Collections:
         """Return the full names of the plugins of `kind` called `name`, in whichever collections they are."""
         return [f"{each.name}.{name}" for each in self.installed().values() if name in each.plugins(kind)]
 
-    def resolve(self, kind: str, name: str) -> Found | None:
+    def resolve(self, kind: str, name: str) -> ResolvedPlugin | None:
         """Resolve the full name of a plugin of `kind`; return None if it has neither a file nor a route.
 
         `path` is empty if it redirects to a built-in or to a plugin that is not installed. Raises PlaybookError
@@ -282,13 +282,13 @@ class Collections:
             self._resolved[key] = self._follow(kind, name)
         return self._resolved[key]
 
-    def _follow(self, kind: str, name: str) -> Found | None:
+    def _follow(self, kind: str, name: str) -> ResolvedPlugin | None:
         notices: list[Diagnostic] = []
         for turn in range(_MAX_REDIRECTS):
             parts = split_name(name)
             collection = self.find(parts[0]) if parts else None
             if parts is None or collection is None:
-                return Found(name, "", tuple(notices)) if turn else None
+                return ResolvedPlugin(name, "", tuple(notices)) if turn else None
             route = collection.route(kind, parts[1])
             if route.tombstone is not None:
                 raise PlaybookError.of("removed-plugin", f"'{name}' {route.tombstone}")
@@ -297,7 +297,7 @@ class Collections:
                 notices.append(Diagnostic("deprecated-plugin", text, severity=Severity.DEPRECATION))
             if not route.redirect:
                 path = collection.plugins(kind).get(parts[1], "")
-                return Found(name, path, tuple(notices)) if path or turn else None
+                return ResolvedPlugin(name, path, tuple(notices)) if path or turn else None
             name = route.redirect
         raise PlaybookError.of("plugin-circle", f"redirect loop in the collections' routing for '{name}'")
 

@@ -77,7 +77,7 @@ class _Read:
 async def run(call: ActionCall) -> dict[str, Any]:
     """Return the variables as `ansible_facts`, untemplated, and the files they came from.
 
-    Where one of the files is encrypted as a whole, reporters show none of it.
+    If any file is encrypted as a whole, reporters hide the result.
     """
     args = call.args
     _check_names(args)

@@ -1,4 +1,4 @@
-"""`pyplay doc`: keywords of playbooks, modules, filters, tests and lookups described; a schema for editors."""
+"""`pyplay doc`: describe keywords, modules, filters, tests and lookups, or print a schema for editors."""
 
 from __future__ import annotations
 
@@ -137,7 +137,7 @@ def _is_chosen(name: str, names: Collection[str]) -> bool:
 
 
 def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) -> str:
-    """Return the descriptions that are asked for, as text, snippets or JSON."""
+    """Return the requested descriptions as text, snippets or JSON."""
     from pyplay.cli.tools.doc_text import rendered, snippet  # noqa: PLC0415  # --help needs none of it
 
     kind = params["kind"]
@@ -156,7 +156,7 @@ def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) ->
 
 
 def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -> Mapping[str, DocEntry]:
-    """Return the entries by `names`, in that order; all that are ours without names. Raises OptionsError."""
+    """Return the entries for `names` in order, or all built-in entries if there are no names. Raises OptionsError."""
     own = _own(kind)
     if not names:
         return own
@@ -198,7 +198,7 @@ def _names(kind: str) -> Collection[str]:
 
 
 def _jinja_names(kind: str) -> Collection[str]:
-    from jinja2 import Environment  # noqa: PLC0415  # only for names that are not ours
+    from jinja2 import Environment  # noqa: PLC0415  # only for names that are not built in
 
     plain = Environment(autoescape=False)  # noqa: S701  # renders nothing
     return cast("dict[str, object]", plain.filters if kind == "filter" else plain.tests)  # pyright: ignore[reportUnknownMemberType]  # Jinja's own type is partial

@@ -1,4 +1,4 @@
-"""`pyplay drift`: show what is no longer as it was applied."""
+"""`pyplay drift`: show what has changed since it was applied."""
 
 from __future__ import annotations
 

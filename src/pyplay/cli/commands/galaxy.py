@@ -92,7 +92,7 @@ class _ContentGroup(click.Group):
 
 
 class _Group(click.Group):
-    """The whole program: the word `role` may be left out, and `install` alone takes both kinds from a file."""
+    """The top-level command. `role` is optional, and a bare `install` reads both kinds from a file."""
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Insert `role` before a bare role subcommand."""

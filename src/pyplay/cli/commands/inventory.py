@@ -50,7 +50,7 @@ def command(**params: Any) -> int:
 
 
 def _playbook_vars(session: Any) -> list[VarsFiles]:
-    """Return the variables in files beside the playbook, nothing if the settings want none."""
+    """Return the variables in files beside the playbook, unless the settings disable them."""
     from pyplay.inventory.varfiles import VarsFiles  # noqa: PLC0415  # as below
 
     settings = session.settings

@@ -50,7 +50,7 @@ def command() -> None:
 
     A KEY is SCOPE:KIND:IDENTITY, such as web1:path:/etc/motd; * matches any text.
     """
-    gc.enable()  # start-up switches it off; a large ledger is read piece by piece
+    gc.enable()  # start-up disabled it, but a large ledger is read piece by piece
 
 
 def _subcommand(name: str, *options: Sequence[Callable[..., Any]]) -> Callable[[Subcommand], object]:
@@ -139,7 +139,7 @@ def move(session: Session, ledger: SqlLedger) -> None:
 
 @_subcommand("own", LOCK, _KEYS)
 def own(session: Session, ledger: SqlLedger) -> None:
-    """Treat resources as made by pyplay, so that --prune and destroy remove them."""
+    """Treat resources as created by pyplay, so that --prune and destroy remove them."""
 
     def owned(entry: Entry) -> Entry:
         is_owned = entry.ownership is Ownership.OWNED
@@ -177,7 +177,7 @@ _FORCE = o.option("--force", is_flag=True, help="Overwrite a newer or unrelated 
 
 @_subcommand("push", LOCK, [_FORCE, click.argument("file", type=click.File("rb"))])
 def push(session: Session, ledger: SqlLedger) -> None:
-    """Replace the workspace by a FILE that `pull` wrote; - is standard input."""
+    """Replace the workspace with a FILE that `pull` wrote; - is standard input."""
     with tempfile.TemporaryFile() as spool, locks_of(session, ledger, "ledger push") as locks:
         shutil.copyfileobj(session.words.file, spool)
         spool.seek(0)

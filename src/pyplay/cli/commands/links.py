@@ -1,4 +1,4 @@
-"""`pyplay links DIRECTORY`: make the names of Ansible's programs lead to pyplay."""
+"""`pyplay links DIRECTORY`: link the names of Ansible's programs to pyplay."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def command(directory: str, *, force: bool, **_params: Any) -> int:
 
 
 def make_links(directory: Path, script: Path, *, force: bool) -> list[str]:
-    """Make the links to `script` that are not there yet; return their names.
+    """Create the missing links to `script`; return their names.
 
     Raises OptionsError, before anything is made, for names that are already taken (unless `force`).
     """

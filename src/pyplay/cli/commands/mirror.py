@@ -52,7 +52,7 @@ def _there(directory: str) -> Path:
 @click.group(context_settings=_HELP)
 def command() -> None:
     """Keep a mirror of roles, collections and Terraform's providers: a directory that any web server may serve."""
-    gc.enable()  # start-up switches it off; a server or a large build would grow without bound
+    gc.enable()  # start-up disabled it, but a server or a large build would grow without bound
 
 
 @command.command(cls=o.Command, context_settings=_HELP)
@@ -149,7 +149,7 @@ def lock_(mirror: str, *, requirements: str, upgrade: bool, **_flags: Any) -> in
 @click.argument("directory")
 @click.argument("others", nargs=-1, required=True, metavar="OTHER...")
 def merge(directory: str, others: tuple[str, ...], **_flags: Any) -> int:
-    """Publish the contents of the mirrors OTHER in the mirror DIRECTORY, verifying each archive."""
+    """Add the contents of the OTHER mirrors to the mirror DIRECTORY, verifying each archive."""
     root, roots = Path(directory), [_there(other) for other in others]
     Layout(root).publish([source for other in roots for source in mirror_sources(Layout(other))], _say)
     for other in roots:

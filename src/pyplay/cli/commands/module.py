@@ -41,7 +41,7 @@ def command() -> None:
 def run(**params: Any) -> int:
     """Run MODULE, a name or the path of a file, on this machine and show its result as JSON.
 
-    Arguments are taken as they are: templates are not rendered.
+    Templates in the arguments are not rendered.
     """
     from pyplay.cli.tools.module_files import run_module  # noqa: PLC0415  # --help needs none of it
 
@@ -55,7 +55,8 @@ def run(**params: Any) -> int:
 def pack(**params: Any) -> int:
     """Pack MODULE and its imports from pyplay and its collection into one file that any Python 3 can run.
 
-    Its arguments are JSON, on standard input or in a file that is named: {"ANSIBLE_MODULE_ARGS": {"option": "value"}}.
+    It reads JSON arguments from standard input, or from a file on its command line: {"ANSIBLE_MODULE_ARGS": {"option":
+    "value"}}.
     """
     from pyplay.cli.tools.module_files import pack_module  # noqa: PLC0415  # --help needs none of it
 

@@ -68,7 +68,7 @@ def command(**params: Any) -> int:
 
 
 def check_options(params: Mapping[str, Any]) -> None:
-    """Raise OptionsError for the options of a run that mean nothing for a plan."""
+    """Raise OptionsError for run options that do not apply to a plan."""
     for name, hint in _REFUSED.items():
         if params[name]:
             raise OptionsError.of("plan-option", f"--{name} cannot be used with a plan", help=hint)

@@ -66,8 +66,8 @@ class Vault:
     def new(self) -> VaultSecret:
         """Return the password to encrypt with.
 
-        Raises OptionsError if one that was named is unavailable (a confirmation was mistyped), or where there are
-        several and none is chosen.
+        Raises OptionsError if the named password is unavailable (its confirmation was mistyped), or if there are
+        several and none is selected.
         """
         secrets = vault_secrets(self.words, self.settings, say, ask=True, prompt=ask_twice, to_encrypt=True)
         return self.pick(secrets)

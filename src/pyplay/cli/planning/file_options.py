@@ -44,7 +44,7 @@ def options_beside_file(context: click.Context, own: Sequence[Callable[..., Any]
 
 
 def _anchored(name: str, value: Any) -> Any:
-    """Return an option's value with absolute paths: the apply goes on in the directory of the plan."""
+    """Return an option's value with absolute paths: the apply continues in the plan's directory."""
     if value.__class__ is tuple:
         return tuple(_anchored(name, each) for each in value)
     if name == "vault_id":

@@ -65,7 +65,7 @@ def restore(path: str) -> Proposal:
 
 
 def check_can_ask(params: Mapping[str, Any], hint: str = "") -> None:
-    """Raise AuthorError if approval is needed and nobody can give it."""
+    """Raise AuthorError if approval is needed but there is no terminal."""
     if not params.get("auto_approve") and not sys.stdin.isatty():
         hint = hint or "add --auto-approve, or save a plan with `pyplay plan -o FILE` and apply that file"
         missing = next((path for path in params.get("playbooks") or () if not exists(path)), None)

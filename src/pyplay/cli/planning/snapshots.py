@@ -79,7 +79,7 @@ def _password_files(session: Session) -> Iterator[str]:
 
 @contextlib.contextmanager
 def replaying(snapshot: Snapshot, plan: Plan) -> Generator[Replay]:
-    """Within the block, the controller looks as it did to `plan`. Raises AuthorError."""
+    """Within the block, reads on the controller return what `plan` recorded. Raises AuthorError."""
     _check_local_directories(snapshot, plan)
     writes_here = bool(plan.undecided_plays) or CONTROLLER in plan.hosts or any(map(_may_write_here, _steps(plan)))
     replay = Replay(snapshot, writes_here=writes_here)

@@ -99,7 +99,7 @@ class _Collector(Observer):
         self.answers: dict[str, Any] = {}
 
     def took(self, iterator: PlayIterator, task: Task, result: TaskResult) -> None:
-        """Take the answer of a result; the session has no reporter that would show it."""
+        """Extract the answer from a result, which no reporter of this session shows."""
         del iterator, task
         name, reason = self._names[result.host], str(result.result.get("msg")).removeprefix("Task failed: ")
         self.answers[name] = result.result.get(ANSWER, VisitFailure(reason, result.unreachable))

@@ -132,7 +132,7 @@ class Project:
         return ProcessJobs(setup, Children({**os.environ, "PYPLAY_WORKSPACE": self.ledger.workspace}), self.ledger)
 
     def controller_of(self, playset: Playset) -> str | None:
-        """Return who runs the controller of a playset, if anybody does."""
+        """Return the user and process of a playset's controller, if one is running."""
         holder = self.ledger.locks().get(lock_name(playset.name))
         return f"{holder.who}, process {holder.pid}" if holder and not is_dead(holder) else None
 

@@ -25,7 +25,7 @@ _DRY_RUN = Line("Dry run: nothing was changed.")
 
 
 def adopt(project: Project) -> int:
-    """Take over the generated applications that belong to somebody else."""
+    """Take over the generated applications that belong to another playset or stack."""
     chosen, dry_run = project.params["app"], project.params["dry_run"]
     for result in reconciled_playsets(project):
         playset, store = result.playset, project.stores[result.playset.name]
@@ -67,7 +67,7 @@ def delete(project: Project) -> int:
 
 
 def give_order(project: Project, verb: str) -> int:
-    """Record the order `verb`, a method of `Order`. A running controller takes it up within a second."""
+    """Record the order `verb`, a method of `Order`. A running controller acts on it within a second."""
     names: tuple[str, ...] = project.params.get("app", ())
     before = {name: store.read() for name, store in project.stores.items()}
     check_names("application", names, {name for rollout in before.values() for name in rollout.members})

@@ -97,7 +97,7 @@ class Syncer:
             yield
 
     def _run(self) -> int:
-        gc.freeze()  # or the first collection would go through everything that was loaded and reconciled
+        gc.freeze()  # otherwise the first garbage collection would scan everything that was loaded and reconciled
         gc.enable()  # start-up switches it off, and a controller runs for months
         for number in (signal.SIGINT, signal.SIGTERM):
             signal.signal(number, self._stop)

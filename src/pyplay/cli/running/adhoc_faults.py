@@ -30,7 +30,7 @@ def placing(words: str) -> Generator[None]:
 def placed(fault: Diagnostic, words: str) -> Diagnostic:
     """Return `fault` located in `words`: at its own position, at the argument concerned, or at the start.
 
-    Without arguments there is no place to show.
+    Without arguments, it has no location.
     """
     origin = fault.origin
     if origin is None or origin.path not in (AD_HOC, ARGUMENTS):

@@ -65,7 +65,7 @@ def run(session: Session, params: Mapping[str, Any], zygote: Zygote | None = Non
 
 
 def _rendered(session: Session, text: str) -> str:
-    """Return `text` with its templates rendered; only extra variables are there yet."""
+    """Return `text` with its templates rendered; only extra variables are available so far."""
     return str(session.render(Trusted(text, Origin(AD_HOC)), session.extra_vars))
 
 

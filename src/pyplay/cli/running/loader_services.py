@@ -75,7 +75,7 @@ class InstalledServices:
     def route_module(
         self, name: str, collections: Sequence[str], roles: Sequence[str]
     ) -> tuple[str, Sequence[Diagnostic]]:
-        """Return the full name of a module, and the deprecations on the way to it. Raises PlaybookError."""
+        """Return the full name of a module, and the deprecations found while resolving it. Raises PlaybookError."""
         module = self._search(lambda: self._installed.search.canonical(name, collections=collections, roles=roles))
         return module.name, module.notices
 

@@ -23,7 +23,7 @@ class RetryFiles:
         self._settings, self._say, self._warn = settings, say, warn
 
     def keep(self, playbook: str, hosts: Sequence[str]) -> None:
-        """Write `hosts`, one a line, into the retry file of `playbook`; a file that cannot be written is a warning."""
+        """Write `hosts` to the retry file of `playbook`, one per line. Warn if it cannot be written."""
         if not self._settings.retry_files_enabled or not hosts:
             return
         path = self._path(playbook)

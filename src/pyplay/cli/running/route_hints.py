@@ -1,4 +1,4 @@
-"""Finds the hosts that may have a refused connection or become method. Every run asks, so no file is parsed."""
+"""Finds the hosts that may have a refused connection or become method. Every run does this, so it parses no files."""
 
 # ruff: noqa: PTH123, PTH208  # only hints, which a plan need not record
 

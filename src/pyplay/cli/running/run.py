@@ -39,8 +39,8 @@ def run_playbooks(
 ) -> int:
     """Run the plays of `playbooks` and return the exit code. Raises AuthorError for errors found at run time.
 
-    `early` is the zygote that was forked when the command began, if there is one. A plan or an apply gives its `mode`
-    for the workers and its `observer` for the engine; a run with a ledger gives its `follower`.
+    `early` is the zygote that was forked when the command began, if there is one. A plan or an apply passes its `mode`
+    for the workers and its `observer` for the engine; a run with a ledger passes its `follower`.
     """
     _check_settings(session)
     if session.vars_plugins is not None:
@@ -182,7 +182,7 @@ def _shows_templates(tasks: Iterable[Task]) -> bool:
 
 
 def hash_answer(answer: str, prompt: Mapping[str, Any]) -> str:
-    """Return the hash of an answer as the `encrypt`, `salt` and `salt_size` of its vars_prompt say."""
+    """Hash an answer according to the `encrypt`, `salt` and `salt_size` of its vars_prompt."""
     import secrets  # noqa: PLC0415  # rarely needed, and slow to import
     import string  # noqa: PLC0415
 

@@ -54,7 +54,7 @@ class RunLog:
         try:
             while data:
                 data = data[os.write(self._file, data) :]
-        except OSError as error:  # a full disk: the run goes on without its log
+        except OSError as error:  # a full disk: the run continues without its log
             self._open = False
             self._on_fault(error)
 

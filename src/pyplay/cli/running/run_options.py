@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class CommandValues:
-    """The values of the command line, as click gives them."""
+    """The command line's values, as parsed by click."""
 
     params: Mapping[str, Any]
 
@@ -93,7 +93,7 @@ def _passwords(words: CommandValues, settings: Settings, secrets: SecretTexts) -
 
 
 def _existing(settings: Settings) -> Sequence[str]:
-    """Return the inventory sources of the settings; the default one only where it is there."""
+    """Return the inventory sources of the settings; the default source only if it exists."""
     if "inventory" in settings.origins:
         return settings.inventory
     return [source for source in settings.inventory if outside.exists(source)]

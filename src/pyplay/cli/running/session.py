@@ -50,7 +50,7 @@ class Session:
     """The objects of one command, each created on first use.
 
     `params` are the command's options, `choose_reporters` says which reporters it has (see `Screen`).
-    An `earlier` session of the same command hands on its passwords, and its warnings are not repeated.
+    An `earlier` session of the same command passes on its passwords, and its warnings are not repeated.
     """
 
     def __init__(

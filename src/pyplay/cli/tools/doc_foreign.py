@@ -125,7 +125,7 @@ def _fragment(path: Path, part: str) -> str:
 
 
 def _load(text: str) -> Any:
-    import yaml  # noqa: PLC0415  # only for descriptions of others
+    import yaml  # noqa: PLC0415  # only for third-party documentation
 
     try:
         value: Any = yaml.load(text, Loader=getattr(yaml, "CSafeLoader", yaml.SafeLoader))  # noqa: S506  # safe

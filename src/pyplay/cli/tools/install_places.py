@@ -58,11 +58,11 @@ class InstallPlaces:
         self._catalogue, self._cwd = Catalogue(self.settings, environ, cwd), Path(cwd)
 
     def collections(self, path: str | None = None) -> list[Path]:
-        """Return the directories that hold collections, `path` alone if it is named."""
+        """Return the directories that hold collections, or only `path` if it is given."""
         return [_plain(path)] if path else [Path(each) for each in self.settings.collections_path]
 
     def roles(self, path: str | None = None) -> list[Path]:
-        """Return the directories that hold roles, `path` alone if it is named."""
+        """Return the directories that hold roles, or only `path` if it is given."""
         return [Path(path).expanduser().absolute()] if path else [Path(each) for each in self.settings.roles_path]
 
     def roots(self, kind: Kind, path: str | None) -> list[Path]:
@@ -99,9 +99,9 @@ class InstallPlaces:
     def sources(
         self, named: str | None, *, offline: bool, say: Callable[[str], None], building: ContentMirror | None = None
     ) -> Sources:
-        """Return the Galaxy server `named`, a URL or a name of the settings; else the sources of `pyplay.yml`.
+        """Return the Galaxy server `named` (a URL or a configured name), or else the sources in `pyplay.yml`.
 
-        Without such a file they are the servers of the settings, in order. A mirror that is `building` is left out:
+        Without that file, return the configured servers in order. A mirror that is `building` is left out:
         as its own source it would never get a newer version.
         """
         if named:
@@ -114,7 +114,7 @@ class InstallPlaces:
         return Sources(sources, make=self.server, offline=offline, say=say)
 
     def server(self, named: str) -> GalaxyServer:
-        """Return the Galaxy server called `named` in the settings, or that at this URL."""
+        """Return the Galaxy server called `named` in the settings, or the one at this URL."""
         return next((each for each in self._known() if each.name == named), None) or self._other(named)
 
     def mirror(self, place: str, *, unverified: bool = False) -> MirrorServer:
@@ -142,7 +142,7 @@ class InstallPlaces:
         return None
 
     def _of(self, entry: SourceEntry) -> list[Source]:
-        """Return the sources that an entry of `pyplay.yml` stands for: one, or all servers of the settings."""
+        """Return the sources for an entry of `pyplay.yml`: a single source, or all configured servers."""
         servers: Sequence[Server]
         if entry.method is not Method.DIRECT:
             try:
@@ -225,7 +225,7 @@ def _plain(path: str) -> Path:
 
 
 def home_of_process(*, timeout: int | None = None, insecure: bool = False, token: str = "") -> InstallPlaces:
-    """Return the Home for this process's environment and working directory.
+    """Return the InstallPlaces for this process's environment and working directory.
 
     `timeout` (seconds), `insecure` (accept any certificate) and the server's `token` come from the command line.
     """

@@ -95,7 +95,7 @@ def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
 
 
 def _only_action(name: str) -> OptionsError:
-    """Return the error of a module whose work is done, or begun, on the controller."""
+    """Return the error for a module that runs partly or entirely on the controller."""
     message = f"'{name}' runs on the controller, so it cannot be run or packed as a module"
     return OptionsError.of("no-module", message, help=f"run it as a task: pyplay adhoc localhost -c local -m {name}")
 
@@ -131,7 +131,7 @@ def _json_arguments(text: str) -> dict[str, Any]:
 
 
 async def _call(module: BuiltModule, args: Mapping[str, Any], interpreter: str | None) -> dict[str, Any]:
-    """Run the module by a Runner on this machine, as a task with `connection: local` would. Raises PyplayError."""
+    """Run the module in a Runner on this machine, as a task with `connection: local` would. Raises PyplayError."""
     connector = Connector()
     try:
         connection = await connector.open(ConnectionOptions(kind="local", host=_HERE, address=_HERE))

@@ -1,4 +1,4 @@
-"""Files of the `vault` command: encrypted, decrypted, given new passwords, edited. `-` is standard input or output."""
+"""Encrypt, decrypt, rekey and edit files for the `vault` command. `-` is standard input or output."""
 
 from __future__ import annotations
 

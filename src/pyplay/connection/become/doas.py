@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 class Doas:
-    """`doas -u USER …`, with -n where there is no password. It asks on a terminal only."""
+    """`doas -u USER …`, with -n if there is no password. It prompts only on a terminal."""
 
     name = "doas"
     pty = True

@@ -74,7 +74,7 @@ def method_of(become: BecomeOptions) -> BecomeMethod:
 
 
 async def method_for(become: BecomeOptions, argv: Sequence[str]) -> BecomeMethod:
-    """Return the method that starts `argv`: a plugin's, or one of ours. Raises BecomeError."""
+    """Return the method that starts `argv`: a plugin or a built-in one. Raises BecomeError."""
     return method_of(become) if become.plugin is None else await become.plugin.method(become, argv)
 
 
@@ -122,7 +122,7 @@ class _Transcript:
             del heard[: -2 * TAIL]
 
     def marker_line(self) -> tuple[str, bytes] | None:
-        """Return the marker's line and what follows it, once the line is whole."""
+        """Return the marker's line and what follows it, once the line is complete."""
         at = self.at
         end = self.out.find(b"\n", max(at, self.passed)) if at >= 0 else -1
         if end < 0:
@@ -163,10 +163,10 @@ async def start_program(
     first: bytes = b"",
     timeout: float = 15.0,  # noqa: ASYNC109  # limits the dialogue and raises its own error
 ) -> Started:
-    """Start `argv`, as another user where `become` says so, and wait for the line that begins with `marker`.
+    """Start `argv`, as another user if `become` is set, and wait for the line that begins with `marker`.
 
-    `first` is written to its standard input: at once without `become`, else when the marker has been seen (before it,
-    what is written might be taken for the password). `timeout` (seconds) bounds the whole conversation.
+    `first` is written to its standard input: at once without `become`, otherwise after the marker (earlier input could
+    be read as the password). `timeout` (seconds) bounds the whole conversation.
     Raises BecomeError if becoming was refused, NotStarted if the program ended without a marker, HostUnreachable.
     """
     if become is None:
@@ -229,7 +229,7 @@ async def _converse(
     *,
     pty: bool,
 ) -> tuple[str, bytes]:
-    """Listen on both streams until the marker is there; answer the one prompt."""
+    """Read both streams until the marker arrives, and answer at most one prompt."""
     out = asyncio.ensure_future(process.read(65536))
     error = asyncio.ensure_future(process.read_error(65536))
     waiting = {out, error}
@@ -309,7 +309,7 @@ def _silence(
 def _not_begun(
     method: BecomeMethod | None, options: BecomeOptions | None, talk: _Transcript, reason: str
 ) -> NotStarted | BecomeError:
-    """Return the error for a program that was given up for `reason`."""
+    """Return the error for a program that was abandoned for `reason`."""
     output = _shown(talk, options)
     reason += f"; last output: {output!r}" if output else "; there was no output"
     if method is None or options is None:

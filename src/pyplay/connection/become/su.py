@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
     from pyplay.connection.base import BecomeOptions
 
-# "Password" as su's translations say it; what follows is a colon, ASCII or full width.
+# su's translations of "Password". An ASCII or full-width colon follows in the prompt.
 WORDS = (
     "password|passwort|kennwort|mot de passe|contraseña|contrasenya|senha|palavra-passe|parola|wachtwoord|adgangskode|"
     "lösenord|passord|salasana|hasło|heslo|geslo|lozinka|jelszó|parolă|parolă|şifre|пароль|парола|пароль|лозинка|"
@@ -35,7 +35,7 @@ class Su:
     pty = False
 
     def command(self, options: BecomeOptions, argv: Sequence[str], key: str) -> list[str]:  # noqa: ARG002  # su has its own prompt
-        """Return su's argv; the line is quoted for a POSIX shell, which -s names whatever the account's shell is."""
+        """Return su's argv; the line is quoted for a POSIX shell, which -s selects for any account."""
         flags = shlex.split(options.flags) if options.flags else []
         shell = [] if {"-s", "--shell", "-", "-l", "--login"} & set(flags) else ["-s", "/bin/sh"]
         return [*shlex.split(options.exe or "su"), *flags, *shell, options.user, "-c", "exec " + shlex.join(argv)]

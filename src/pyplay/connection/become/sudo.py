@@ -73,16 +73,17 @@ class Sudo:
 
 
 def _ends_asking(output: bytes) -> bool:
-    """Whether the last line asks for a password, in whatever words."""
+    """Whether the last line asks for a password, in any wording."""
     line = output[output.rfind(b"\n") + 1 :].removesuffix(b" ")
     return line.endswith(b":") and b"password" in line.lower()
 
 
 def for_login_shell(argv: Sequence[str]) -> list[str]:
-    """Return words that survive `sudo -i` and `-s`.
+    """Return arguments that survive `sudo -i` and `-s`.
 
-    These hand one line to the user's shell and protect every special character but the dollar sign, so there must be
-    none: the line is rebuilt on the other side. Source: sudo(8), "the command is passed to the shell as an argument".
+    Those options pass one line to the user's shell, and escape every special character except `$`. So the line is
+    encoded without `$`, and rebuilt on the other side. Source: sudo(8), "the command is passed to the shell as an
+    argument".
     """
     line = shlex.join(argv).encode("utf-8", "surrogateescape")
     escaped = "".join(chr(byte) if byte in PLAIN else f"\\0{byte:03o}" for byte in line)

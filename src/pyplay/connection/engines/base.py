@@ -46,7 +46,7 @@ class Target:
 class CommandPrefix:
     """The arguments that precede a program's own to enter a target, and the engine's environment.
 
-    `private` is a file that the engine alone can read, for secrets; PRIVATE in the environment is its path.
+    `private` is a file that only the engine can read, for secrets; PRIVATE in the environment is its path.
     """
 
     words: tuple[str, ...]
@@ -78,7 +78,7 @@ class Engine:
 def option(
     name: str, variables: str, doc: str, *, env: str = "", ini: str = "", kind: Kind = Kind.TEXT, secret: bool = False
 ) -> Setting:
-    """Return an option of an engine. `variables`, `env` and `ini` (`section.key`) hold names separated by blanks."""
+    """Return an option of an engine. `variables`, `env` and `ini` (`section.key`) hold names separated by spaces."""
     return Setting(
         name,
         kind,

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from pyplay.connection.local import LocalProcess
 
 GRACE = 20.0
-"""Seconds for entering beyond the time for connecting: an engine may have to log in, or to start a container."""
+"""Seconds added to the connect timeout: an engine may have to log in, or to start a container."""
 
 TAIL = 4096
 LAST = 3  # lines of engine output to show

@@ -1,4 +1,4 @@
-"""Docker: `docker exec`, also for hosts of the plugin that speaks to its API. Source: docker-exec(1), docker(1)."""
+"""Docker: `docker exec`, also for hosts that use the docker_api plugin. Source: docker-exec(1), docker(1)."""
 
 from __future__ import annotations
 

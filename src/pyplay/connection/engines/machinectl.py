@@ -1,6 +1,6 @@
 """Running machines that systemd-machined knows: `systemd-run --machine`, whose streams are plain.
 
-`machinectl shell` always has a terminal, which changes bytes, and never tells how a program ended.
+`machinectl shell` always has a terminal, which changes bytes, and does not report the exit status.
 Source: systemd-run(1).
 """
 

@@ -113,7 +113,7 @@ def unquoted(value: str) -> str:
 
 
 def read_blocks(path: str, *, user: bool) -> list[Block]:
-    """Read a file with all that it includes; a file that is not there has no blocks. Raises SshConfigError."""
+    """Read a file and its includes; a missing file has no blocks. Raises SshConfigError."""
     return list(_read(Path(path).expanduser(), user=user, outer=(), depth=0))
 
 
@@ -180,7 +180,10 @@ class SshConfigs:
         self._read: dict[str | None, SshConfig] = {}
 
     def get(self, file: str | None) -> SshConfig:
-        """Return the configuration of -F `file` (`none`: nothing), None: of the usual files. Raises SshConfigError."""
+        """Return the configuration in -F `file` (empty for `none`), or in the default files for None.
+
+        Raises SshConfigError.
+        """
         config = self._read.get(file)
         if config is None:
             files = None if file is None else ([] if file == "none" else [(file, True)])
@@ -197,7 +200,7 @@ def _holds(block: Block, host: str, answers: HostSettings, *, final: bool) -> bo
 
 
 def matches(name: str, patterns: Sequence[str]) -> bool:
-    """Whether one of the patterns (`*`, `?`) fits and none that begins with `!` does."""
+    """Whether one of the patterns (`*`, `?`) matches, and none of those that start with `!` does."""
     matched = False
     for pattern in patterns:
         if pattern.startswith("!"):
@@ -255,7 +258,7 @@ def _runs(command: str) -> bool:
 
 
 def host_name(host: str, answers: HostSettings) -> str:
-    """Return the name that HostName makes of `host`; it may hold the tokens %h and %% alone."""
+    """Return the HostName for `host`, in which only the tokens %h and %% are allowed."""
     name = unquoted(answers.values.get("hostname", host))
     unknown = re.search(r"%(?![h%]).?", name.replace("%%", ""))
     if unknown and "hostname" in answers.values:

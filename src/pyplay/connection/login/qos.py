@@ -19,7 +19,7 @@ CLASSES = {
 
 
 def read_class(value: str, place: str) -> int | None:
-    """Return the class for sessions without a terminal: the last of one or two names. None: nothing is asked for.
+    """Return the class for sessions without a terminal: the last of one or two names. None means no class.
 
     Raises SshConfigError for a name that is not known.
     """

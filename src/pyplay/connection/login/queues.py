@@ -62,7 +62,7 @@ class LoginQueues:
 
 
 class _LoginQueue:
-    """Runs logins one at a time until one stalls; then all go at once, or each would time out after the other."""
+    """Runs logins one at a time. If one stalls, all start at once, so that their timeouts do not add up."""
 
     def __init__(self) -> None:
         self._turn = asyncio.Semaphore()

@@ -82,7 +82,7 @@ class Answers:
     asked: Counter[str] = field(default_factory=Counter[str])  # the number of passphrase prompts per key
     answered: set[str] = field(default_factory=set[str])
     wrong: set[str] = field(default_factory=set[str])
-    unanswered: str = ""  # the last prompt that nobody could answer
+    unanswered: str = ""  # the last unanswered prompt
     key: str = ""  # kind and fingerprint of a host key that was asked about
 
     async def answer(self, kind: str, prompt: str) -> str | None:
@@ -93,7 +93,7 @@ class Answers:
         if kind or self._is_elsewhere(prompt):
             self.unanswered = prompt
             return None
-        if of_server:  # whatever it says: a key's passphrase and a card's PIN never leave the controller
+        if of_server:  # regardless of the prompt: a key's passphrase and a card's PIN never leave the controller
             password = None if re.search(r"\bPIN\b", prompt) else self._password(pin=False)
             return self._once("password", password, prompt)
         if "passphrase" in prompt.lower():
@@ -114,7 +114,7 @@ class Answers:
         return typed
 
     def _password(self, *, pin: bool) -> str | None:
-        """Return the password; with a smart card it is the PIN, and nothing but that."""
+        """Return the password; with a smart card it is used only as the PIN."""
         return self.options.password if pin == bool(self.options.pkcs11_provider) else None
 
     def _once(self, name: str, secret: str | None, prompt: str) -> str | None:

@@ -50,7 +50,7 @@ def ssh_command(
         settings += ["KbdInteractiveAuthentication=no", "PreferredAuthentications=publickey"]
         settings += ["PasswordAuthentication=no", f"PKCS11Provider={options.pkcs11_provider}"]
     unknown = ",".join(sorted(known.keys() - WORDS.keys()))
-    if unknown:  # warned about; ssh may know them, or would refuse to go on
+    if unknown:  # already warned about; ssh would stop at those that it does not know
         settings.append(f"IgnoreUnknown={unknown},{plan.answers.values.get('ignoreunknown', unknown)}")
     words = [options.ssh_executable, "-E", str(log)]
     for setting in settings:

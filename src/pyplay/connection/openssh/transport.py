@@ -108,7 +108,7 @@ class OpensshTransport:
 
 
 class OpensshConnection:
-    """Starts programs on one host, each by an ssh of its own."""
+    """Starts programs on one host, each through its own ssh process."""
 
     def __init__(self, options: ConnectionOptions, plan: LoginPlan, transport: OpensshTransport, why: str) -> None:
         self._options, self._plan, self._transport, self._why = options, plan, transport, why

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import ConnectionOptions
 
 SESSION_TIMEOUT = 30.0
-"""Seconds that a server has to open a session: all that it does is to start a process."""
+"""Seconds that a server has to open a session: it only has to start a process."""
 MAX_CONNECTIONS = 8  # to one host, where the server allows few sessions on each
 
 

@@ -26,14 +26,14 @@ DEFAULT_IDENTITIES = ("~/.ssh/id_ed25519", "~/.ssh/id_ecdsa", "~/.ssh/id_rsa", "
 
 @dataclass(slots=True)
 class KeyFile:
-    """One identity file: its key (with a certificate, where one lies beside it), or why there is none."""
+    """One identity file: its key (with a certificate, if there is one beside it), or why there is none."""
 
     key: Any = None
     public: bytes | None = None
     fault: str = ""
-    token: bool = False  # it needs a security key, and the library for them is not here
+    token: bool = False  # it needs a security key, and the library for those is not installed
     locked: bool = False  # it has a passphrase, which is not given
-    sealed: bool = False  # it has a passphrase, which is given, and the library to open it (bcrypt) is not here
+    sealed: bool = False  # it has a passphrase, which is set, but bcrypt is not installed to decrypt it
 
     def take(self, key: asyncssh.SSHKey) -> None:
         """Remember what kind of key it is."""
@@ -61,7 +61,7 @@ class KeyStore:
         self._refused: set[str] = set()  # files for which no passphrase was entered
 
     async def offer(self, target: SshTarget, options: ConnectionOptions) -> Offered:
-        """Return the keys for a host. Where no identities are named, the default ones are taken.
+        """Return the keys for a host. Without configured identities, the default ones are used.
 
         An agent's key for a named file comes first, then the file, then the agent's others (too many of them make a
         server hang up), unless only the named ones may be used. Raises NeedsSsh for a named security key.
@@ -100,7 +100,7 @@ class KeyStore:
         return offered
 
     async def _offer_defaults(self, offered: Offered, options: ConnectionOptions) -> None:
-        """Offer the default files; one that has a passphrase only where there is nothing else."""
+        """Offer the default files. Those with a passphrase are offered only if there is nothing else."""
         files = {path: self._file(path, options.passphrase) for path in DEFAULT_IDENTITIES}
         if not offered.keys and options.password is None and not any(file.key for file in files.values()):
             files = {path: await self._unlocked(path, file) if file.locked else file for path, file in files.items()}
@@ -116,7 +116,7 @@ class KeyStore:
     async def _unlocked(self, path: str, file: KeyFile) -> KeyFile:
         """Decrypt a key file with a passphrase from the user, or return it unchanged. Raises NeedsSsh.
 
-        Each is asked for once, however many hosts want it.
+        Each passphrase is requested once for all hosts.
         """
         if self._ask is None:
             return file

@@ -15,7 +15,7 @@ _Options: Any = SSHClientConnectionOptions
 
 
 def make_options_here() -> None:
-    """Have clients in this process make their options without a thread."""
+    """Make clients in this process build their options without a thread."""
     _Options.construct = classmethod(_construct)
 
 

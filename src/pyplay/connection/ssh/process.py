@@ -90,7 +90,7 @@ class SshProcess(asyncssh.SSHClientSession[bytes]):
     # -- Process ----------------------------------------------------------------------------------------------------
 
     def write(self, data: bytes) -> None:
-        """Queue `data` for standard input; without effect once the channel is closed."""
+        """Queue `data` for standard input; it is ignored once the channel is closed."""
         if not self._ended.is_set() and not self._channel.is_closing():
             self._channel.write(data)
 

@@ -1,4 +1,4 @@
-"""ProxyCommand: a program whose standard streams are the way to the host."""
+"""ProxyCommand: a program whose standard streams connect to the host."""
 
 from __future__ import annotations
 

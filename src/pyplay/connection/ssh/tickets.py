@@ -14,7 +14,7 @@ CACHES = Path("/tmp")  # noqa: S108  # Kerberos' own place
 
 @cache
 def has_gssapi() -> bool:
-    """Whether asyncssh can do GSSAPI by itself."""
+    """Whether asyncssh supports GSSAPI here."""
     return importlib.util.find_spec("gssapi") is not None
 
 

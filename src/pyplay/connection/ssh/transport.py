@@ -323,7 +323,7 @@ class _Client(asyncssh.SSHClient):
         transport: Any = getattr(conn, "_transport", None)
         if isinstance(transport, asyncio.Transport):
             acknowledge_at_once(conn)
-            setattr(conn, "_transport", CoalescingTransport(transport))  # noqa: B010  # an attribute that is not ours
+            setattr(conn, "_transport", CoalescingTransport(transport))  # noqa: B010  # a private attribute of asyncssh
         send: Any = getattr(conn, "_send_disconnect", None)
 
         def hang_up(code: int, reason: str, lang: str) -> None:
@@ -342,7 +342,7 @@ class _Client(asyncssh.SSHClient):
         port: int,  # noqa: ARG002  # the protocol's argument
         key: asyncssh.SSHKey,
     ) -> bool:  # asyncssh's names
-        """Whether to go on with this key."""
+        """Whether to accept this key."""
         if not self._known.trusted:
             self.fault = _UnknownKey(key)
             return False

@@ -1,7 +1,8 @@
 """Tokens and passwords by server, read from the locations that Terraform and other tools use.
 
-They belong to one host, or to host:port where the port is not 443, and go to https URLs alone. In their order:
-`TF_TOKEN_host_name`, `credentials` blocks of Terraform's CLI configuration, `credentials.tfrc.json`, `.netrc`.
+They belong to one host, or to host:port where the port is not 443, and are sent only to https URLs. They are read in
+this order: `TF_TOKEN_host_name`, `credentials` blocks of Terraform's CLI configuration, `credentials.tfrc.json`,
+`.netrc`.
 Source: Terraform's documentation of the CLI configuration file; the GNU inetutils manual (the .netrc file).
 """
 

@@ -1,6 +1,6 @@
 """One request: TLS, proxies, redirects, and which secrets go where.
 
-A redirect never leads from https to http, and credentials go only to their own server.
+A redirect never downgrades https to http, and credentials go only to their own server.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ class Transport:
     def open(self, url: str, headers: Mapping[str, str], authorization: Callable[[str], str]) -> Any:
         """Return the answer of the server, after redirects.
 
-        `headers` that hold secrets go to the server of `url` alone; `authorization` returns the value of that header
+        `headers` that hold secrets go only to the server of `url`; `authorization` returns the value of that header
         for any other URL, "" for none. Raises urllib's errors for error responses and failed connections.
         """
         url = first = checked_url(url, https_only=self._https_only)

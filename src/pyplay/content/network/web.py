@@ -30,7 +30,7 @@ class Web(Protocol):
     """The interface for fetching documents and archives."""
 
     def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
-        """Return the JSON document at `url`, and its URL after redirects. Raises NotThereError for 404."""
+        """Return the JSON document at `url`, and its URL after redirects. Raises NotFoundError for 404."""
         ...
 
     def download(
@@ -63,7 +63,7 @@ class HttpWeb:
         self._patience = RetryPolicy(sleep, now)
 
     def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
-        """Return the JSON document at `url`, and its URL after redirects. Raises NotThereError for 404."""
+        """Return the JSON document at `url`, and its URL after redirects. Raises NotFoundError for 404."""
         words = {"Accept": "application/json", **(headers or {})}
         body, where, kind = self._patience.ask(url, lambda: self._body(url, words, MAX_JSON, self._authorization))
         if self._json_type and kind != "application/json":

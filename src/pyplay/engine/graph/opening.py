@@ -28,7 +28,7 @@ class OpenedPlay:
     Attributes:
         items: Its units; each include is followed by the tasks that it may load.
         brought: The blocks of each include.
-        closed: The includes whose tasks are known only in the run.
+        closed: The includes whose tasks are known only at run time.
     """
 
     def __init__(self, survey: PlaySurvey, play: Play, loader: Loader) -> None:

@@ -70,7 +70,7 @@ def _upcoming(state: HostState, profiles: Profiles) -> Iterator[Unit]:
         if first_enclosure not in (None, enclosure) or profiles[task].fence:
             return
         if role is not None and not role.allow_duplicates and roles.setdefault(role.identity, role) is not role:
-            return  # whether it runs again depends on what ran of it the first time
+            return  # whether it runs again depends on which of its tasks ran the first time
         first_enclosure = enclosure
         yield block or task
 

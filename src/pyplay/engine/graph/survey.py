@@ -58,7 +58,7 @@ class PlaySurvey:
     strategy: str
 
     def hosts(self, play: Play) -> list[str]:
-        """Return the hosts of `play`; none if they are known only in the run."""
+        """Return the hosts of `play`; none if they are known only at run time."""
         try:
             pattern = flattened(Renderer(self.variables, play).value(play.hosts))
             return list(select_names(self.inventory, ",".join(map(str, pattern)), limit=self.options.limit))
@@ -111,7 +111,7 @@ class PlaySurvey:
         named = named_dependencies([task for task in tasks if task.depends_on or task.lifecycle], names, lambda _: True)
         forward = [each for each in named if not names.is_before(each.needs, each.task)]
         if self.uses_graph(play):
-            if forward or any(names_set_by(task) or task.lifecycle for task in tasks):  # else there is no cycle
+            if forward or any(names_set_by(task) or task.lifecycle for task in tasks):  # otherwise there is no cycle
                 self.analysis(play, self.blocks(play), names)
             return ()
         hint = "move that task up, or set 'strategy: graph' on the play"

@@ -34,7 +34,7 @@ class Targets:
         self._includes: dict[Task, Task] = {}  # for a task, the include that brings it
         self._setters: defaultdict[str, list[Task]] = defaultdict(list)
         self._always: set[Task] = set()  # they affect later tasks that do not name them
-        self._closed: set[Task] = set()  # includes whose tasks are known only in the run
+        self._closed: set[Task] = set()  # includes whose tasks are known only at run time
         for play in survey.plays:
             self._add(play)
 

@@ -1,7 +1,7 @@
 """The task debugger: inspect a failed task, change it, and run it again.
 
 Commands, as in Ansible: `p EXPRESSION`, `task.args[KEY] = VALUE`, `task_vars[KEY] = VALUE`, `u` (apply changed
-variables to the task), `r` (redo), `c` (continue), `q` (quit). Without a terminal the run goes on.
+variables to the task), `r` (redo), `c` (continue), `q` (quit). Without a terminal, the run continues.
 """
 
 from __future__ import annotations

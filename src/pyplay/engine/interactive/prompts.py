@@ -18,7 +18,7 @@ def ask(
 ) -> Any:
     """Ask one prompt and return its value; without a terminal, or for an empty answer, its default.
 
-    `encrypt` hashes an answer as the prompt's `encrypt`, `salt` and `salt_size` say. The answer may hold templates
+    `encrypt` hashes an answer using the prompt's `encrypt`, `salt` and `salt_size`. The answer may hold templates
     unless the prompt is `unsafe`.
     """
     options = {key: renderer.value(value) for key, value in prompt.items()}

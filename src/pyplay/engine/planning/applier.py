@@ -90,7 +90,7 @@ class Applier(Observer):
             self._done[result.host][lasting(step.address)] += ran
 
     def needs_planned_order(self, task: Task) -> bool:
-        """Whether the plan saw `task` fail, or lets it remove an old resource, of which the graph knows nothing."""
+        """Whether the plan has `task` fail or remove an old resource. The graph knows about neither."""
         address = lasting(task.address)
         return address in self._removing or (task.ignore_errors is not True and address in self._failures)
 

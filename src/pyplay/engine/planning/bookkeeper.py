@@ -1,4 +1,4 @@
-"""Writes what the tasks of a run report into the ledger, while the run goes on."""
+"""Writes the tasks' resource reports to the ledger during the run."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ class Follower:
 
 
 class Bookkeeper(Follower):
-    """Records `run`. Reports are written before the next task is sent. An apply gives its `locks`.
+    """Records `run`. Reports are written before the next task is sent. An apply passes its `locks`.
 
     Attributes:
         seen: By host, how many tasks ran; `changed` counts the resources that were changed.

@@ -1,7 +1,7 @@
 """Handlers that were notified and did not run, because their host stopped. The next apply runs them.
 
-Such a handler runs at the first flush after the task that had notified it, as it would have; if the host does not come
-to that task, at the end of the play.
+Such a handler runs at the first flush after the task that had notified it, as it would have; if the host does not reach
+that task, at the end of the play.
 """
 
 from __future__ import annotations

@@ -36,7 +36,7 @@ class Unforeseen:
         self.changes: defaultdict[str, list[str]] = defaultdict(list)
 
     def rounds(self, task: Task, rounds: Sequence[Round]) -> Sequence[Round]:
-        """Return `rounds`, with each of these hosts in a round of its own."""
+        """Return `rounds`, with each of these hosts in a separate round."""
         return [part for work in rounds for part in self._split(task, work)] if self._prefixes else rounds
 
     def _split(self, task: Task, work: Round) -> Iterator[Round]:

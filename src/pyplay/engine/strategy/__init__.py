@@ -1,1 +1,1 @@
-"""Strategies: in which order the hosts of a batch get their tasks."""
+"""Strategies decide the order in which the hosts of a batch run their tasks."""

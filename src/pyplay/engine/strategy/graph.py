@@ -1,6 +1,6 @@
-"""graph: each task starts as soon as what it needs has ended, several of one host at a time.
+"""graph: each task starts as soon as its dependencies finish, so a host can run several at once.
 
-Fences (includes, meta tasks, handlers, `run_once` …) run as under linear. What lies between two is a stage.
+Fences (includes, meta tasks, handlers, `run_once` …) run as under linear. The tasks between two fences form a stage.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class Graph(Linear):
         self._names = TaskNames(compile_play(batch.play))
         self._left_out = LeftOut(self._names)
         self._in_line: set[Task] = set()  # the tasks of stages that run one task at a time
-        self._marks: dict[Task, Sequence[Unit]] = {}  # each ends a reordered stage; hosts then pass over these units
+        self._marks: dict[Task, Sequence[Unit]] = {}  # each ends a reordered stage; hosts then skip these units
         self._cuts: set[Unit] = set()  # a stage ends before each
 
     def hosts_are_independent(self) -> bool:
@@ -51,7 +51,7 @@ class Graph(Linear):
         self._show_left_out(None)
 
     def advance(self, task: Task, states: Mapping[str, HostState]) -> None:
-        """Run the stage that begins with `task`, or `task` alone if it is a fence."""
+        """Run the stage that begins with `task`, or only `task` if it is a fence."""
         hosts = list(states)
         if task in self._marks:
             self.commit(task, states)
@@ -86,7 +86,7 @@ class Graph(Linear):
         return Profiles(PlayVariables(self.context.variables.templar, self.batch.play, hosts))
 
     def _needs_line(self, tasks: Sequence[Task]) -> bool:
-        """Whether somebody has to see each result before the next task starts."""
+        """Whether each result has to be processed before the next task starts."""
         context, play = self.context, self.batch.play
         if context.options.planning or context.stepper.active or context.settings.enable_task_debugger:
             return True
@@ -105,7 +105,7 @@ class Graph(Linear):
         stage = StageRun(self, analysis, hosts)
         stage.run()
         self._pass_over([host for host in hosts if host in batch.live], units[1:])
-        for host, task in stage.lost.items():  # clear_host_errors lets it go on behind that task
+        for host, task in stage.lost.items():  # after clear_host_errors, it resumes after that task
             if not batch.iterator.failed(host):
                 last = next(number for number, unit in enumerate(units) if task in tasks_of([unit]))
                 self._pass_over([host], units[1 : last + 1])
@@ -115,7 +115,7 @@ class Graph(Linear):
                 self._left_out.add(host, before, batch.iterator.state(host), name)
 
     def _reorder(self, analysis: Analysis, hosts: Sequence[str]) -> None:
-        """Let `hosts` walk the stage in the order of its edges, in place of the written one."""
+        """Run the stage on `hosts` in dependency order instead of the written order."""
         iterator = self.batch.iterator
         mark = replace(analysis.tasks[0], kind=TaskKind.META, implicit=True, role=None)
         self._marks[mark] = analysis.items[1:]
@@ -136,7 +136,7 @@ class Graph(Linear):
             Analysis(blocks, self._profiles(hosts), self._names, wanted=self.batch.wanted)
 
     def on_result(self, task: Task, result: TaskResult) -> None:
-        """Take the end of a task that ran alone. If it fails, all that follows is skipped."""
+        """Process the result of a task that ran on its own. If it failed, all later tasks are skipped."""
         host, iterator = result.host, self.batch.iterator
         before = iterator.state(host)
         super().on_result(task, result)

@@ -37,7 +37,7 @@ STRATEGIES: Mapping[str, Callable[[Batch], Strategy]] = {
     "graph": lambda batch: graph.Graph(batch),  # noqa: PLW0108  # imported lazily
     "debug": lambda batch: debug.Debug(batch),  # noqa: PLW0108  # imported lazily
 }
-"""The strategies, by the name that `strategy` gives, bare or as `ansible.builtin.X`."""
+"""The strategies by name, either bare or as `ansible.builtin.X`."""
 
 _FOREIGN = "mitogen_"
 

@@ -49,7 +49,7 @@ class Walk:
         """Prepare to display an answer from `host`. In lock-step, `task` has already been announced."""
 
     def on_included(self, include: Task, blocks: Sequence[Block], hosts: Sequence[str]) -> None:
-        """Look at the `blocks` that `include` brings for `hosts`, before they run."""
+        """Inspect the `blocks` that `include` loaded for `hosts`, before they run."""
 
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process the result of `task` on a host."""
@@ -122,7 +122,7 @@ class Walk:
         meta.act(self.batch, self.results, task, hosts, announce)
 
     def limit(self, task: Task, host: str) -> int:
-        """Return how many hosts may run `task` at a time: forks, or throttle where that is less."""
+        """Return how many hosts may run `task` at a time: the smaller of forks and throttle."""
         if task.throttle is None:
             return self.forks
         throttle = self.batch.renderer.whole(task.throttle, "throttle", host, task)

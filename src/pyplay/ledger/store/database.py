@@ -20,8 +20,8 @@ class Database(ABC):
 
     NOW: str  # seconds since 1970, by the database's clock
     BYTES: str  # the type of a binary column
-    CLUSTERED: str  # ends the definition of a table whose rows should lie in the order of their key
-    HAS_SCHEMA: str  # gives a row if the ledger's tables exist
+    CLUSTERED: str  # ends the definition of a table whose rows are stored in key order
+    HAS_SCHEMA: str  # returns a row if the ledger's tables exist
     ERRORS: tuple[type[Exception], ...]
 
     def __init__(self, location: str) -> None:
@@ -119,7 +119,7 @@ class Database(ABC):
 
     @abstractmethod
     def _connect(self) -> Any:
-        """Return a DB-API connection that begins no transaction by itself."""
+        """Return a DB-API connection in autocommit mode."""
 
     @abstractmethod
     def _begin(self, *, durable: bool) -> Iterable[str]:

@@ -45,5 +45,5 @@ class Postgres(Database):
 
     def _begin(self, *, durable: bool) -> Iterable[str]:
         del durable  # every commit is durable
-        timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a controller that vanishes blocks nobody
+        timeout = "SET LOCAL idle_in_transaction_session_timeout = '60s'"  # a dead controller must not block others
         return (f"BEGIN ISOLATION LEVEL READ COMMITTED; {timeout}; SELECT pg_advisory_xact_lock({_WRITER})",)

@@ -108,7 +108,7 @@ class SqlLedger:
         return {entry.key: entry for entry in entries}
 
     def blob(self, digest: str) -> bytes | None:
-        """Return a blob as it is stored."""
+        """Return a blob without decoding it."""
         return next((bytes(data) for (data,) in self._select("data", "blobs", "AND digest = ?", digest)), None)
 
     def arguments(self, digest: str) -> dict[str, Any] | None:

@@ -31,7 +31,7 @@ class Sqlite(Database):
     ERRORS = (sqlite3.Error, OSError)
 
     def exists(self) -> bool:
-        """Whether the file is there, or may be."""
+        """Whether the file exists, or may exist."""
         try:
             return Path(self.location).exists()
         except OSError:
@@ -77,7 +77,7 @@ def _create(path: Path) -> None:
 
 
 def _use_log(connection: sqlite3.Connection) -> None:
-    """Switch to the write-ahead log. SQLite does not wait by itself when two processes do that at once."""
+    """Switch to the write-ahead log. SQLite does not retry when two processes do that at once."""
     deadline = time.monotonic() + _BUSY
     while True:
         try:

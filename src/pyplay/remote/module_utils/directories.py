@@ -119,7 +119,7 @@ def _read_as(entry: object, path: str) -> bytes:
 
 
 def read_for(entry: object, path: str, directory: int) -> tuple:
-    """Return (`files.Original`, content) of a user's file in a held directory; the content is None if there is none.
+    """Return (`files.Original`, content) of a user's file in an open directory; the content is None if there is none.
 
     The user may have made a link, symbolic or hard, to a file that only root may read. Those are read with the user's
     rights, and have no `Original`. Raises OSError.

@@ -627,8 +627,8 @@ def hold_directory(path: str, directory: object = None) -> int:
 def put_link(path: str, make: object, source: str) -> None:
     """Put a link at `path`, made by `make` (`os.symlink`, `os.link`) of `source`.
 
-    It replaces a file, a link or an empty directory. It is made under another name and renamed, so that the path is
-    never empty. Raises OSError.
+    It replaces a file, a link or an empty directory. It is made under another name and renamed, so that the path never
+    goes missing. Raises OSError.
     """
     above, base = os.path.split(path.rstrip("/"))
     place = os.open(above or ".", os.O_RDONLY | os.O_DIRECTORY)

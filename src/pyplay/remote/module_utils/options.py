@@ -41,7 +41,7 @@ FILE_OPTIONS = {
 
 
 class Fault:
-    """One thing wrong with the arguments. `option` is its dotted name ("" for the call as a whole)."""
+    """One error in the arguments. `option` is its dotted name ("" for the call as a whole)."""
 
     __slots__ = ("code", "help", "message", "option")
 

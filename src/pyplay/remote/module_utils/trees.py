@@ -38,7 +38,7 @@ def _remove(name: str, place: int) -> None:
             try:
                 _remove(entry, inner)
             except FileNotFoundError:
-                continue  # somebody else was quicker
+                continue  # another process created it first
     finally:
         os.close(inner)
     os.rmdir(name, dir_fd=place)

@@ -15,7 +15,7 @@ from pyplay.source.settings import SETTINGS
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.source.config.settings_load import Found
+    from pyplay.source.config.settings_load import LoadedSettings
 
 _GALAXY = "only ansible-core's ansible-galaxy uses it"
 _INSTALL = "it affects only `pyplay install`"
@@ -598,6 +598,6 @@ FOREIGN: tuple[Setting, ...] = (
 _HOME = next(row for row in SETTINGS if row.name == "home")
 
 
-def read_foreign(environ: Mapping[str, str], cwd: str) -> Found:
+def read_foreign(environ: Mapping[str, str], cwd: str) -> LoadedSettings:
     """Return the values of these settings. Raises OptionsError as `load_settings` does."""
     return read_settings((_HOME, *FOREIGN), environ, cwd, whole=False)

@@ -13,7 +13,7 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.source.config.settings_load import Found
+    from pyplay.source.config.settings_load import LoadedSettings
 
 PLUGIN_TYPES = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "lookup", "netconf", "shell"),
@@ -304,6 +304,6 @@ PLUGIN_ONLY = frozenset(row.name for option in PLUGIN_OPTIONS for row in option.
 """Settings that Ansible's configuration knows as options of plugins alone."""
 
 
-def read_plugin_rows(environ: Mapping[str, str], cwd: str) -> Found:
+def read_plugin_rows(environ: Mapping[str, str], cwd: str) -> LoadedSettings:
     """Return the values of PLUGIN_ROWS. Raises OptionsError as `load_settings` does."""
     return read_settings(PLUGIN_ROWS, environ, cwd, whole=False)

@@ -74,7 +74,7 @@ def setting(
     by: str = "",
     secret: bool = False,
 ) -> Any:
-    """Return the row of a setting, without its name. `env` and `ini` (`section.key`) hold names separated by blanks.
+    """Return the row of a setting, without its name. `env` and `ini` (`section.key`) hold names separated by spaces.
 
     The last name that is set wins. `by`: the variables of hosts that set it, too.
 

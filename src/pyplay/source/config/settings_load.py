@@ -37,7 +37,7 @@ class InvalidValueError(ValueError):
 
 
 @dataclass(slots=True)
-class Found:
+class LoadedSettings:
     """The loaded `values` by name, and the origins of the non-default ones.
 
     `idle` lists the sources of non-default values that have no effect.
@@ -50,14 +50,16 @@ class Found:
     idle: tuple[str, ...] = ()
 
 
-def read_settings(table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True) -> Found:
+def read_settings(
+    table: Sequence[Setting], environ: Mapping[str, str], cwd: str, *, whole: bool = True
+) -> LoadedSettings:
     """Return the values of all settings in `table`. Raises OptionsError with every fault found.
 
     A `whole` table lists every valid key of our own section, so other keys there are errors.
     """
     path, warnings = find_config(environ, cwd)
     config = read_config(path) if path else {}
-    loaded = Found(config_file=path)
+    loaded = LoadedSettings(config_file=path)
     faults: list[Diagnostic] = []
     idle: list[str] = []
     reader = _Reader(environ, cwd, path)

@@ -117,7 +117,7 @@ class InventoryPlugins:
         self._parsers: dict[str, PluginParser | None] = {}
 
     def find(self, name: str) -> PluginParser | None:
-        """Return the parser that goes by `name`, or None if there is none.
+        """Return the parser called `name`, or None if there is none.
 
         Raises AuthorError if it cannot be loaded.
         """

@@ -26,8 +26,8 @@ _TEXTS = ("msg", "stderr", "module_stderr")
 
 def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
     """Return the result's hint entry for any of `diagnostics` in REPORTED_ONCE, or an empty dict."""
-    mends = [d.help for d in diagnostics if d.code in REPORTED_ONCE and d.help]
-    return {HINT: mends[0]} if mends else {}
+    helps = [d.help for d in diagnostics if d.code in REPORTED_ONCE and d.help]
+    return {HINT: helps[0]} if helps else {}
 
 
 def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]) -> None:

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
     from pyplay.actions.base import ActionCall
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
-    from pyplay.source.collections import Found
+    from pyplay.source.collections import ResolvedPlugin
     from pyplay.templating.plugins.user_plugins import UserPlugins
     from pyplay.workers.hosts.option_words import OptionWords
     from pyplay.workers.task.context import TaskContext
@@ -48,9 +48,9 @@ class PluginRuntime:
 
     def __init__(self, plugins: UserPlugins) -> None:
         self._classes, self._world = plugins.classes, plugins.world
-        self._actions: dict[Found, tuple[PluginCode, CodeType]] = {}
+        self._actions: dict[ResolvedPlugin, tuple[PluginCode, CodeType]] = {}
         self._loaded: dict[PluginFile, PluginCode] = {}
-        self._preparing: defaultdict[Found, asyncio.Lock] = defaultdict(asyncio.Lock)
+        self._preparing: defaultdict[ResolvedPlugin, asyncio.Lock] = defaultdict(asyncio.Lock)
         self._loading: dict[PluginFile, threading.Lock] = {}
         self._forks = threading.Semaphore(max(os.sysconf("SC_OPEN_MAX") // _FILES_PER_FORK, 4))
 
@@ -58,7 +58,9 @@ class PluginRuntime:
     def _threads(self) -> PluginThreads:
         return PluginThreads()
 
-    async def run_action(self, plugin: Found, call: ActionCall, context: TaskContext, remote: TaskRemote) -> Any:
+    async def run_action(
+        self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
+    ) -> Any:
         """Run an action plugin and return the task's result. Raises what pyplay's own actions raise."""
         threads = self._threads
         async with self._preparing[plugin]:
@@ -139,7 +141,7 @@ def _silenced(code: PluginCode) -> PluginCode:
     return code
 
 
-def _action_file(plugin: Found, call: ActionCall) -> PluginFile:
+def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
     """Return the file of an action plugin. Raises PlaybookError if it is refused or missing."""
     if fault := refused("action", plugin.name, call.task.origin):
         raise PlaybookError([fault])

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Container, Sequence
 
     from pyplay.playbook.model import Task
-    from pyplay.source.collections import Found
+    from pyplay.source.collections import ResolvedPlugin
     from pyplay.templating.templar import Templar
 
 GROUP = "group/"
@@ -41,7 +41,7 @@ class ModuleNames(Protocol):
         """Whether the module with this full `name` is in `group`. Raises PlaybookError for an unknown group."""
         ...
 
-    def action_plugin(self, task: Task) -> Found | None:
+    def action_plugin(self, task: Task) -> ResolvedPlugin | None:
         """Return the action plugin that runs `task`, or None if it has none."""
         ...
 
@@ -63,7 +63,7 @@ class BuiltinNames:
         del name, group
         return False
 
-    def action_plugin(self, task: Task) -> Found | None:
+    def action_plugin(self, task: Task) -> ResolvedPlugin | None:
         """There are no plugins."""
         del task
 

@@ -50,7 +50,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.shipping.build import BuiltModule, ModuleBuilder
     from pyplay.shipping.client import RunnerClient
-    from pyplay.source.collections import Found
+    from pyplay.source.collections import ResolvedPlugin
     from pyplay.workers.hosts.connection_options import Destination
     from pyplay.workers.hosts.connections import Connections
     from pyplay.workers.task.background import Background
@@ -92,7 +92,9 @@ class Examiner(Protocol):
 class TaskPlugins(RoutePlugins, Protocol):
     """Runs the plugins of users and collections; made when the first one is needed (`plugins.runtime`)."""
 
-    async def run_action(self, plugin: Found, call: ActionCall, context: TaskContext, remote: TaskRemote) -> Any:
+    async def run_action(
+        self, plugin: ResolvedPlugin, call: ActionCall, context: TaskContext, remote: TaskRemote
+    ) -> Any:
         """Run an action plugin and return the task's result. Raises what pyplay's own actions raise."""
         ...
 

@@ -32,7 +32,7 @@ FORMAT_VERSION = 1
 
 
 def find_drift(session: Session, ledger: Ledger, early: Zygote | None = None) -> dict[str, Any]:
-    """Look at the session's hosts and return the document of their drift; `--accept` records it. Raises AuthorError."""
+    """Probe the session's hosts and return their drift as a document; `--accept` records it. Raises AuthorError."""
     stack, accepts = session.words.stack, bool(session.words.accept)
     hosts = {*select_names(session.inventory, ["all", CONTROLLER], limit=session.options.limit)}
     settle_intents(session, ledger, hosts)
@@ -132,7 +132,7 @@ def _unprobed(entry: Entry, answer: Surveyed) -> str:
 def _accepted(entry: Entry, observed: Mapping[str, Any] | None, names: Collection[str]) -> Entry:
     if observed is not None and entry.attributes is not None and "type" not in names:
         observed = {**entry.attributes, **{name: observed[name] for name in names}}
-    elif observed is not None and entry.ownership is Ownership.OWNED:  # somebody else made this one
+    elif observed is not None and entry.ownership is Ownership.OWNED:  # pyplay did not create this one
         entry = replace(entry, ownership=Ownership.OBSERVED, kept="")
     return replace(entry, attributes=observed, accepted=True)
 

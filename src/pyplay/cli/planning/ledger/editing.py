@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def matches(entry: Entry, patterns: Sequence[str], stack: str | None = None) -> bool:
-    """Whether `stack` claims `entry`, and one of `patterns` fits its key. Only `*` is special in them."""
+    """Whether `stack` claims `entry`, and one of `patterns` matches its key. Only `*` is special in them."""
     key = str(entry.shown)
     fits = not patterns or any(fnmatchcase(key, each.replace("[", "[[]").replace("?", "[?]")) for each in patterns)
     return fits and (stack is None or any(claim.stack == stack for claim in entry.claims))

@@ -66,7 +66,7 @@ def _moves(session: Session) -> list[Move]:
 
 
 def project_directory() -> Path:
-    """Return the nearest directory from here upward that has a ledger of ours, else the current one."""
+    """Return the nearest directory from here upward that has the user's ledger, or else the current one."""
     here = Path.cwd()
     having = (place for place in (here, *here.parents) if os.path.isfile(place / DEFAULT))  # noqa: PTH113  # never raises
     return next((place for place in having if not _foreign_owner(place)), here)

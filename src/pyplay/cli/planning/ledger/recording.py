@@ -38,7 +38,7 @@ class Recording:
         )
 
     def end(self) -> None:
-        """Record that the run has ended, and what it saw."""
+        """Record the end of the run, and its observations."""
         document = self.ledger.document(RUN, self.run)
         ending = {"ended": now(), "seen": self.bookkeeper.seen, "changed": self.bookkeeper.changed}
         self.ledger.write(Batch(put=[replace(document, body={**(document.body or {}), **ending})]))

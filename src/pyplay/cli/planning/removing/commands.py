@@ -40,7 +40,7 @@ _TAKING_BACK = ("prune", "destroy", "undo")
 
 
 def destroy(params: Mapping[str, Any]) -> int:
-    """Undo all that a stack manages, and return the exit code. Raises AuthorError."""
+    """Undo everything that a stack manages, and return the exit code. Raises AuthorError."""
     with _opened(params) as (session, ledger):
         stack, remover = stack_of(session), Remover(session, ledger)
         scopes = ledger.scopes(stack)

@@ -167,5 +167,5 @@ def _step(task: Task) -> Step:
     """Return the step of an idle task. Each argument is reduced to its literal suffix."""
     ends = {name: value.rpartition("}")[2] for name, value in task.args.items() if isinstance(value, str)}
     is_vague = task.run_once and not any(map(ends.get, ("dest", "path", "name")))
-    action = "" if is_vague else task.resolved_action  # or it would hold every claim of its module on other hosts
+    action = "" if is_vague else task.resolved_action  # else it would keep all its module's claims on other hosts
     return Step(address=task.address, name=str.__str__(task.label), action=action, arguments=ends)

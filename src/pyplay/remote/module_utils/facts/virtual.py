@@ -37,7 +37,7 @@ _BY_CPU = (  # key in /proc/cpuinfo, and a substring of its value
 )
 
 
-class Found:
+class Detection:
     """The detection results: the primary type, and every technology seen."""
 
     def __init__(self) -> None:
@@ -63,7 +63,7 @@ class Found:
 
 def collect(root: Root) -> dict:
     """Return the virtualization facts."""
-    evidence = Found()
+    evidence = Detection()
     _container(root, evidence)
     _xen(root, evidence)
     _machine(root, evidence)
@@ -76,7 +76,7 @@ def collect(root: Root) -> dict:
     }
 
 
-def _container(root: Root, evidence: Found) -> None:
+def _container(root: Root, evidence: Detection) -> None:
     if root.exists("/.dockerenv") or root.exists("/.dockerinit"):
         evidence.add_guest("docker", "container")
     groups = root.text("/proc/1/cgroup", "")
@@ -107,7 +107,7 @@ def _is_docker_scope(name: str) -> bool:
     return name.startswith("docker-") and ".scope" in name and bool(number) and not number.strip("0123456789abcdef")
 
 
-def _xen(root: Root, evidence: Found) -> None:
+def _xen(root: Root, evidence: Detection) -> None:
     if not root.exists("/proc/xen"):
         return
     if "control_d" in root.text("/proc/xen/capabilities", ""):
@@ -116,7 +116,7 @@ def _xen(root: Root, evidence: Found) -> None:
         evidence.add_guest("xen")
 
 
-def _machine(root: Root, evidence: Found) -> None:
+def _machine(root: Root, evidence: Detection) -> None:
     def dmi(name: str) -> str:
         return root.text("/sys/devices/virtual/dmi/id/" + name, "")
 
@@ -151,7 +151,7 @@ def _machine(root: Root, evidence: Found) -> None:
             evidence.add_guest("linux_vserver")
 
 
-def _hypervisor(root: Root, evidence: Found) -> None:
+def _hypervisor(root: Root, evidence: Detection) -> None:
     names = {line.split(" ")[0] for line in root.lines("/proc/modules")}
     if "kvm" in names or root.exists("/dev/kvm"):
         evidence.add_host("kvm")
