@@ -171,7 +171,7 @@ def test_the_documentation_shows_the_matrix() -> None:
         f"{row.result if row.result in (ASYNCSSH, SSH) else f'says: {row.result}'} |"
         for row in MATRIX
     ]
-    part = DOCS.read_text("utf-8").partition("## Tried")[2].partition("\n## ")[0]
+    part = DOCS.read_text("utf-8").partition("## Tested")[2].partition("\n## ")[0]
     assert re.findall(r"^\| (?!host|---).*$", part, re.MULTILINE) == wanted, "\n".join(
         ["the table should be:", *wanted]
     )
