@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from pyplay.resources.model import Resource, ResourceId
 
 WHOLE_TASK = -1
-"""The `item` of a step that stands for all items of a loop, because the items are not known."""
+"""The `item` of a step that represents a whole loop whose items are unknown."""
 
 
 class Verdict(StrEnum):
@@ -58,7 +58,7 @@ class Step:
         verdict: What it does.
         settled: Whether nothing before it can alter what its probe saw.
         reason: Why it is undecided, unsettled or a failure.
-        decided_by: The task that would decide it if that were allowed to run in a plan.
+        decided_by: The task whose result would decide it, if plans were allowed to run that task.
         answer: The result that apply uses in place of asking the host again.
         diffs: How contents change, in the form of a result's `diff`.
         harmless: It is known to change nothing, whether or not it runs.
@@ -68,11 +68,12 @@ class Step:
         open_ended: It may bring tasks or variables that the plan does not know.
         lifecycle: Its lifecycle rules as JSON data; the ledger keeps them with its claims.
         replacement: What it replaces.
-        tainted: Its resources are not to be trusted: it changed them and did not end well.
-        cut_off: A call of it got no answer, so nobody knows how far it came.
+        tainted: Its resources may be broken: it changed them and then failed.
+        cut_off: One of its calls got no answer, so its progress is unknown.
         detached: It leaves a job in the background.
-        route: As whom it runs, for the ledger; `secret` says that this, its address or its name holds a secret.
-        result: Its result, if it changes nothing and that is used; for `apply --no-refresh`.
+        route: The user that it runs as, for the ledger; `secret` says that this, its address or its name holds a
+            secret.
+        result: Its result, if it changes nothing and the result is used; for `apply --no-refresh`.
     """
 
     address: str
@@ -169,7 +170,7 @@ class Basis:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Plan:
-    """All that a run would do. `undecided_plays` says, by address, why the hosts of a play are not known."""
+    """Everything that a run would do. `undecided_plays` says, by address, why the hosts of a play are not known."""
 
     hosts: Mapping[str, HostPlan]
     ledger: Basis | None = None

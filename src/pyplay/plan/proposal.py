@@ -23,13 +23,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Proposal:
-    """What is approved.
+    """The proposal that the user approves.
 
     Attributes:
         plan: The steps.
-        document: The plan as it is shown, without secrets.
+        document: The plan as displayed, without secrets.
         options: The command line that made it, by the names of its parameters. They hold no password.
-        snapshot: What it read on the controller.
+        snapshot: The inputs that it read on the controller.
     """
 
     plan: Plan
@@ -57,13 +57,13 @@ def _without_own_secrets(text: str) -> str:
 
 
 def read_proposal(path: str, key: Key | None, version: str) -> Proposal:
-    """Return what was saved at `path`. Raises AuthorError."""
+    """Return the proposal saved at `path`. Raises AuthorError."""
     document, plan = read_archive(path, key, version, ("document", "plan"))
     return replace(_decoded(path, plan), document=_decoded(path, document))
 
 
 def read_document(path: str, key: Key | None, version: str) -> Mapping[str, Any]:
-    """Return only the document of what was saved at `path`. Raises AuthorError."""
+    """Return only the document of the proposal saved at `path`. Raises AuthorError."""
     return _decoded(path, read_archive(path, key, version, ("document",))[0])
 
 

@@ -49,7 +49,7 @@ class ActionTraits:
         terse_errors: It reports unknown options without listing the known ones, as scripts expect of it.
         talks: It may talk to its host.
         computes: Its result is known as soon as its arguments are evaluated.
-        once_per_batch: It runs once for all hosts, whatever `run_once` says.
+        once_per_batch: It runs once for all hosts, regardless of `run_once`.
         ordered: Its results are processed in host order.
         passes_async: Its controller side lets the module run in the background.
         ahead: The one module that it calls, once, if that call may be sent ahead of its turn.
@@ -61,7 +61,7 @@ class ActionTraits:
         sets_variables: It may set variables whose names do not start with `ansible_`.
         args_are_variables: Its arguments become variables, which stay trusted as far as users wrote them.
         makes: The options that name all paths it creates on a host; None if it may create anything.
-        reads: It only reads, so check mode cannot predict its result for something that is not there yet.
+        reads: It only reads, so check mode cannot predict its result for something that does not exist yet.
         shown: How reporters present its result.
         result_keys: The keys that its result always has, which a plan may rely on.
         sure_facts: The `facts` that it always sets, which a plan may rely on.
@@ -139,7 +139,7 @@ def _builtin(name: str, **columns: Any) -> ActionTraits:
 
 
 def _module(name: str, **columns: Any) -> ActionTraits:
-    """Return the row of a module that is shipped as it is and sets no facts: it may be sent ahead."""
+    """Return the row of a module that has no action and sets no facts: it may be sent ahead."""
     return _builtin(name, ahead=name, **columns)
 
 

@@ -4,7 +4,7 @@
 
 Each step is a playbook, play, role, file or task. A task's step is `id:ID`, its untemplated name, or `(module)`. The
 step of a role, import or include ends with a digest of its arguments (`@1f3a…`). The second of two equal steps in one
-place gets `#2`. A loop's item adds `[key]`. Line numbers play no part.
+place gets `#2`. A loop's item adds `[key]`. Line numbers are not used.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class AddressScope:
             step = f"{step}@{_digest(list(arguments), {})}"
         count = self._counts[step] = self._counts.get(step, 0) + 1
         if ">" in step or "#" in step or step.endswith(("]", "'", '"')) or not step.isprintable():
-            step = repr(str(step))  # it could be taken for several steps, an ordinal, a key or a quoted step
+            step = repr(str(step))  # it could be mistaken for several steps, an ordinal, a key or a quoted step
         return self._prefix + step if count == 1 else f"{self._prefix}{step}#{count}"
 
     def enter(self, step: str, *arguments: Any) -> AddressScope:

@@ -2,8 +2,8 @@
 
 The parser fills these from the keyword table (`keywords.py`). A keyword that a task inherits (become, connection,
 environment …) is resolved when the task is made: task over blocks, inner to outer, over role over play. So a task
-carries everything that it needs, and nobody walks up a chain at run time. None means "not set anywhere": the option,
-setting or documented default decides.
+carries everything that it needs, and no chain of parents is searched at run time. None means "not set anywhere": the
+option, setting or documented default decides.
 
 Values are raw: `Trusted` strings may be templates. Source: the Ansible documentation, "Playbook keywords".
 """

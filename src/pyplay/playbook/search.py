@@ -54,7 +54,7 @@ def _tasks_candidates(space: Workspace, name: str, context: Context, *, static: 
 
 
 def _nested(dirs: Sequence[str]) -> Iterator[tuple[str, ...]]:
-    """Yield the directories of the enclosing includes: first the nearest alone, then prefixed by each outer one."""
+    """Yield the directories of the enclosing includes: first only the nearest, then that prefixed by each outer one."""
     for depth in range(1, len(dirs) + 1):
         parts = tuple(part for part in reversed(dirs[:depth]) if part)
         if parts:

@@ -32,7 +32,7 @@ class Action(StrEnum):
 class Difference:
     """The result for one application.
 
-    `spec` is the effective spec, or None if the application is not generated or not ours. `fields` lists the
+    `spec` is the effective spec, or None if the application is not generated or not owned. `fields` lists the
     differences. `held` says why the action is not taken, and `alarming` whether that needs attention.
     """
 

@@ -41,7 +41,7 @@ class Repository:
         self._entries: dict[str, list[TreeEntry]] = {}
 
     def fetch(self) -> None:
-        """Bring all references up to date."""
+        """Fetch all references."""
         with file_lock(self._directory.with_suffix(".lock")):
             self._git("init", "--quiet", "--bare", "--template=")
             self._git("fetch", "--quiet", "--prune", "--", self.url, "+refs/*:refs/*")

@@ -16,7 +16,7 @@ _SURROGATE = re.compile("[\\ud800-\\udfff]")
 class Limits:
     """Limits the total size of one source's values. YAML aliases can expand a small file into a huge value.
 
-    Only a `trusted` source may give vault values: another could copy any ciphertext and have a run decrypt it.
+    Only a `trusted` source may supply vault values: another could copy any ciphertext and have a run decrypt it.
     """
 
     def __init__(self, *, trusted: bool = False) -> None:

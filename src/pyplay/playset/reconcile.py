@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Reconciled:
-    """What a reconcile found: how many sets each generator gave, the differences, and the desired applications."""
+    """What a reconcile found: how many sets each generator produced, the differences, and the desired applications."""
 
     playset: Playset
     counts: Sequence[int]
@@ -103,13 +103,13 @@ def _resolved(name: str, spec: Spec, context: Context, snapshots: Snapshots, kno
 
 
 def _with_sources(difference: Difference, old: Application, new: Application) -> Difference:
-    """Return an update where the spec is the same, but its files or hosts are not."""
+    """Return an update for an unchanged spec whose files or hosts have changed."""
     fields = ("files",) * (old.snapshot != new.snapshot) + ("host list",) * (old.hosts != new.hosts)
     return replace(difference, action=Action.UPDATE, fields=fields) if fields else difference
 
 
 def _check_steps(playset: Playset, specs: Mapping[str, Spec]) -> None:
-    """Raise PlaysetError for what looks like a misspelt label: the rollout would go ahead without that step."""
+    """Raise PlaysetError for a probably misspelt label: the rollout would go ahead without that step."""
     examples = {playset.step_of(spec["labels"]): name for name, spec in specs.items()}
     for index, step in enumerate(playset.steps):
         if index in examples or step.allow_empty:

@@ -63,7 +63,7 @@ class Templates:
         return value
 
     def path(self, written: str, parameters: Mapping[str, Any]) -> str:
-        """Return a path. Data cannot lead out of the directory that is written before the first template."""
+        """Return a path. Data cannot escape the directory that is written before the first template."""
         path = self.text(written, parameters)
         if not may_be_evaluated(path):
             fixed = written.partition("{")[0]
@@ -130,7 +130,7 @@ def _as_format(written: str) -> tuple[str, list[str]]:
 
 @lru_cache(256)
 def _operators(written: str) -> str | None:
-    """Return a written host pattern with x for each name, or None if a template makes the whole of it."""
+    """Return a written host pattern with x for each name, or None if the whole pattern is a template."""
     skeleton = _EXPRESSION.sub("x", written)
     return None if skeleton == "x" or has_template(skeleton) else _NAME_IN_PATTERN.sub("x", skeleton)
 

@@ -68,7 +68,7 @@ def shown(stored: Any) -> Any:
 
 
 def is_tagged(stored: dict[str, Any]) -> bool:
-    """Whether a mapping of a stored value stands for something other than a plain mapping."""
+    """Whether a mapping of a stored value encodes something other than a plain mapping."""
     return next(iter(stored), "").startswith("!")
 
 

@@ -1,6 +1,6 @@
 """Modules that outlive their call: `async`. Loaded by a Runner when the first one is asked for. Python 3.6 and up.
 
-The call's child forks twice, answers at once and exits. That leaves a watcher in a session of its own, independent of
+The call's child forks twice, answers at once and exits. That leaves a watcher in its own session, independent of
 the Runner, with the module as its child: they survive the Runner, sudo and the connection. The watcher ends the module
 after `limit` seconds and writes the outcome into `DIR/JID`, always by renaming, so that readers see whole files. Names,
 keys and the place of the file match Ansible's, for `async_status` and for users.

@@ -19,7 +19,7 @@ def with_actions(removals: Iterable[Removal], *, undoing: bool = False) -> list[
     claims: dict[tuple[str, ...], Claim] = {}
     positions: dict[tuple[str, ...], list[int]] = {}
     for position, removal in enumerate(result):
-        # What an undo puts back is only updated.
+        # Restoring a resource counts as an update, not a removal.
         goes = removal.changes and not (undoing and removal.fate is Fate.RESTORE)
         for claim in removal.claims if goes else ():
             positions.setdefault(claim.claimant, []).append(position)

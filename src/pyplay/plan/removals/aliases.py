@@ -17,7 +17,7 @@ from pyplay.startup.dataclass import replace
 if TYPE_CHECKING:
     from pyplay.plan.model import Plan
 
-_Wish = tuple[Key, Sequence[ResourceId], str]  # a resource, its needs, and who asks for it
+_Wish = tuple[Key, Sequence[ResourceId], str]  # a resource, its needs, and the task that manages it
 
 
 def keep_shared(

@@ -21,7 +21,7 @@ class Fate(StrEnum):
 
     REMOVE = "remove"
     RESTORE = "restore"
-    FORGET = "forget"  # it leaves the ledger, and the host stays as it is
+    FORGET = "forget"  # it leaves the ledger, and the host is unchanged
     KEEP = "keep"  # it stays in the ledger and on the host
     RELEASE = "release"  # only claims end
     FAIL = "fail"  # the probe or the removal failed
@@ -33,9 +33,9 @@ class Removal:
 
     Attributes:
         fate: What becomes of the resource; `reason` says why, or what is left of it.
-        rule: How the module of the first claim takes changes back.
-        former: The attributes to put back.
-        kept: The digests of what was kept of the changes, oldest first.
+        rule: How the first claim's module reverts changes.
+        former: The attributes to restore.
+        kept: The digests of the changes' undo data, oldest first.
         heir: The claim that holds the resource from now on, as long as another resource needs it.
         neighbours: What must stay as it is: other parts of its file, or the services that it may provide.
         with_data: Whether data in it goes, too.

@@ -38,9 +38,9 @@ class PlanCoverage:
 
     Attributes:
         covers: Whether the host of a claim would be in the plan if a play targeted it.
-        idle: Returns steps for the tasks that the plan passed over on a host, and whose claims are kept.
+        idle: Returns steps for the tasks that the plan skipped on a host, and whose claims are kept.
         addresses: The addresses of all loaded tasks.
-        dormant: The addresses of tasks that are in the playbook and that a plan passes over: handlers, `never`.
+        dormant: The addresses of tasks that are in the playbook and that a plan skips: handlers, `never`.
         handler_actions: The modules of the playbook's handlers.
         replacing: The addresses of tasks that replace their resources. The tasks that read those run before they go.
     """
@@ -56,7 +56,7 @@ class PlanCoverage:
 
 
 class ScopeView:
-    """What the steps of `hosts` want of one machine or endpoint, `scope`.
+    """The resources that the steps of `hosts` manage in `scope`, a machine or endpoint.
 
     `undecided` collects the tasks that prevented a decision about some claim.
     """

@@ -25,7 +25,7 @@ class RunUndo:
             self.scopes[record.entry.key.scope][record.entry.key].append(record)
 
     def decide(self, scope: str, entries: Mapping[Key, Entry], rules: Rules, *, with_data: bool) -> list[Removal]:
-        """Return the removals of a scope in order; none for what was undone already."""
+        """Return the removals of a scope in order; changes that were already undone have none."""
         removals = {
             key: self._removal(entries[key], records, rules, with_data=with_data)
             for key, records in self.scopes[scope].items()

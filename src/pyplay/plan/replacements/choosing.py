@@ -37,7 +37,7 @@ def with_chosen(
 
 
 def _joined(forced: Replacement | None, successor: Replacement | None) -> Replacement | None:
-    """Return the replacement of a step that may be applied again while an older resource is still there."""
+    """Return the replacement of a step that may be applied again while an older resource still exists."""
     if forced is None or successor is None:
         return forced or successor
     return replace(forced, removals=successor.removals, notes=(*forced.notes, *successor.notes))

@@ -22,7 +22,7 @@ class ReplacementInputs:
         stack: The stack that is planned.
         entries: Returns the entries of a scope.
         orphans: By scope, what becomes of the resources whose claims end.
-        rules: Returns how a resource is taken back.
+        rules: Returns the undo rule of a resource.
         asks: Whether the task at an address has an `id` or lifecycle rules; only those have successors.
         is_named: Whether an address cannot pass to another task: it ends with an id, or a name that is unique.
         loops: Whether the task at an address has a loop.

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Event(NamedTuple):
-    """A change that one step makes, or may make if it is not `sure`. None stands for any key, or any attribute."""
+    """A change that one step makes, or may make if it is not `sure`. None matches any key, or any attribute."""
 
     key: str | None
     change: Change

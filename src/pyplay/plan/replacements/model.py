@@ -29,10 +29,10 @@ class Replacement:
 
     Attributes:
         resources: The step's resources that take the place of old ones.
-        change: What that is shown as; an update if the old ones cannot be removed, and the step is only applied again.
+        change: The change to show. It is an update if the old ones cannot be removed and the step is only reapplied.
         forced: Whether the old ones have the same identities: they are tainted, or `watches` trigger it.
         sure: Whether it happens even if none of `watches` changes.
-        removals: All that goes for it, in order. Apply removes nothing else.
+        removals: Everything that is removed for it, in order. Apply removes nothing else.
         notes: Why it happens, and what is left.
     """
 

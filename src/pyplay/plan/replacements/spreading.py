@@ -1,4 +1,4 @@
-"""`create_before_destroy` spreads to all that a task depends on: the old resource still needs the old ones."""
+"""Propagate `create_before_destroy` to a task's dependencies, which the old resource still needs."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class ReplacementError(AuthorError):
-    """The rules of a plan's tasks ask for an order that cannot be kept."""
+    """The rules of a plan's tasks require an impossible order."""
 
     exit_code = 1  # as for a plan that fails
 

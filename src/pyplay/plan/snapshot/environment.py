@@ -1,4 +1,4 @@
-"""The environment as a plan and its apply see it. Only variables that are asked for are recorded."""
+"""The environment as a plan and its apply see it. Only variables that are read are recorded."""
 
 from __future__ import annotations
 

@@ -64,7 +64,7 @@ class Reserve:
                 self.add_tree(os.path.normpath(path))
 
     def add_tree(self, path: str) -> None:
-        """Add a file, or a directory with all below it. Links to directories below it are not entered."""
+        """Add a file, or a whole directory tree. Links to directories below it are not entered."""
         if path in self._seen or len(self._seen) >= _MAX_PATHS:
             return
         self._seen.add(path)
@@ -117,7 +117,7 @@ def _file_names(task: Task, args: Mapping[str, Any]) -> Iterator[str]:
             with suppress(ValueError, IndexError):
                 first = shlex.split(name)[0]
                 name, templated = first, templated and first == name
-        if templated:  # only a directory below the playbook's is taken as a whole
+        if templated:  # only directories below the playbook's are added whole
             name = os.path.normpath(os.path.dirname(name))
         if name and not (templated and name.startswith(("/", "~", "."))):
             yield name

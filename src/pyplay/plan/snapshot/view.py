@@ -52,7 +52,7 @@ class SnapshotView(outside.View, ABC):
 
     @abstractmethod
     def _of_path(self, kind: str, path: str, function: Callable[[str], Any]) -> Any:
-        """Return the record of this kind for an absolute path, or None if the disk is to be asked."""
+        """Return the record of this kind for an absolute path, or None to read the disk."""
 
     @abstractmethod
     def _variable(self, name: str) -> str | None:

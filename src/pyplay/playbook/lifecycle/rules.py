@@ -62,7 +62,7 @@ class Rules:
     postcondition: tuple[Check, ...] = ()
     action_trigger: tuple[Trigger, ...] = ()
     places: Mapping[str, Origin | None] = field(default_factory=dict[str, "Origin | None"])
-    own: frozenset[str] = frozenset()  # the rules that stand on the task itself
+    own: frozenset[str] = frozenset()  # the rules written on the task itself
 
     @property
     def conditions(self) -> list[Any]:
@@ -113,7 +113,10 @@ def literal_references(task: Task) -> list[Reference]:
 
 
 def asks_for_replacement(task: Task) -> bool:
-    """Whether a new identity of the task's resource replaces the old one. Playbooks written for Ansible never ask."""
+    """Whether a new identity of the task's resource replaces the old one.
+
+    This is never so in playbooks written for Ansible.
+    """
     return bool(task.lifecycle or task.own_id or "pyplay_id" in task.vars)
 
 

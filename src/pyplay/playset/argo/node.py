@@ -46,7 +46,7 @@ class Node:
         return translated(self.raw, self.note) if isinstance(self.raw, str) else self.raw
 
     def renamed(self, **names: str) -> dict[str, Any]:
-        """Take the members that exist, under new names: `ours="theirs"`."""
+        """Return the members that exist, under new names: `ours="theirs"`."""
         return {ours: self[theirs].take() for ours, theirs in names.items() if self[theirs]}
 
     def note(self, text: str) -> None:

@@ -1,1 +1,1 @@
-"""The playset file: its schema, and the values that it is read into."""
+"""The playset file: its schema, parser and model."""

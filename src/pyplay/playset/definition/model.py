@@ -111,7 +111,7 @@ class Window:
     match: Selector = field(default_factory=Selector)
 
     def covers(self, now: float) -> bool:
-        """Whether `now` lies in the window, by the wall clock of its time zone."""
+        """Whether `now` is in the window, by the wall clock of its time zone."""
         local = datetime.fromtimestamp(now, self.time_zone)
         days = (local.date() - timedelta(back) for back in range(len(DAYS) + 1))
         starts = (datetime.combine(day, self.start, self.time_zone) for day in days if DAYS[day.weekday()] in self.days)

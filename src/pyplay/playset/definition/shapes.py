@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Shape(Protocol):
-    """What a value must look like."""
+    """The required form of a value."""
 
     def faults(self, value: Any, name: str, origin: Origin | None, /) -> Iterator[Diagnostic]:
         """Yield the errors in `value`, which is written under the key `name` at `origin`."""
@@ -87,7 +87,7 @@ class ListOf:
 class Record:
     """A mapping with `fields`. It must have all `required` keys and exactly one of the `one_of` keys.
 
-    `others` is the shape of other keys. At most one of the `exclusive` keys may be there.
+    `others` is the shape of other keys. At most one of the `exclusive` keys may be present.
     """
 
     fields: Mapping[str, Shape]

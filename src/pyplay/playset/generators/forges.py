@@ -1,4 +1,4 @@
-"""Reading the REST APIs of GitHub, GitLab and Gitea. A `Dialect` holds all that differs between them."""
+"""Reading the REST APIs of GitHub, GitLab and Gitea. A `Dialect` holds their differences."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ class Forge:
         route = self._route(repository) + self._dialect.branches
         if only and (branch := self._optional(f"{route}/{self._escaped(only)}")):
             return [branch]
-        # A 404 alone does not prove that the branch is gone: a forge in maintenance answers that, too.
+        # A 404 does not prove that the branch is gone, since a forge in maintenance returns it too.
         return [each for each in self._listing(f"{route}?", "name") if only in (None, self.field(each, "name", str))]
 
     def pull_requests(self, repository: str) -> list[Any]:

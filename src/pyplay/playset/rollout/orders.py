@@ -44,7 +44,7 @@ class Order:
         raise self._refusal("no step is waiting for approval or soaking")
 
     def abort(self, rollout: Rollout) -> Rollout:
-        """Give up the current revisions: applications that do not have them yet will not get them."""
+        """Abandon the current revisions: applications that do not have them yet will not get them."""
         members = [each for each in rollout.members.values() if each.phase is not Phase.HEALTHY and not each.override]
         chosen = self._chosen(rollout, members, "nothing is being rolled out")
         return rollout.updated(replace(member, override=Override.ABORTED) for member in chosen)
@@ -76,7 +76,7 @@ class Order:
         )
 
     def skip(self, rollout: Rollout) -> Rollout:
-        """Leave applications as they are, and let the rollout go on without them."""
+        """Continue the rollout without these applications."""
         chosen = self._chosen(rollout, [], "name the applications to skip with --app")
         skipped = (replace(member, override=Override.SKIPPED) for member in chosen)
         return rollout.updated(each if each.is_current else restarted(each, "skipped", self.now) for each in skipped)

@@ -30,7 +30,7 @@ def busy_hosts(rollout: Rollout) -> set[str]:
 def schedule(
     rollout: Rollout, playset: Playset, now: float, only: Collection[str] | None = None, taken: Collection[str] = ()
 ) -> Schedule:
-    """Start all that may start at `now`. Other playsets work on the `taken` hosts."""
+    """Start every job that is allowed at `now`. Other playsets work on the `taken` hosts."""
     forgotten = [name for name, member in rollout.members.items() if member.removal == "forget" and not member.job]
     rollout = rollout.without(*(name for name in forgotten if only is None or name in only))
     if only is not None and all(_is_settled(rollout.members[name]) for name in only if name in rollout.members):

@@ -123,7 +123,7 @@ class Member:
 
     @property
     def target(self) -> Application:
-        """What should be on the hosts."""
+        """The revision that should be on the hosts."""
         if not (self.is_rolled_back and self.fallback):
             return self.desired
         same_hosts = all(self.fallback.spec.get(key) == self.desired.spec.get(key) for key in ("hosts", "inventory"))
@@ -151,7 +151,7 @@ class Member:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rollout:
-    """All that is known of one playset.
+    """The state of one playset.
 
     Attributes:
         members: The applications that it owns, by name.

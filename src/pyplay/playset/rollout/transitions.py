@@ -1,4 +1,4 @@
-"""What happens to a rollout when revisions arrive, jobs end and controllers restart."""
+"""A rollout's transitions when revisions arrive, jobs end and controllers restart."""
 
 from __future__ import annotations
 

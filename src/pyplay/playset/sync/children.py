@@ -24,7 +24,7 @@ _PLAIN_OUTPUT = {
 
 
 class Children:
-    """Starts commands in sessions of their own, so that Ctrl-C reaches the controller and not a half-done sync."""
+    """Starts commands in separate sessions, so that Ctrl-C reaches the controller and not a half-done sync."""
 
     def __init__(self, environ: Mapping[str, str]) -> None:
         self._environ = {**environ, **_PLAIN_OUTPUT}

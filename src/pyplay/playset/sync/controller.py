@@ -71,11 +71,11 @@ class Controller:
         self._inbox: queue.SimpleQueue[Callable[[], object]] = queue.SimpleQueue()
 
     def call_soon(self, function: Callable[[], object]) -> None:
-        """Have the loop call `function`. Safe in other threads and in signal handlers."""
+        """Schedule `function` on the loop. Safe in other threads and in signal handlers."""
         self._inbox.put(function)
 
     def stop(self) -> None:
-        """Start no more jobs, and have `run` return when the running ones have ended."""
+        """Start no more jobs, and make `run` return when the running ones have ended."""
         self.stopping = True
 
     def redefine(self, playsets: Sequence[Playset]) -> None:

@@ -1,6 +1,6 @@
 """A rollout in the ledger: a document for the playset, and one for each application that names its owner.
 
-Every write also rewrites the playset's document, so its version alone tells whether anything has changed.
+Every write also rewrites the playset's document, so its version shows whether anything has changed.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class Store:
         self._versions: dict[str, int] = {}
 
     def read(self) -> Rollout:
-        """Return the rollout: the same object as last time if nobody has changed it."""
+        """Return the rollout: the same object as last time if it is unchanged."""
         head = self._ledger.document(PLAYSET, self._name)
         if head.version != self._version:
             if head.body and head.body["format"] != _FORMAT:

@@ -174,7 +174,7 @@ class FileAttributes:
         return result
 
     def add_path_info(self, kwargs):
-        """Add owner, mode, size and the like of the file that a result names as `path` or `dest`, if it is there."""
+        """Add the owner, mode, size and other attributes of a result's `path` or `dest`, if it exists."""
         path = kwargs.get("path", kwargs.get("dest"))
         about = files.describe(to_native(path)) if isinstance(path, (str, bytes)) else {"state": "absent"}
         if about["state"] != "absent":

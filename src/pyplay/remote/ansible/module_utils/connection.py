@@ -1,4 +1,4 @@
-"""Speaking to a connection that the controller keeps open for a module (network devices)."""
+"""Communicate with a connection that the controller keeps open for a module (network devices)."""
 
 import json
 import os

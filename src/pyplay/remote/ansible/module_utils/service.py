@@ -29,7 +29,7 @@ def sysv_exists(name):
 
 
 def get_ps(module, pattern):
-    """Whether a process is there whose line in `ps` holds this text."""
+    """Whether any line in the output of `ps` contains this text."""
     flags = "-ef" if os.uname().sysname == "SunOS" else "auxww"
     rc, out, _err = module.run_command([module.get_bin_path("ps", required=True), flags])
     return rc == 0 and any(pattern in line for line in out.splitlines())
@@ -90,7 +90,7 @@ def _daemon(words, far):
 
 
 def check_ps(module, pattern):
-    """Whether a process is there whose line in `ps` holds this text."""
+    """Whether any line in the output of `ps` contains this text."""
     return get_ps(module, pattern)
 
 

@@ -49,7 +49,7 @@ class NoSSLError(SSLValidationError):
 
 
 class MissingModuleError(Exception):
-    """A library of Python is needed and not there."""
+    """A required Python library is missing."""
 
     def __init__(self, message, import_traceback, module=None):
         Exception.__init__(self, message)

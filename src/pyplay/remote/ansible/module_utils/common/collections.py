@@ -86,7 +86,7 @@ def is_sequence(seq, include_strings=False):
 
 
 def count(seq):
-    """Return how often each item is there."""
+    """Return how often each item occurs."""
     if not is_iterable(seq):
         raise TypeError("%r is not iterable" % (seq,))
     counts = {}

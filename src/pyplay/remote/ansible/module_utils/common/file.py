@@ -35,7 +35,7 @@ _EXEC_PERM_BITS = 0o0111
 
 
 def is_executable(path):
-    """Whether the file may be executed by somebody, as its permissions say. Raises OSError."""
+    """Whether any of the file's execute bits is set. Raises OSError."""
     return bool((stat.S_IXUSR | stat.S_IXGRP | stat.S_IXOTH) & os.stat(path)[stat.ST_MODE])
 
 
@@ -50,7 +50,7 @@ def get_flags_from_attributes(attributes):
 
 
 def get_file_arg_spec():
-    """Return the options that files have in common, those that take a value from the task alone."""
+    """Return the common file options whose values come only from the task."""
     names = ("owner", "group", "seuser", "serole", "setype", "selevel", "attributes")
     return {name: {"type": "str"} for name in names}
 

@@ -91,7 +91,7 @@ def check_missing_parameters(parameters, required_parameters=None):
     return missing
 
 
-# -- types: each gives the value as the type, or raises TypeError ---------------------------------------------------
+# -- types: each converts the value, or raises TypeError -----------------------------------------------------------
 
 
 def _with(convert, value):
@@ -151,7 +151,7 @@ def check_type_path(value):
 
 
 def check_type_raw(value):
-    """Return the value as it is."""
+    """Return the value unchanged."""
     return value
 
 
@@ -172,5 +172,5 @@ def check_type_bits(value):
 
 
 def check_type_jsonarg(value):
-    """Return JSON text; text is taken as it is, without blanks around it."""
+    """Return JSON text; a string is only stripped of surrounding white space."""
     return _with(options.to_json, value)

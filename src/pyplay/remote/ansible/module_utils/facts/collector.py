@@ -24,7 +24,7 @@ class BaseFactCollector:
         return cls if platform_info.get("system") == cls._platform or cls._platform == "Generic" else None
 
     def collect_with_namespace(self, module=None, collected_facts=None):
-        """Return the facts under the names that the namespace gives them."""
+        """Return the facts under the names that the namespace assigns."""
         gathered = self.collect(module=module, collected_facts=collected_facts)
         if self.namespace is None:
             return gathered

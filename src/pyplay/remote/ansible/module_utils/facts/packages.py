@@ -47,7 +47,7 @@ class LibMgr(PkgMgr):
         PkgMgr.__init__(self)
 
     def is_available(self, handle_exceptions=True):
-        """Import the library; return whether it is there."""
+        """Import the library; return whether it is available."""
         try:
             self._lib = __import__(self.LIB)
         except ImportError:
@@ -64,7 +64,7 @@ class RespawningLibMgr(LibMgr):
     INTERPRETERS = []
 
     def is_available(self, handle_exceptions=True):
-        """Whether the library is there, here or, with one of the programs, in another Python."""
+        """Whether the library is available in this Python or, if one of the programs exists, in another."""
         if LibMgr.is_available(self):
             return True
         from ..common.respawn import has_respawned, probe_interpreters_for_module, respawn_module  # noqa: PLC0415
@@ -92,7 +92,7 @@ class CLIMgr(PkgMgr):
         PkgMgr.__init__(self)
 
     def is_available(self, handle_exceptions=True):
-        """Find the program; return whether it is there."""
+        """Find the program; return whether it is available."""
         try:
             self._cli = get_bin_path(self.CLI)
         except ValueError:

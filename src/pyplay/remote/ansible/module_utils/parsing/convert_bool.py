@@ -1,4 +1,4 @@
-"""Truth values, as words."""
+"""Parse words as booleans."""
 
 from pyplay.remote.module_utils.rules import STRINGS_FALSE, STRINGS_TRUE
 

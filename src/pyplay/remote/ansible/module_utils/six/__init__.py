@@ -6,7 +6,7 @@ import operator
 import sys
 import types
 
-from . import moves  # noqa: F401  # six.moves is there without an import of its own
+from . import moves  # noqa: F401  # six.moves is available without a separate import
 
 PY2 = False
 PY3 = True
@@ -130,7 +130,7 @@ def add_metaclass(metaclass):
 
 
 def with_metaclass(meta, *bases):
-    """Return a base for classes that shall have a metaclass."""
+    """Return a base for classes with a metaclass."""
 
     class Passing(type):
         def __new__(cls, name, _bases, body):

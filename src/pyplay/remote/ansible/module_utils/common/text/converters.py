@@ -1,4 +1,4 @@
-"""Between text and bytes.
+"""Convert between text and bytes.
 
 `errors` may be an error handler of Python, or one of `surrogate_or_strict`, `surrogate_or_replace` and
 `surrogate_then_replace`: on Python 3 all three let bytes that are not UTF-8 pass as surrogates. `nonstring` handles

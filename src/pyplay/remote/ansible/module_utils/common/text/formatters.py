@@ -36,7 +36,7 @@ def human_to_bytes(number, default_unit=None, isbits=False):
 
 
 def _check_unit(unit, letter, isbits, number):
-    """Raise ValueError if the rest of a unit is not of the asked kind: bytes or bits."""
+    """Raise ValueError if the rest of a unit is not of the requested kind: bytes or bits."""
     mark, word = ("b", "bit") if isbits else ("B", "byte")
     long = _NAMES.get(letter, "") + word
     if len(unit) > 1 and unit != letter + mark and unit.lower() not in (long, long + "s")[: 2 if letter != "B" else 1]:
