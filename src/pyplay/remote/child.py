@@ -121,7 +121,7 @@ def exit_status(error):
 
 
 def report(caller=__file__):
-    """Print the module's traceback, omitting the frames of this file and of `caller`, another file of ours."""
+    """Print the module's traceback, omitting the frames of this file and of `caller`, another Runner file."""
     import traceback  # noqa: PLC0415  # imported on demand
 
     kind, error, trace = sys.exc_info()

@@ -1,4 +1,4 @@
-"""The watchdog beside a Runner: it sleeps until the Runner is dead, then cleans up its remaining calls.
+"""A Runner's watchdog: it sleeps until the Runner is dead, then cleans up its remaining calls.
 
 Both share a table of slots, one per running call: the process group and the temporary directory. A Runner that exits
 normally leaves an empty table. Without this, `kill -9` of the Runner would leave its modules running. Keeping the table

@@ -243,7 +243,7 @@ class Runner:
         self.asked = True
 
     def watch(self, number, handler, events=select.POLLIN):
-        """Have `handler` called when `number` is ready."""
+        """Call `handler` when `number` is ready."""
         self.handlers[number] = handler
         self.poll.register(number, events)
 
@@ -258,7 +258,7 @@ class Runner:
         os.close(number)
 
     def descriptors(self):
-        """Return every descriptor of ours that a child must not keep."""
+        """Return every Runner descriptor that a child must not keep."""
         numbers = [self.guard.descriptor, self.wake[0], self.wake[1]]
         idle = [self.shared_child] if self.shared_child is not None and self.shared_child.call is None else []
         for call in list(self.calls.values()) + idle:
@@ -646,7 +646,7 @@ def unchanged(files):
 
 
 def look_up_once():
-    """Have the C library read nsswitch.conf and load its modules, once here and not in every child."""
+    """Make the C library read nsswitch.conf and load its modules, once here and not in every child."""
     for name, look_up in (("pwd", "getpwuid"), ("grp", "getgrgid")):
         if name in sys.modules:
             try:

@@ -168,7 +168,7 @@ def state():
 
 
 def memory():
-    """Return the bytes of memory that this process holds, 0 if the system does not tell."""
+    """Return the bytes of memory that this process holds, or 0 if that is unknown."""
     try:
         number = os.open("/proc/self/statm", os.O_RDONLY)
     except OSError:

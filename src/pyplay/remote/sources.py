@@ -1,4 +1,4 @@
-"""The importer of Python parts that came over the wire, and the first code of ours that runs on a host.
+"""The importer of Python parts that came over the wire, and the first pyplay code that runs on a host.
 
 `shipping.payload` sends this file to `bootstrap`, and with it `PARTS`: module name → (digest, path, is_package, data,
 whether that is code or source). The last lines then start the Runner. Python 3.6 and up.

@@ -38,7 +38,7 @@ def write_drift(document: Mapping[str, Any], output: Output) -> None:
 
 
 def one_line(text: str) -> str:
-    """Return text that may come from a host so that it cannot pass for further lines."""
+    """Escape text that may come from a host, so that it cannot forge further lines."""
     return printable(text.replace("\n", "\\n").replace("\r", "\\r"))
 
 

@@ -120,7 +120,7 @@ class ItemEnd(Event):
 
     @property
     def address(self) -> str:
-        """The task's address with the item's key; under no_log and outside of loops, the task's address alone."""
+        """The task's address with the item's key; under no_log and outside of loops, only the task's address."""
         result, label = self.item.result, self.item.label
         if self.item.private or "ansible_loop_var" not in result:
             return self.subject.address
@@ -190,7 +190,7 @@ class Warned(Event):
 
 @dataclass(frozen=True, slots=True)
 class PlayOutcome:
-    """How a play ended: whether the run goes on, and the hosts that failed or became unreachable in it."""
+    """How a play ended: whether the run continues, and the hosts that failed or became unreachable in it."""
 
     goes_on: bool
     failed: frozenset[str]

@@ -24,7 +24,7 @@ class ResultFormat:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class OutputOptions:
-    """The choices that a user has. Source: the options of Ansible's callback `default`."""
+    """The display options. Source: the options of Ansible's callback `default`."""
 
     format: ResultFormat = field(default_factory=ResultFormat)
     skipped: bool = True  # hosts that were skipped

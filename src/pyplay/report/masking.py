@@ -69,7 +69,7 @@ def _maskable(kind: Any) -> tuple[str, ...]:
 
 
 def masked(value: Any, mask: Mask) -> Any:
-    """Return `value` with all texts in it masked, and the numbers and dates that stand for a secret."""
+    """Return `value` with all texts in it masked, and the numbers and dates that represent a secret."""
     if isinstance(value, str):
         return mask(value)
     if value is None or isinstance(value, bool):

@@ -14,7 +14,7 @@ with late_modules("pyplay.diagnostics.render"):
 _BEFORE_PASSWORD = late_pattern(
     r"(?i)(?:(?<!update_)(?:pass(?:word|wd|phrase)|(?<![a-z])pass|secret|token|(?:api|access|secret|private)_?key)"
     r"""["']?(?:=|: {0,80}+)|--password |://[^/:@\s]{0,200}+:(?=[^/@\s]{1,200}+@))"""
-    r"""(?!["']?\{\{ ?[\w.]{1,200}+ ?\}\}|$)"""  # the name of a variable is no secret
+    r"""(?!["']?\{\{ ?[\w.]{1,200}+ ?\}\}|$)"""  # a variable's name is not secret
 )
 
 
@@ -45,7 +45,7 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
 def without_password(diagnostic: Diagnostic) -> Diagnostic:
     """Return `diagnostic` with its source line cut off where a password begins.
 
-    Hosts decide which tasks fail or warn, and so which lines are shown. One line does not tell where a value ends.
+    Hosts decide which tasks fail or warn, and so which lines are shown. A single line does not show where a value ends.
     """
     if diagnostic.origin is None or diagnostic.source is not None:
         return diagnostic

@@ -72,5 +72,5 @@ def _attribute(attribute: Mapping[str, Any]) -> str:
 
 
 def one_line(text: str) -> str:
-    """Return text that may come from a host so that it cannot pass for further lines."""
+    """Escape text that may come from a host, so that it cannot forge further lines."""
     return printable(text.replace("\n", "\\n").replace("\r", "\\r"))

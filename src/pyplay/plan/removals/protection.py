@@ -78,9 +78,7 @@ def against_tasks(plan: Plan, entries: Callable[[str], Mapping[Key, Entry]], sta
     written: defaultdict[str, defaultdict[Key, list[Mapping[str, Any]]]] = defaultdict(lambda: defaultdict(list))
     for host, step in ((name, step) for name, planned in planned_hosts(plan) for step in planned.steps):
         for resource in step.resources:
-            protects_new = step.lifecycle.get(RULE) and _becomes_link(
-                resource
-            )  # the link, not the file that it replaced
+            protects_new = step.lifecycle.get(RULE) and _becomes_link(resource)  # the link, not the old file
             if RULE in step.lifecycle and resource.change is not Change.READ and not protects_new:
                 key = key_of(host, step, resource)
                 written[key.scope][key].append(step.lifecycle)

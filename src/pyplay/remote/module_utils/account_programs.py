@@ -192,7 +192,7 @@ class LibUser(ShadowUtils):
 
 
 class BusyBox(ShadowUtils):
-    """adduser, deluser, addgroup, delgroup of busybox, which change little; the rest is written to the files."""
+    """busybox's adduser, deluser, addgroup and delgroup. What they cannot change is written to the files."""
 
     ages = False
 

@@ -1,4 +1,4 @@
-"""Users and groups as the host knows them: through NSS, or from the files in /etc alone."""
+"""Users and groups as the host knows them: through NSS, or only from the files in /etc."""
 
 import grp
 import os
@@ -15,7 +15,7 @@ def _rows(path: str) -> list:
 
 
 def find_user(name: str, local: bool = False) -> object:
-    """Return a user's entry (as pwd gives it), or None if there is none; `local` looks at /etc/passwd alone."""
+    """Return a user's entry in pwd's form, or None if there is none; `local` reads only /etc/passwd."""
     if not local:
         try:
             return pwd.getpwnam(name)
@@ -28,7 +28,7 @@ def find_user(name: str, local: bool = False) -> object:
 
 
 def all_groups(local: bool = False) -> list:
-    """Return every group (as grp gives it); `local` looks at /etc/group alone."""
+    """Return every group in grp's form; `local` reads only /etc/group."""
     if not local:
         return grp.getgrall()
     return [
@@ -78,7 +78,7 @@ class Shadow:
 
 
 class MasterPasswd(Shadow):
-    """A user's line in /etc/master.passwd of BSD, which has no ages but the day of expiry."""
+    """A user's line in /etc/master.passwd of BSD, which has only an expiry date and no password ages."""
 
     def __init__(self, row: list) -> None:
         """Parse the fields of the line. Source: FreeBSD's passwd(5)."""

@@ -106,7 +106,7 @@ def send_stream(pieces: object) -> int:
 
 
 def send_line(text: str) -> None:
-    """Have the controller show a line while the module runs."""
+    """Ask the controller to show a line while the module runs."""
     there = channel()
     if there is not None:
         there.send(b"L", text.encode("utf-8", "surrogateescape"))

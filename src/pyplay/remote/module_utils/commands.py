@@ -8,7 +8,7 @@ from pyplay.remote.module_utils.module import gone
 
 
 def run(module: object, shown: object, words: object, executable: object = None) -> dict:
-    """Run `words` (list, or text for the shell `executable`) as the module's options say; returns the module's result.
+    """Run `words` (list, or text for the shell `executable`) according to the module's options; return the module's result.
 
     `shown` is the command as the result names it (`cmd`). A status other than 0 fails the task.
     """
@@ -55,7 +55,7 @@ def split(line: str) -> list:
     """Return the words of a command line, as `shlex.split` does. Raises ValueError."""
     if line.isprintable() and not {"'", '"', "\\"}.intersection(line):  # only spaces separate the words
         return line.split()
-    import shlex  # noqa: PLC0415  # it takes a host longer to load than most commands to run
+    import shlex  # noqa: PLC0415  # importing it takes longer than most commands
 
     return shlex.split(line)
 

@@ -39,7 +39,7 @@ class UserDirectory:
     """A directory in which root makes files for a user, such as ~/.ssh; a context manager that yields its descriptor.
 
     A link on the way that a user owns, or could have moved there, must lead to a directory of that user. Otherwise
-    `ln -s /root/.ssh ~/.ssh` would have root hand over its own keys. The descriptor is None if there is no directory.
+    `ln -s /root/.ssh ~/.ssh` would make root hand over its own keys. The descriptor is None if there is no directory.
     """
 
     def __init__(self, path: str, create: object = None) -> None:

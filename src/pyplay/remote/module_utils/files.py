@@ -1,6 +1,6 @@
 """Files on the host, for all modules: atomic replacement, owner, group, mode, flags, context, checksums, backups.
 
-Every function works on text paths (bytes that are not UTF-8 as surrogates, as `os.fsdecode` gives them).
+Every function works on text paths (bytes that are not UTF-8 as surrogates, as from `os.fsdecode`).
 """
 
 import errno
@@ -71,7 +71,7 @@ def md5_or_none(path: str) -> object:
 
 
 def lstat(path: str, directory: object = None) -> object:
-    """Return the status of `path` itself, a link not followed; None if nothing is there. Raises other OSErrors.
+    """Return the status of `path` itself, without following a link; None if it is missing. Raises other OSErrors.
 
     A relative path counts from the descriptor `directory`, if given.
     """
@@ -176,7 +176,7 @@ class Held:
 
     A link is held itself, not followed. `status` is its lstat, and `name` is the path to pass to calls that change it.
     The ordinary path is unsafe in another user's directory, because they could redirect root to any file. Without such
-    descriptors or /proc, `name` is the ordinary path. Raises OSError, or FileNotFoundError if nothing is there.
+    descriptors or /proc, `name` is the ordinary path. Raises OSError, or FileNotFoundError if it is missing.
     """
 
     __slots__ = ("descriptor", "name", "status")
@@ -379,9 +379,9 @@ class Changes:
 def apply(path: str, wanted: Wanted, check: bool, shown: str = "", directory: object = None) -> Changes:
     """Apply the wanted attributes to a file and return the changes.
 
-    `path` itself is changed, not a link's target; a link's mode is left alone. With `check` nothing is written; where
-    the file is not there yet (check mode again) there is nothing to compare. `shown` is its name in messages; with
-    `directory`, a descriptor, a relative path counts from there. Raises ModuleFailed.
+    `path` itself is changed, not a link's target; a link's mode is left alone. With `check` nothing is written; if the
+    file does not exist yet, nothing is compared. `shown` is its name in messages; with `directory`, a descriptor, a
+    relative path counts from there. Raises ModuleFailed.
     """
     changes = Changes()
     shown = shown or path
@@ -447,7 +447,7 @@ def _status_now(path: str) -> object:
 
 
 def _mode(wanted: Wanted, status: object, shown: str) -> int:
-    """Return the permissions that are wanted for a file with `status`, its own where none are. Raises ModuleFailed."""
+    """Return the wanted permissions for a file with `status`, or else its current ones. Raises ModuleFailed."""
     if wanted.mode is None:
         return stat.S_IMODE(status.st_mode)
     try:
@@ -685,7 +685,7 @@ class Replacement:
     more than all the rest of a task, and the rename keeps file systems from showing half of it.
 
     The directory, the old file and the new one are held by descriptors: whoever owns the directory may swap names at
-    any moment, and would have root read, or give away, another file.
+    any moment, to make root read or give away another file.
     """
 
     def __init__(
@@ -746,7 +746,7 @@ class Replacement:
             try:
                 fcntl.flock(self.descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except OSError:
-                pass  # a file system without locks: then the next run leaves such files alone, too
+                pass  # a file system without locks: then the next run also leaves such files in place
             if os.fstat(self.descriptor).st_nlink:
                 return
             os.close(self.descriptor)  # another run swept it between open and lock
@@ -833,8 +833,8 @@ class Replacement:
     def _prepare(self, keep: object, gid: object, changes: Changes) -> None:
         """Set the final attributes on the temporary file.
 
-        They are the replaced file's, or a new file's, overridden by the wanted ones. It never has others, which might
-        expose the new content.
+        They are the replaced file's, or a new file's, overridden by the wanted ones. The file never has other
+        attributes, which might expose the new content.
         """
         if self.original is not None and self.original.data is not None:
             held = self.original.descriptor
@@ -894,7 +894,7 @@ class Replacement:
         try:
             self._prepare(keep, gid, changes)
             if self.original is not None:
-                self.original.close()  # file systems remove a replaced file faster if nobody holds it
+                self.original.close()  # file systems remove a replaced file faster if it is not open
             self._move()
             if self.wanted.attributes:
                 self._attributes(self.descriptor, self.target, Wanted(attributes=self.wanted.attributes), changes)

@@ -39,7 +39,7 @@ def _number(read: bool, kind: str, index: int) -> int:
 
 
 def _open(path: str) -> object:
-    """Return a descriptor of a regular file or directory, None for all else and where it may not be read.
+    """Return a descriptor of a regular file or directory, or None for other or unreadable files.
 
     A link is followed only where it is the name of a descriptor (`files.name_of`).
     """
@@ -87,7 +87,7 @@ def names(flags: int) -> list:
 
 
 def wanted_flags(text: str, current: int) -> int:
-    """Return `current` modified by `text`: +i, -a, =Ai, or letters alone, which mean =. Raises ValueError."""
+    """Return `current` modified by `text`: +i, -a, =Ai, or bare letters, which mean =. Raises ValueError."""
     operator = text[0] if text[:1] in ("+", "-", "=") else "="
     bits = 0
     for letter in text.lstrip("+-="):

@@ -77,7 +77,7 @@ class OpenRc(InitScript):
         return os.path.lexists("/etc/runlevels/%s/%s" % (self.module.args.get("runlevel") or "default", self.name))
 
     def enable(self, wanted: bool) -> None:
-        """Put it into the runlevel or take it out."""
+        """Add it to the runlevel, or remove it."""
         tool = self.module.find_program("rc-update", required=True)
         level = self.module.args.get("runlevel") or "default"
         self.module.run_command([tool, "add" if wanted else "delete", self.name, level], check=True)
@@ -133,7 +133,7 @@ def process_lines() -> list:
 
 
 def choose(module: object) -> InitScript:
-    """Return the service in the way that this host runs services; fails if it is runit's or s6's."""
+    """Return the service for this host's init system; fail for runit and s6."""
     if os.uname().sysname in ("FreeBSD", "DragonFly"):
         return RcScript(module)
     if os.path.exists("/sbin/openrc") or os.path.exists("/sbin/openrc-run"):

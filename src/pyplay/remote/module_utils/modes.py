@@ -21,8 +21,8 @@ def current_umask() -> int:
 def parse_mode(value: object, current: int, directory: bool, umask: object = None) -> int:
     """Return the permission bits that `value` asks for, on a file that has `current` (st_mode or permission bits).
 
-    Text of digits is octal, a number is taken as it is, all other text is symbolic as chmod(1) takes it: without a
-    class (`+w`) the bits in the umask are left alone; X sets x on directories and where somebody has it already.
+    A string of digits is octal, and a number is used unchanged. Any other string is symbolic, as in chmod(1): without a
+    class (`+w`) the bits in the umask are left alone; X sets x on directories and on files that already have an x bit.
     Raises ModeError.
     """
     if isinstance(value, int) and not isinstance(value, bool):
@@ -48,7 +48,7 @@ def _symbolic(text: str, mode: int, directory: bool, umask: object) -> int:
     import re  # noqa: PLC0415  # it takes a host 4 ms to load, and most modes are octal
 
     for clause in text.split(","):
-        clause = clause.strip()  # noqa: PLW2901  # blanks after commas are harmless
+        clause = clause.strip()  # noqa: PLW2901  # spaces after commas are harmless
         if not re.match(r"[ugoa]*(?:[-+=](?:[ugo]|[rwxXst]*))+$", clause):
             raise ModeError("%r is not a valid file mode: write octal digits ('0644') or symbols ('u=rw,g=r')" % text)
         classes = re.match(r"[ugoa]*", clause).group()

@@ -28,7 +28,7 @@ RESOURCES = "_resources"
 MACHINE = "_machine"
 """Key of the result of an examined call that was asked which machine this is."""
 CONTRADICTED = "_contradicted"
-"""Key of the result of a call that was not made, because the host is not as planned."""
+"""Key of the result of a call that was not made, because the host no longer matches the plan."""
 HALT = 93
 """The exit status of such a call: the Runner starts nothing that was sent after it."""
 _EXAMINERS = "pyplay.remote.module_utils.examining."  # by name: plain calls do not ship them
@@ -83,7 +83,7 @@ class Module:
             raise ModuleSkipped("%s does not support check mode" % self.name, {})
 
     def but(self, **args: object) -> "Module":
-        """Return a copy with arguments and notes of its own, and with `args` changed."""
+        """Return a copy with its own arguments and notes, and with `args` changed."""
         other = object.__new__(Module)
         vars(other).update(vars(self), args=dict(self.args, **args), notes={})
         return other
@@ -292,7 +292,7 @@ def _stop(number: int, frame: object) -> None:  # noqa: ARG001  # the signature 
 
 
 def unwind() -> None:
-    """Have SIGTERM and SIGHUP unwind the stack, so that temporary files are removed."""
+    """Make SIGTERM and SIGHUP unwind the stack, so that temporary files are removed."""
     _signal.signal(_signal.SIGTERM, _stop)
     _signal.signal(_signal.SIGHUP, _stop)
 

@@ -4,14 +4,14 @@ A table is literal data. The keys of a table (the module's, or that of a sub-opt
 
 - `options`: {name: option}. An option has `type` (default str), `required`, `default` (the environment variable `env`
   wins over it), `choices`, `aliases`, `elements` (type of a list's items), nested `options` ({name: option}; rules
-  go next to them), `no_log` (a secret: its value is hidden wherever the result shows it), `hidden` (left out of
-  the shown arguments alone, since it may be long), `doc`. The type is one of `CONVERTERS`.
+  go next to them), `no_log` (a secret: its value is hidden wherever the result shows it), `hidden` (only left out of
+  the shown arguments, since it may be long), `doc`. The type is one of `CONVERTERS`.
 - `mutually_exclusive`, `required_together`, `required_one_of`: lists of lists of names.
 - `required_if`: [name, value, names] or [name, value, names, True] (one of them is enough).
 - `required_by`: {name: [names]}.
 - `file_options`: true adds `FILE_OPTIONS` (owner, group, mode …).
 
-An option whose value is null counts as not given, unless it is `nullable`: then null is a value of its own. With
+An option whose value is null counts as not given, unless it is `nullable`: then null is a real value. With
 `blank_unset`, "" also counts as not given, because playbooks pass it to mean that.
 """
 
@@ -115,7 +115,7 @@ def to_float(value: object) -> float:
 
 
 def to_text(value: object) -> str:
-    """Return any value as text; text stays as it is."""
+    """Convert any value to a string."""
     if isinstance(value, str):
         return value
     if isinstance(value, bytes):

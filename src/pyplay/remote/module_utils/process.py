@@ -65,8 +65,8 @@ def run(
 
     The call ends when the program itself has ended, not when its output is closed: a daemon that it started may hold
     that open for ever. `started` is called with the Popen object. Raises OSError if it cannot be started, TimedOut
-    after `timeout` seconds, Prompted where its standard output matches `prompt` (a pattern of bytes) and no `stdin` is
-    there, OSError once it has written more than `most` bytes.
+    after `timeout` seconds, Prompted where its standard output matches `prompt` (a pattern of bytes) and there is no
+    `stdin`, OSError once it has written more than `most` bytes.
     """
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})

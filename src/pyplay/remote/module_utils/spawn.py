@@ -1,6 +1,6 @@
 """Starting a program whose streams are pipes to us. Python 3.6 and up.
 
-`subprocess` takes a host 4 ms to load, as long as the smallest programs run. Where the C library tells why a program
+`subprocess` takes a host 4 ms to load, as long as the smallest programs run. If the C library reports why a program
 could not be started (glibc since 2.24), `posix_spawn` is used for simple cases, and `subprocess` otherwise.
 """
 
@@ -12,7 +12,7 @@ PIPE_SIGNALS = (_signal.SIGPIPE, _signal.SIGXFSZ)  # Python ignores these, but p
 
 
 class Program:
-    """A program that was started: `stdin` (None where it reads nothing), `stdout`, `stderr` are descriptors of ours."""
+    """A program that was started: `stdin` (None where it reads nothing), `stdout`, `stderr` are our descriptors."""
 
     def __init__(self, pid: int, stdin: object, stdout: int, stderr: int) -> None:
         """Store the pid and our ends of its pipes."""
@@ -32,7 +32,7 @@ class Program:
         if self.returncode is None:
             try:
                 reaped_pid, status = os.waitpid(self.pid, how)
-            except ChildProcessError:  # somebody else has waited for it
+            except ChildProcessError:  # it has already been reaped
                 reaped_pid, status = self.pid, 0
             if reaped_pid:
                 self.returncode = -os.WTERMSIG(status) if os.WIFSIGNALED(status) else os.WEXITSTATUS(status)
@@ -123,7 +123,7 @@ def start_with_all(words: list, feeds: bool, **how: object) -> Child:
 
 
 def _tells_why() -> bool:
-    """Whether `posix_spawn` is here and says why a program could not be started."""
+    """Whether `posix_spawn` is available and reports why a program could not be started."""
     try:
         name, version = os.confstr("CS_GNU_LIBC_VERSION").split()
         numbers = tuple(int(word) for word in version.split("."))

@@ -59,7 +59,7 @@ class Stage:
         self.directories = {}  # mirrored ones: {relative path: status}
         self.foreign = None  # a descriptor of another directory that has the stage
         self.outer = -1
-        self.top = os.fstat(tree.descriptor)  # whose times the tree shall have in the end
+        self.top = os.fstat(tree.descriptor)  # its times are applied to the tree at the end
         try:
             self.name = self._make(tree.descriptor)
         except OSError as error:

@@ -90,7 +90,7 @@ _TEMPLATE = re.compile(r"^(\S+@\.\w+)\s+(\S+)", re.MULTILINE)
 def is_enabled(systemd):
     """Whether the unit starts at every boot: links in /etc, or an init script that is switched on.
 
-    Links in /run are gone after the next boot. A unit that has no links of its own may lead to others (`Also=`,
+    Links in /run are gone after the next boot. A unit without its own links may refer to others (`Also=`,
     `Alias=`), which systemctl lists below the state.
     """
     rc, out, _ = systemd.ask("is-enabled", "-l", systemd.unit)

@@ -1,4 +1,4 @@
-"""The last half of every module that edits a text file: diff, backup, validation, writing, attributes, result."""
+"""The final steps of every module that edits a text file: diff, backup, validation, writing, attributes, result."""
 
 import os
 import stat

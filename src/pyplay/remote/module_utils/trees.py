@@ -1,4 +1,4 @@
-"""Operate on directory trees through descriptors, so that nobody can redirect them with a link."""
+"""Operate on directory trees through descriptors, so that a link cannot redirect them."""
 
 import errno
 import os

@@ -51,7 +51,7 @@ class Request:
     ) -> None:
         """Take the URL and the options of get_url and uri; `follow` is all, safe, none, urllib2 (as safe) or yes/no.
 
-        `handlers` are further ones of urllib, `context` is a TLS context to be used as it is.
+        `handlers` are further ones of urllib, `context` is a ready-made TLS context.
         """
         parts = urllib.parse.urlsplit(url)
         if parts.username is not None and username is None:
@@ -84,7 +84,7 @@ class Request:
 
 
 def request_of(args: dict, url: object = None, headers: object = None, **more: object) -> Request:
-    """Return the request that a module's options describe (get_url, uri); `more` goes to Request as it is."""
+    """Return the request that a module's options describe (get_url, uri); `more` is passed on to Request."""
     return Request(
         url or args["url"],
         headers=headers,

@@ -4,7 +4,7 @@ import os
 
 
 def usage(path: str) -> dict:
-    """Return sizes (bytes) and counts of blocks and inodes at `path`, or {} if it cannot be asked."""
+    """Return sizes (bytes) and counts of blocks and inodes at `path`, or {} if it cannot be queried."""
     try:
         status = os.statvfs(path)
     except OSError:

@@ -1,4 +1,4 @@
-"""Keeps a run from getting so far ahead of ansible-runner that events are lost.
+"""Pace a run so that ansible-runner loses no events.
 
 Its callback passes each event in a file named for the event's id, which ansible-runner reads and removes later. Ids
 recur: for a handler that runs again, a task under `strategy: free`, and each further playbook.
@@ -15,7 +15,7 @@ _POLL_SECONDS = 0.002
 
 
 class RunnerPace:
-    """Waits for the ansible-runner that has its artifacts in `directory`, until that once takes over `seconds`."""
+    """Waits for the ansible-runner with artifacts in `directory`. It gives up after one wait exceeds `seconds`."""
 
     def __init__(self, directory: str, seconds: float = 10) -> None:
         self._events, self._seconds = Path(directory, "job_events"), seconds
@@ -26,4 +26,4 @@ class RunnerPace:
         while self._seconds and (self._events / f"{event_id}-partial.json").exists():
             time.sleep(_POLL_SECONDS)
             if time.monotonic() > end:
-                self._seconds = 0  # it can be told to keep these files
+                self._seconds = 0  # it can be configured to keep these files

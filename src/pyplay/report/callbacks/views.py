@@ -82,7 +82,7 @@ class Task(_View, playbook.Task):
         return {} if self.no_log else super().get_include_params()
 
     def get_ds(self) -> dict[str, Any]:
-        """Return the task as it is written. Under no_log it is rebuilt from the keywords that may be shown."""
+        """Return the task as written. Under no_log it is rebuilt from the keywords that may be shown."""
         task = self.source
         is_hidden = self.no_log or task.implicit or task.origin == self.play.source.origin
         written = None if is_hidden else self._run.written_at(task.origin)

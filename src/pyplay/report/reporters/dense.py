@@ -1,4 +1,4 @@
-"""The reporter `dense`: one line per play and task, in which the hosts' colours say how it went."""
+"""The reporter `dense`: one line per play and task, in which the hosts' colours show the outcome."""
 
 from __future__ import annotations
 

@@ -43,7 +43,7 @@ class JunitOptions:
 
 @dataclass(slots=True)
 class _Case:
-    """One test case. `body` is the element that says how it went, as XML."""
+    """One test case. `body` is the element that holds the outcome, as XML."""
 
     classname: str
     name: str

@@ -16,7 +16,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProfileOptions:
-    """How tasks are listed. `limit` is how many at the most, None for all; `order` is descending, ascending or none."""
+    """How tasks are listed.
+
+    `limit` is the maximum number, or None for all; `order` is descending, ascending or none.
+    """
 
     day_time: str
     limit: int | None = 20

@@ -39,7 +39,7 @@ class LiveLine(Reporter):
         clock: Callable[[], float] = time.monotonic,
         columns: Callable[[], int] | None = None,
     ) -> None:
-        """Make a line on `stream` (default: standard output); `columns` gives the width that the terminal has now."""
+        """Make a line on `stream` (default: standard output); `columns` returns the terminal's current width."""
         self._stream = sys.stdout if stream is None else stream
         self._coloured, self._clock = coloured, clock
         self._columns = columns or self._terminal_columns

@@ -41,7 +41,7 @@ if TYPE_CHECKING:
 
 
 class TextReporter(Reporter):
-    """Writes the run as text to `output`, in the forms that `look` says."""
+    """Writes the run as text to `output`, in the format set by `look`."""
 
     def __init__(self, output: Output, look: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
         self._output, self._look = output, look

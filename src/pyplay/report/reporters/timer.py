@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 
 
 class TimerReporter(Reporter):
-    """Writes the duration of the run after its recap. `clock` gives seconds."""
+    """Writes the duration of the run after its recap. `clock` returns seconds."""
 
     def __init__(self, output: Output, clock: Callable[[], float] = time.monotonic) -> None:
         self._output, self._clock = output, clock

@@ -1,4 +1,4 @@
-"""Comparing what a host finds with the call that was approved."""
+"""Compare a host's state with the approved call."""
 
 from pyplay.remote.module_utils.module import CONTRADICTED, RESOURCES
 from pyplay.remote.module_utils.resources.target import changes

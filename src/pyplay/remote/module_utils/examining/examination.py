@@ -26,7 +26,7 @@ class Pass:
         """Return a list of targets or entries, empty if they cannot be determined."""
         try:
             return function(*args)
-        except Exception as error:  # bad arguments are for the module to explain; its result must not get lost
+        except Exception as error:  # the module reports bad arguments itself; its result must not get lost
             self.problem = error
             return []
 
@@ -60,7 +60,7 @@ class Pass:
 
 
 def examine(run, module):
-    """Return the result of `run(module)` with its resources, or a contradiction if it would not be as approved."""
+    """Return the result of `run(module)` with its resources, or a contradiction if it would differ from the plan."""
     real = Pass(run, module)
     if "approved" not in module.terms:
         return real.result()

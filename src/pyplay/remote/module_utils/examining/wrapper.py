@@ -11,11 +11,11 @@ from pyplay.remote.module_utils.examining.declared import Declared
 from pyplay.remote.module_utils.module import CONTRADICTED, HALT, RESOURCES
 
 _PIECE = 1 << 16
-_POLL_SECONDS = 0.1  # seconds between looks at a child whose output a daemon keeps open
+_POLL_SECONDS = 0.1  # seconds between polls of a child whose output a daemon keeps open
 
 
 class Answer:
-    """What a module wrote, and how it ended. `result` is None if it gave none."""
+    """A module's output and exit status. `result` is None if it returned none."""
 
     def __init__(self, data, status=0):
         self.head, self.result, self.tail, self.status = data.decode("utf-8", "surrogateescape"), None, "", status

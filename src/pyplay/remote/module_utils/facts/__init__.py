@@ -1,1 +1,1 @@
-"""Facts about the host, one collector per file; `collect` chooses which to ask."""
+"""Facts about the host, one collector per file; `collect` chooses which to run."""

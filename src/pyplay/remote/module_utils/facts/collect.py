@@ -160,7 +160,7 @@ def chosen(subset: list) -> list:
             names["min"].add(name)
     wanted, refused, named = set(names["min"]), set(), set()
     for word in subset:
-        word = word.strip()  # noqa: PLW2901  # lists written with blanks
+        word = word.strip()  # noqa: PLW2901  # lists written with spaces
         name = word.lstrip("!")
         if name not in names:
             if word.startswith("!"):
@@ -204,7 +204,7 @@ def collect(request: Request, root: object = None) -> dict:
 
 
 def matching(facts: dict, patterns: list) -> dict:
-    """Return the facts whose name fits one of `patterns` (with or without ansible_); all without patterns."""
+    """Return the facts whose name matches one of `patterns` (with or without ansible_); all without patterns."""
     patterns = [pattern for pattern in patterns if pattern]
     if not patterns or "*" in patterns:
         return facts

@@ -47,7 +47,7 @@ KNOWN = {
 _DEBIANS = ("debian", "ubuntu", "linuxmint", "raspbian", "kali", "devuan", "deepin", "uos", "parrot")
 _SUSES = ("sles", "sled", "sles_sap")  # and all that begin with opensuse, sl-micro or sle-
 
-# IDs whose facts name a file of their own: (kind of file, path)
+# IDs that have their own release file: (kind of file, path)
 _FILES = {
     "amzn": ("Amazon", "/etc/os-release"),
     "ol": ("OracleLinux", "/etc/oracle-release"),

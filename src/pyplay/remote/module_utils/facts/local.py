@@ -39,7 +39,7 @@ def _run(path: str) -> str:
 
 def parse(text: str) -> object:
     """Read JSON, else INI. Raises ValueError."""
-    import json  # noqa: PLC0415  # most hosts have no facts of their own
+    import json  # noqa: PLC0415  # most hosts have no local facts
 
     try:
         return json.loads(text)

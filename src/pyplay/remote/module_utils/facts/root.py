@@ -1,4 +1,4 @@
-"""Reading the host's files; a directory can stand for `/`, so that recorded hosts can be examined."""
+"""Reading the host's files; a directory can replace `/`, so that recorded hosts can be examined."""
 
 import os
 
@@ -29,7 +29,7 @@ class Root:
         return self.prefix + path
 
     def text(self, path: str, default: object = None) -> object:
-        """Return a file's text without blanks at its ends, `default` where it cannot be read or is empty."""
+        """Return a file's text stripped, or `default` if it cannot be read or is empty."""
         try:
             number = os.open(self.prefix + path, os.O_RDONLY)  # a file object would cost more than the read
         except OSError:

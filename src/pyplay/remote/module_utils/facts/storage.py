@@ -148,7 +148,7 @@ def _partition(root: Root, name: str, base: str, links: dict) -> dict:
 
 
 def lvm(root: Root) -> dict:
-    """Return volume groups, logical and physical volumes; N/A without the tools or the right to ask."""
+    """Return volume groups, logical and physical volumes; N/A without the tools or the privileges."""
     if (root.live and os.geteuid() != 0) or not root.program("vgs"):
         return {"lvm": "N/A"}
     how = ["--noheadings", "--nosuffix", "--units", "g", "--separator", ","]
@@ -168,7 +168,7 @@ def _rows(text: object) -> list:
 
 
 def decode_octal(text: str) -> str:
-    r"""Undo the escapes of /proc/mounts (\\040 is a blank)."""
+    r"""Undo the escapes of /proc/mounts (\\040 is a space)."""
     if "\\" not in text:
         return text
     import re  # noqa: PLC0415  # it takes a host 4 ms to load, and few paths have escapes
@@ -203,7 +203,7 @@ def mounts(root: Root, timeout: float) -> dict:
     """
     named = _named(root, "by-uuid")
     binds = bind_mounts(root)
-    by_point = {}  # by mount point: of several mounts over each other the last one is seen
+    by_point = {}  # by mount point: of stacked mounts, only the last one is visible
     for device, path, kind, options, dump, passno in read_mounts(root):
         if (not device.startswith(("/", "\\")) and ":/" not in device) or kind == "none":
             continue

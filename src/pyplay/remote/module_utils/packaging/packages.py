@@ -127,7 +127,7 @@ def pkg_info(module: object) -> list:
     return packages
 
 
-# in the order in which `auto` tries them; the program that tells whether the manager is there
+# in the order in which `auto` tries them; the program that shows whether the manager is installed
 MANAGERS = {
     "apt": ("dpkg-query", apt),
     "rpm": ("rpm", rpm),

@@ -18,7 +18,7 @@ _NOT_MODIFIED = 304
 
 
 def file_target(survey, real):
-    """Return a regular file with the attributes that the arguments ask for, in a directory that must be there."""
+    """Return a regular file with the attributes that the arguments ask for, in a directory that must exist."""
     target = path_target(survey.paths, real, {"type": "file"})
     want_attributes(target, survey.args)
     need_path(target, os.path.dirname(real))
@@ -66,7 +66,7 @@ class Copy(PathSurvey):
         if source:
             target.reads.append(source)
             target.unknown.append("content")
-        if not args["force"]:  # an earlier task may make the file, which then stays as it is
+        if not args["force"]:  # an earlier task may create the file, which is then left unchanged
             target.foreseen, target.wanted = target.predicted(), {}
 
     def _tree(self, source):
@@ -127,7 +127,7 @@ class Download(PathSurvey):
             targets[0] = self._file(dest)
             if os.path.basename(dest) not in self.known:
                 targets[0].before = None
-        if self.pinned:  # the server is not asked if the approved content is there
+        if self.pinned:  # the server is not contacted if the file has the approved content
             result.setdefault("status_code", _NOT_MODIFIED)
         target = targets[0]
         content = result["checksum_src"] or (target.before or {}).get("content")

@@ -79,7 +79,7 @@ class Packages(Survey):
         self.settings, self.pinned = SettingsFiles(), {}
 
     def targets(self):
-        """Return the packages that are named, and the package lists if they matter by themselves."""
+        """Return the packages that are named, and the package lists if they are managed too."""
         args, self.database = self.args, Database()
         named = {identity: spec for spec in self.specs for identity in self._matches(spec)}
         targets = [self._named(identity, spec) for identity, spec in named.items()]

@@ -1,4 +1,4 @@
-"""Observing resources by kind and identity alone, without the arguments that made them."""
+"""Observing resources using only kind and identity, without the arguments that made them."""
 
 import os
 

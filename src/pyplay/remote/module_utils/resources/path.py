@@ -12,7 +12,7 @@ _UNOBSERVED = ("attributes", "seuser", "serole", "setype", "selevel", "modificat
 
 
 def observe(real, content=True):
-    """Return the attributes of a path, or None if nothing is there. Raises OSError."""
+    """Return the attributes of a path, or None if it is missing. Raises OSError."""
     status = files.lstat(real)
     if status is None:
         return None

@@ -80,6 +80,6 @@ class Paths:
         return self.type(self.real(path)) == "directory"
 
     def missing_above(self, real):
-        """Return the directories above a real path that will not be there, outermost first."""
+        """Return the directories above a real path that will not exist, outermost first."""
         parent = os.path.dirname(real)
         return [] if parent == real or self.type(parent) else self.missing_above(parent) + [parent]

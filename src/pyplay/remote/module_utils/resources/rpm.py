@@ -17,7 +17,7 @@ class Packages(Survey):
     exact = False
 
     def targets(self):
-        """Record what is asked for; the module's result tells the rest."""
+        """Record the requested packages; the rest comes from the module's result."""
         args = self.args
         self.names = [
             part.strip() for name in args["name"] for part in name.split(",") if part.strip() not in ("", "*")

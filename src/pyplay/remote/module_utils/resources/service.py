@@ -92,7 +92,7 @@ class Service(Survey):
         return Target("service", name + (".service" if _has_systemd() else ""), look, wanted, ["/etc/init.d/" + name])
 
     def lacking(self, _targets, result):
-        """Record that a restart or a reload happens in any case, once the service is there."""
+        """Record that a restart or a reload happens in any case, once the service exists."""
         result["changed"] = result[LACKS][0] == "unit" and self.args["state"] in ("restarted", "reloaded")
 
 

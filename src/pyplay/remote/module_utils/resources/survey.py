@@ -7,14 +7,17 @@ UNSURE = "_unsure"
 
 
 class UnobservableError(Exception):
-    """The identity alone does not tell the state of this resource."""
+    """This resource cannot be observed from its identity alone."""
 
 
 class Survey:
     """The resources of one run of a module. `code` holds the module's own names; `paths` resolves paths."""
 
     exact = True
-    """Whether `targets` sees all that decides the outcome. If not, a guard first runs the module in check mode."""
+    """Whether `targets` sees everything that decides the outcome.
+
+    If not, a guard first runs the module in check mode.
+    """
     acts = False
     """Whether the module may do things that alter no resource: a restart, a refresh of package lists."""
 

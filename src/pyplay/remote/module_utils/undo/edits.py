@@ -61,7 +61,7 @@ def _at(lines: list, index: int) -> object:
 
 
 def take_back(text: str, edits: list) -> object:
-    """Return `text` without the edits of one call; None if one of them is not there as it was made."""
+    """Return `text` without the edits of one call; None if one of them has since been changed."""
     lines, ended = lines_of(text), not text or text.endswith("\n")
     limit = len(lines)
     for edit in reversed(edits):
@@ -94,7 +94,7 @@ def _place(lines: list, edit: dict, limit: int) -> object:
 
 
 def take_all_back(text: str, calls: list) -> object:
-    """Return `text` without the edits of several calls, the oldest first; None if none of them is there.
+    """Return `text` without the edits of several calls, the oldest first; None if none of them is found.
 
     A call that only corrected drift wrote the same lines as an earlier one. So the oldest matching call is reverted
     first, and then the calls before it.

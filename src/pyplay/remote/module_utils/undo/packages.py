@@ -82,7 +82,7 @@ class Dpkg:
         return {name: each for name, each in users.items() if each}
 
     def remove(self, leaving):
-        """Remove packages, purging them if that deletes nobody else's data. Return the outcomes."""
+        """Remove packages, purging them if that deletes no other data. Return the outcomes."""
         outcomes = {name: self._against_purge(item) or DONE for name, item in leaving.items()}
         purged = [name for name in leaving if outcomes[name] == DONE]
         for option, names in (("--remove", sorted(leaving)), ("--purge", purged)):

@@ -18,7 +18,7 @@ def unpack(text: str) -> bytes:
 
 
 def decode(data: object) -> str:
-    """Return a content as text, empty for None. `encode` gives the same bytes back."""
+    """Return a content as text, empty for None. `encode` restores the same bytes."""
     return (data or b"").decode("utf-8", "surrogateescape")
 
 

@@ -63,7 +63,7 @@ def _mark(attributes):
 
 
 def former_text(text, item):
-    """Return `text` with the part as it was before, and all else as it is. Raises LeftError."""
+    """Return `text` with only the part restored. Raises LeftError."""
     reverted = _reverted(text, item)
     for kind, identity in item.get("neighbours", ()):
         before, after = (_find(kind, identity, edits.lines_of(each)) for each in (text, reverted))

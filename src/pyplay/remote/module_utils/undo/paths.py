@@ -1,4 +1,4 @@
-"""Removing a path that pyplay made, and putting back one that it changed."""
+"""Remove a path that pyplay created, or restore one that it changed."""
 
 import os
 import stat

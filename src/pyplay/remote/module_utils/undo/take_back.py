@@ -1,4 +1,4 @@
-"""The module that removes resources or puts them back. Playbooks cannot name it.
+"""The module that removes or restores resources. Playbooks cannot name it.
 
 Each item has `kind`, `id`, `module`, `implied`, `with_data`, its attributes as `applied`, the `former` ones (None:
 remove it), what was `kept`, and the `neighbours` that must stay: parts of its file, or services. A real run ends
@@ -36,7 +36,7 @@ def _outcomes(world, batch):
             return packages.take_back(world, batch)
         if batch[0]["kind"] == "data":  # it exists only in the ledger
             return [DONE]
-        if batch[0]["kind"] == "archive":  # each file that it made is a resource of its own
+        if batch[0]["kind"] == "archive":  # each file that it created is a separate resource
             return [
                 DONE if batch[0]["former"] is None else "cannot be undone: files that it overwrote are not restored"
             ]

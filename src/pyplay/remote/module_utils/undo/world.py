@@ -13,7 +13,7 @@ CHANGED = "it has changed since pyplay applied it"
 
 
 class LeftError(Exception):
-    """The resource stays as it is, for this reason. `needed_by` are identities of neighbours, or of its own kind."""
+    """The resource is left unchanged, for this reason. `needed_by` are identities of neighbours, or of its own kind."""
 
     def __init__(self, reason, needed_by=()):
         super().__init__(reason)
@@ -56,7 +56,7 @@ def _hold_parent(path):
 class Place:
     """A context manager that holds a real path and its parent directory open. Raises LeftError and OSError.
 
-    No link is followed: the path had none in it when it was recorded. `status` is None if nothing is there.
+    No link is followed: the path had none in it when it was recorded. `status` is None if it is missing.
     """
 
     def __init__(self, world, path):
