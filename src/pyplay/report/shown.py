@@ -99,7 +99,7 @@ def exact(text: str) -> str:
 def _escape(code: int) -> str:
     """Return the escape of a character; a byte that is not UTF-8 is carried as a surrogate and shown as the byte.
 
-    Characters that JSON leaves as they are (DEL and above) get escapes that JSON knows.
+    Characters that JSON does not escape (DEL and above) get JSON-style escapes.
     """
     if 0xDC80 <= code <= 0xDCFF:
         return f"\\x{code - 0xDC00:02x}"

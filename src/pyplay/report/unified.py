@@ -16,7 +16,7 @@ MOST = 3_000_000
 
 
 class _TooMuch(Exception):  # noqa: N818  # a bound, not a fault
-    """More pairs of lines would have to be looked at than `MOST`."""
+    """The diff would compare more than `MOST` pairs of lines."""
 
 
 class _Matcher(SequenceMatcher[str]):

@@ -29,7 +29,7 @@ _SIDES = {  # whether the resource exists before and after
 
 
 class BadEntryError(ValueError):
-    """A host's report of resources cannot be true. The message repeats nothing that the host said."""
+    """A host's report of resources cannot be true. The message quotes nothing from the host."""
 
 
 def entry_of(resource: Resource) -> dict[str, Any]:

@@ -6,7 +6,7 @@
 - `edits`: the lines that were replaced, packed, one member for each call;
 - `live`: the kernel's former value of a parameter;
 - `configured`: the package had left its configuration from an earlier installation;
-- `directory`: the directory of a working copy was there before;
+- `directory`: the directory of a working copy already existed;
 - `lost`: the members that are missing because they are sealed under another key.
 """
 

@@ -49,17 +49,17 @@ class Resource:
         unknown: The attributes that are known only after apply.
         moving: The attributes whose wanted value changes with time: the version of `latest`, the head of a branch.
         derived: The attributes of a predicted change that follow from the host's state, not from the arguments alone.
-        needs: What must exist for it: the directory above it, its owner, the file that it is a part of.
+        needs: Its dependencies: its parent directory, its owner, the file that it is a part of.
         missing: Those of `needs` that did not exist when it was probed.
-        reads: The real paths whose state decides the change. A trailing `/` stands for the whole tree.
+        reads: The real paths whose state decides the change. A trailing `/` means the whole tree.
         writes: The real paths that the change alters, written the same way.
-        opaque: Whether the change has further effects that nobody can list, as a package's scripts have.
+        opaque: Whether the change has further, unknown effects, such as those of a package's scripts.
         edit: For a part that was changed, the digests of its whole file before and after.
         secret: The attributes that the ledger seals.
         cause: Why a plan changes it: `drift`, `wanted` or `both`; empty if the ledger cannot tell.
         implied: Whether it only comes along, as a parent directory or a dependency does. It is reported when it
             changes, and not by later calls.
-        kept: What it takes to undo the change (`resources.kept`). It is secret, and never compared with a plan.
+        kept: The data needed to undo the change (`resources.kept`). It is secret, and never compared with a plan.
     """
 
     id: ResourceId

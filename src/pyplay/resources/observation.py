@@ -1,4 +1,4 @@
-"""Asking a host for the state of resources by their identities alone."""
+"""Query the state of resources on a host, using only their identities."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The `undo` table of a module: how its resources are removed and put back. See `docs/removing.md`."""
+"""The `undo` table of a module: how its resources are removed and restored. See `docs/removing.md`."""
 
 from __future__ import annotations
 
@@ -19,14 +19,14 @@ SHAPE = "{remove: {state: absent}}; the other keys are restore, options and same
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class UndoRule:
-    """How changes of a module are taken back. `{name}` in an option's value stands for the resource's own name.
+    """How a module's changes are reverted. `{name}` in an option's value is replaced by the resource's own name.
 
     Attributes:
         remove: The options with which the module removes a resource; true if pyplay does that itself.
-        restore: The attributes that it puts back if they are given as options; true if pyplay does that itself.
-        roll_back: The options that bring a former version back, with `{ATTRIBUTE}`. Only `pyplay undo` does that.
+        restore: The attributes that it restores if they are given as options; true if pyplay does that itself.
+        roll_back: The options that restore a former version, with `{ATTRIBUTE}`. Only `pyplay undo` does that.
         options: Those of the applied options that such a call repeats; None for all.
-        same: The attributes that tell the resource from a later one of the same name.
+        same: The attributes that distinguish the resource from a later one of the same name.
         data: Whether it holds data, and is removed only with `--with-data`.
     """
 

@@ -96,7 +96,7 @@ class BuiltModule:
 
 
 class ModuleBuilder:
-    """Builds modules, each once per process. `packages` adds importable packages to those that are ours."""
+    """Builds modules, each once per process. `packages` adds importable packages to the built-in ones."""
 
     def __init__(self, search: ModuleSearch, *, packages: dict[str, Sequence[Path]] | None = None) -> None:
         self.search = search
@@ -137,7 +137,7 @@ class ModuleBuilder:
         return Declarations.load(self.search.playbook_directories)
 
     def with_parts(self, module: BuiltModule, *names: str, late: tuple[str, ...] = ()) -> BuiltModule:
-        """Return `module` with further parts of ours, and with all that they import. `late` ones load on first use."""
+        """Return `module` with additional built-in parts and their imports. `late` ones load on first use."""
         key = module.digest, (*names, "", *late)
         if key not in self._extended:
             closure = _Closure(self._library)

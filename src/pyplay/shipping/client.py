@@ -44,8 +44,8 @@ FRESH = ("LD_", "PYTHON")  # these variables take effect only at program start
 class AsyncJob:
     """The parameters of a call that continues in the background (`async`).
 
-    The call answers at once with `started`, `finished`, `ansible_job_id`, `results_file`; the module goes on by itself
-    for at most `limit` seconds (0: no limit), even if Runner and connection end. `directory`/`jid` on the host holds
+    The call answers at once with `started`, `finished`, `ansible_job_id`, `results_file`; the module keeps running for
+    at most `limit` seconds (0: no limit), even if Runner and connection end. `directory`/`jid` on the host holds
     `{"started": 1, "finished": 0, …}` while it runs, then the module's result with `finished` and `elapsed`, or
     `failed` with `msg` ("Timeout exceeded" after `limit`). Without `directory` it is the host's ANSIBLE_ASYNC_DIR, or
     ~/.ansible_async.

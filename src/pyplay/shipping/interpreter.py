@@ -60,7 +60,7 @@ class Interpreter:
 
 
 def new_marker() -> str:
-    """Return a word that nothing on a host prints by itself."""
+    """Return a random marker that nothing else on a host prints."""
     return f"PYPLAY-{secrets.token_hex(8)}"
 
 

@@ -77,7 +77,7 @@ class PartLibrary:
         self._imports: dict[str, list[Import]] = {}
 
     def find(self, name: str) -> Part | None:
-        """Return the part that module `name` names, or None if it is not one of ours."""
+        """Return the part that module `name` names, or None if it is not shipped."""
         if name not in self._by_name:
             self._by_name[name] = self._read(name)
         return self._by_name[name]

@@ -25,7 +25,7 @@ _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in
     "kernel", "lsb", "machine", "machine_id", "nodename", "os_family", "pkg_mgr", "service_mgr", "system",
     "userspace_architecture", "userspace_bits", "virtualization_role", "virtualization_type",
 ))  # fmt: skip
-"""The standard facts of which playbooks make file names. None of them is a path on a host that tells the truth."""
+"""The standard facts of which playbooks make file names. On an honest host, none of them is a path."""
 
 
 def checked(result: dict[str, Any]) -> dict[str, Any]:
@@ -72,7 +72,7 @@ def limit_facts(result: dict[str, Any], allowed: Container[str]) -> None:
 
 
 def _drop_paths(facts: dict[str, Any]) -> list[str]:
-    """Remove the standard facts that would lead a file name out of its directory, and return a warning for each."""
+    """Remove the standard facts that would make a file name escape its directory, and return a warning for each."""
     names = sorted(name for name in facts.keys() & _NAME_FACTS if _is_path(name, facts[name]))
     for name in names:
         del facts[name]
@@ -91,7 +91,7 @@ def _is_path_text(value: Any) -> bool:
     if isinstance(value, (dict, list)):
         return True
     text = str(value).lstrip()
-    # Playbooks also cut these facts up and remove blanks, so a slash is allowed only as in `GNU/Linux` or `12/sid`.
+    # Playbooks also cut these facts up and remove spaces, so a slash is allowed only as in `GNU/Linux` or `12/sid`.
     parts = text.split("/", 3)
     has_odd_slash = len(parts) > 3 or not all(a[-1:].isalnum() and b[:1].isalnum() for a, b in pairwise(parts))
     return has_odd_slash or text.startswith((".", "~")) or ".." in text or "$" in text

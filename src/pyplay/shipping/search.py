@@ -66,7 +66,7 @@ class LibrarySettings(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class ModuleFile:
-    """A module's file. `builtin`: it is one of ours; `utils`: `module_utils` directories that it may import from.
+    """A module's file. `builtin`: it is part of pyplay; `utils`: `module_utils` directories that it may import from.
 
     For a collection module, `name` is the full name, and `package` the base for relative imports. `action` is the
     action plugin that does a part of its work, if there is one; without a module its file is `place`.
@@ -116,7 +116,7 @@ class ModuleSearch:
     of the roles given with the call, those beside the playbooks, `module_path` (-M), the setting `library`,
     `~/.ansible/plugins/modules`, then the built-in ones, then the `library` of the run's other roles; then a bare `X`
     is searched in the collection that it is known to have moved to, and in the collections that are installed.
-    `ansible.builtin.X` is one of ours, and so is `ansible.posix.X` if we have it; other full names are in the
+    `ansible.builtin.X` is built in, and so is `ansible.posix.X` if pyplay has it; other full names are in the
     collection that they name, or where it redirects them.
     """
 
@@ -300,7 +300,7 @@ class ModuleSearch:
             if not is_builtin(resolved.name):
                 message = f"'{name}' has moved to '{resolved.name}', which was not found"
                 raise PlaybookError.of("unknown-module", message, help=install_hint(resolved.name))
-            short = short_name(resolved.name)  # some of ours are actions alone, without a file
+            short = short_name(resolved.name)  # some built-ins are only actions, without a module file
             return replace(self._built_in(short) or ModuleFile(short, "", builtin=True), notices=resolved.notices)
         parts = split_name(resolved.name)
         assert parts is not None  # noqa: S101  # only full names have files

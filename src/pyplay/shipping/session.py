@@ -129,7 +129,7 @@ class RunnerSession:
         self._number = 0
         self._sent: set[str] = set()
         self._pings = 0  # not answered yet
-        self._stray = 0  # bytes for calls that nobody waits for
+        self._stray = 0  # bytes for abandoned calls
         self._asks = False  # whether the last module that was offered content asked for it
         self._splitter = FrameSplitter()
         self._lost: Exception | None = None

@@ -1,4 +1,4 @@
-"""Calling modules over a connection that only runs whole commands: each call gets a Runner of its own."""
+"""Calling modules over a connection that only runs whole commands: each call gets its own Runner."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ class JsonCache:
         self._timeout, self._prefix = timeout, prefix
 
     def load(self, key: str) -> Any:
-        """Return the value of `key`, or None if it is missing, stale, unreadable or not ours.
+        """Return the value of `key`, or None if it is missing, stale, unreadable or untrusted.
 
         A file that another user created, linked or can modify is treated as a cache miss.
         """
@@ -95,7 +95,7 @@ def _no_link(path: str, flags: int) -> int:
 
 
 def is_ours(status: os.stat_result) -> bool:
-    """Whether a file is a plain one of ours, or of root, that nobody else may write."""
+    """Whether this is a regular file that belongs to us or root, and that no other user can write."""
     mine = status.st_uid in (0, os.geteuid())
     return stat.S_ISREG(status.st_mode) and mine and not status.st_mode & stat.S_IWOTH
 

@@ -15,7 +15,7 @@ CORE_PREFIXES = (BUILTIN_PREFIX, LEGACY_PREFIX)
 
 
 def short_name(name: str) -> str:
-    """Return `name` without `ansible.builtin.` or `ansible.legacy.`; other names stay as they are."""
+    """Return `name` without `ansible.builtin.` or `ansible.legacy.`; other names are unchanged."""
     if not name.startswith("ansible."):
         return name
     short = name.removeprefix(BUILTIN_PREFIX)  # hot: for each task, several times

@@ -36,7 +36,7 @@ class By(enum.Enum):
 
 @dataclass(frozen=True, slots=True)
 class Read:
-    """Variables that one part of pyplay reads. `names` are separated by spaces; `*` stands for a word or several."""
+    """Variables that one part of pyplay reads. `names` are separated by spaces; `*` matches one or more words."""
 
     names: str
     reader: str

@@ -29,7 +29,7 @@ _COMPARE: dict[str, Callable[[_Key, _Key], bool]] = {
 def requirement(runtime: str) -> str:
     """Return the value of `requires_ansible` in the text of a `meta/runtime.yml`, or "" if it has none.
 
-    The line alone is read: the rest of the file may be thousands of lines that a run does not need.
+    Only that line is read: the rest of the file may be thousands of lines that a run does not need.
     """
     match = _LINE.search(runtime)
     return next((value.strip() for value in match.groups() if value), "") if match else ""

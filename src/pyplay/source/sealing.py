@@ -29,7 +29,7 @@ class BrokenSealError(Exception):
 
 
 class Key:
-    """A secret key. Each use takes a key of its own: see `derive`."""
+    """A secret key. Each use derives its own key: see `derive`."""
 
     def __init__(self, material: bytes) -> None:
         self._material = material

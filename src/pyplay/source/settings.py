@@ -1191,7 +1191,7 @@ SETTINGS = table_of(Settings)
 def load_settings(environ: Mapping[str, str], cwd: str) -> Settings:
     """Return the settings of a run that starts in directory `cwd` with the environment `environ`.
 
-    Raises OptionsError for an ansible.cfg that cannot be read and for values that do not fit.
+    Raises OptionsError for an ansible.cfg that cannot be read and for invalid values.
     """
     loaded = read_settings(SETTINGS, environ, cwd)
     return Settings(

@@ -1,6 +1,6 @@
 """Free-form arguments: `key=value` words as users write them after a module's name.
 
-Words end at blanks and line feeds (not at tabs) outside of quotes and of Jinja's braces.
+Words end at spaces and line feeds (not at tabs) outside of quotes and of Jinja's braces.
 Source: observed with ansible-core 2.21.
 """
 

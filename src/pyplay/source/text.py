@@ -33,7 +33,7 @@ class Trusted(str):
         return (Trusted, (_text(self),)) if origin is None else (_placed, (_text(self), *origin))
 
     def __str__(self) -> str:
-        """Return the text alone, as an exact `str`."""
+        """Return only the text, as an exact `str`."""
         return _text(self)
 
 

@@ -35,12 +35,12 @@ def load_vault_secrets(
 ) -> VaultSecrets:
     """Return the passwords that the options and settings name, in the order in which they are to be tried.
 
-    `ids` are `LABEL@SOURCE` or a source alone, a source being a file, a program, or `prompt`; `password_files` are
+    `ids` are `LABEL@SOURCE` or just a source, a source being a file, a program, or `prompt`; `password_files` are
     sources without a label; `ask` asks for one more. `prompt` takes the text to show and returns what was typed. A
     password file may be a vault itself, decrypted by an earlier password. A failing source only causes a warning if
     another one succeeds, except with `to_encrypt`: data meant for one password must not be encrypted with another. Even
     then the files among the ids `optional` may be missing: a team lists more identities than each member has. Raises
-    OptionsError if no source gives one.
+    OptionsError if no source supplies one.
     """
     sources = [split_id(text, default_label) for text in ids]
     sources += [(default_label, path) for path in password_files]

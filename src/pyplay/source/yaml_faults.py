@@ -1,6 +1,6 @@
 """Translate YAML parser errors into explanations and fixes for playbook authors.
 
-The parsers say what they expected; the text around the place tells what the author most likely did.
+The parsers report what they expected, and the surrounding text shows the author's most likely mistake.
 """
 
 from __future__ import annotations
@@ -80,7 +80,7 @@ def unquoted_template(origin: Origin, text: str, first_line: int) -> Diagnostic:
 
 
 def _undone(place: _Place, edit: Edit) -> Diagnostic:
-    """Return the diagnostic for the slip that `edit` undoes, with the line as it should be."""
+    """Return the diagnostic for the typo that `edit` fixes, with the corrected line."""
     old, new = place.lines[edit.row], edit.line
     width = len(new) - len(new.lstrip(" "))
     hint = f"write: {new.strip()}"

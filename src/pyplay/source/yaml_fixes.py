@@ -113,7 +113,7 @@ def _is_outermost(line: str) -> bool:
 
 
 def _rows(lines: Sequence[str], row: int, context_row: int, start: int) -> list[int]:
-    """Return the rows in which the slip may be, likely ones first."""
+    """Return the rows that may contain the typo, likely ones first."""
     last = min(row, len(lines) - 1)
     near: list[int] = []
     for at in range(last, start - 1, -1):

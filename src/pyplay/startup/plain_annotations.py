@@ -1,4 +1,4 @@
-"""Importing libraries without evaluating the generic types in their annotations, which nobody reads.
+"""Importing libraries without evaluating the generic types in their annotations, which are never read.
 
 Without `from __future__ import annotations` Python makes a type of every `Optional[Union[...]]` of a signature: some
 1,500 in asyncssh, 400 in Jinja. While such a library is imported, subscripts are ignored.

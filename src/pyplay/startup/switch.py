@@ -1,6 +1,6 @@
 """The switch of the start-up tricks.
 
-`PYPLAY_PLAIN_START=all` turns all of them off: use it if a new release of a library does not get along with one. For
+`PYPLAY_PLAIN_START=all` turns all of them off: use it if one of them breaks with a new release of a library. For
 measuring (`benchmarks/startup.py`), it also takes names from `TRICKS`, separated by commas. It is read when pyplay is
 imported, before any configuration file.
 """

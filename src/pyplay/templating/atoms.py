@@ -14,7 +14,7 @@ ATOMS: Final = frozenset(
 
 
 class AtomList(list[Any]):
-    """A list that is known to hold atoms alone, such as the names of 10,000 hosts: templates need not look inside."""
+    """A list that is known to hold only atoms, such as the names of 10,000 hosts: templates need not look inside."""
 
     __slots__ = ()
 

@@ -3,7 +3,7 @@
 A condition is an expression without delimiters, a boolean, or a list of these, all of which must hold. Its value must
 be boolean; `allow_broken_conditionals` accepts any value's truthiness with a warning. A condition that is entirely a
 template is accepted with a deprecation; where that template is one variable holding an expression, that is evaluated.
-With `compat = 2.18` templates inside of an expression stand for their values, with a warning. Source: Ansible 2.19,
+With `compat = 2.18` templates inside an expression are replaced by their values, with a warning. Source: Ansible 2.19,
 "Broken conditionals"; observed in ansible-core 2.21.
 """
 

@@ -27,7 +27,7 @@ _RUNTIME = {name: getattr(runtime, name) for name in runtime.exported}
 
 
 class NameView(Mapping[str, Any]):
-    """A mapping of ours that templates see: except for a mapping's methods, `view.name` is always the key `name`."""
+    """A pyplay mapping that templates see: except for a mapping's methods, `view.name` is always the key `name`."""
 
     def described(self) -> str:
         """Return this mapping's name for messages."""

@@ -63,7 +63,7 @@ class JinjaEnvironment(SandboxedEnvironment):
     context_class = ScopeContext
     template_class = ScopedTemplate
     table_class = CallTable
-    concat = staticmethod(concat)  # native: gives any object
+    concat = staticmethod(concat)  # native: returns any object
     checks_output = False
     options: Mapping[str, Any] = MappingProxyType({})
 

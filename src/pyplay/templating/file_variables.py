@@ -59,7 +59,7 @@ def _managed(text: str, changed: float) -> str:
     """Expand the setting `ansible_managed` into a template, for a file last modified at `changed`.
 
     It may hold the fields `{host}`, `{uid}` and `{file}`, codes of strftime, and templates with their braces doubled.
-    The fields become templates too, so that a file's name is never taken for one. Raises TemplateError.
+    The fields become templates too, so that a file name is never rendered as a template. Raises TemplateError.
     """
     if "{" not in text and "}" not in text and "%" not in text:
         return text

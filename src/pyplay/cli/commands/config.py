@@ -138,7 +138,7 @@ def validate(**params: Any) -> int:
     from pyplay.source.config.catalogue import Catalogue  # noqa: PLC0415  # as above
 
     settings = _settings(params)
-    Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for values that do not fit
+    Catalogue(settings, _environ(params), os.getcwd()).base()  # noqa: PTH109  # raises for invalid values
     if params["form"] == "env":
         faults = unknown_variables(os.environ)
     else:

@@ -37,9 +37,9 @@ class Removal:
         former: The attributes to restore.
         kept: The digests of the changes' undo data, oldest first.
         heir: The claim that holds the resource from now on, as long as another resource needs it.
-        neighbours: What must stay as it is: other parts of its file, or the services that it may provide.
-        with_data: Whether data in it goes, too.
-        gone: Whether the host has nothing to take back any more.
+        neighbours: What must be preserved: other parts of its file, or the services that it may provide.
+        with_data: Whether its data is removed too.
+        gone: Whether the host has nothing left to revert.
         before: The recorded actions that run before it; `after`, those after it.
     """
 

@@ -8,7 +8,7 @@ from pyplay.remote.module_utils.module import gone
 
 
 def run(module: object, shown: object, words: object, executable: object = None) -> dict:
-    """Run `words` (list, or text for the shell `executable`) according to the module's options; return the module's result.
+    """Run `words` (list, or text for the shell `executable`) with the module's options, and return its result.
 
     `shown` is the command as the result names it (`cmd`). A status other than 0 fails the task.
     """

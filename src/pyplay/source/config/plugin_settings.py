@@ -301,7 +301,7 @@ _BOTH = frozenset(
     }
 )
 PLUGIN_ONLY = frozenset(row.name for option in PLUGIN_OPTIONS for row in option.rows) - _BOTH
-"""Settings that Ansible's configuration knows as options of plugins alone."""
+"""Settings that Ansible knows only as plugin options."""
 
 
 def read_plugin_rows(environ: Mapping[str, str], cwd: str) -> LoadedSettings:

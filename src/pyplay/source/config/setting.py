@@ -52,7 +52,7 @@ class Setting:
         self.name = name
 
     def __get__(self, instance: object, owner: type) -> Any:
-        """Return the row to the class, its default to an instance that has no value of its own."""
+        """Return the row when read from the class, or the default when read from an instance without a value."""
         return self if instance is None else self.default
 
     @property
@@ -78,7 +78,7 @@ def setting(
 
     The last name that is set wins. `by`: the variables of hosts that set it, too.
 
-    `idle` says how the purpose of a setting without effect is met otherwise, and `unmet` what happens instead.
+    For a setting that has no effect, `idle` says why it is not needed, and `unmet` what happens instead.
     """
     return Setting(
         "",

@@ -89,7 +89,7 @@ def read_settings(
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
     """Return the ansible.cfg to use, or None if there is none, and warnings about skipped files.
 
-    Source: Ansible's documentation, "The configuration file": ANSIBLE_CONFIG, ./ (unless anybody may write there),
+    Source: Ansible's documentation, "The configuration file": ANSIBLE_CONFIG, ./ (unless it is world-writable),
     ~/.ansible.cfg, /etc/ansible/ansible.cfg. A world-writable file is skipped unless ANSIBLE_CONFIG names it. A file in
     ./ that belongs to another user causes a warning.
     """

@@ -34,7 +34,7 @@ def from_yaml(data: Any, *_: Any, **__: Any) -> Any:
 
 
 def is_quoted(data: str) -> bool:
-    """Whether a text stands between quotes."""
+    """Whether a string is enclosed in quotes."""
     return unquote(data) != data
 
 
@@ -45,7 +45,7 @@ def is_subpath(child: str, parent: str, real: bool = False) -> bool:  # noqa: FB
 
 
 def stringc(text: str, *_: Any, **__: Any) -> str:
-    """Return `text` as it is: only callbacks write in colour."""
+    """Return `text` unchanged: only callbacks write in colour."""
     return text
 
 

@@ -97,11 +97,11 @@ class View:
         return dict(self.vars)
 
     def get_loader(self) -> Any:
-        """Return what reads files."""
+        """Return the file loader."""
         return self._loader
 
     def get_variable_manager(self) -> Any:
-        """Return what knows the variables."""
+        """Return the variable manager."""
         return self._variable_manager
 
 

@@ -1,7 +1,7 @@
 """Compiling templates: Jinja's compiler with native values and with templates in constants.
 
-Native: an expression alone gives its object, not its text. Constants stay unfolded, because filters that run at compile
-time would give the same random password for ever.
+A template that is a single expression returns its value, not a string. Constants stay unfolded, because filters that
+run at compile time would always return the same random password.
 """
 
 from __future__ import annotations
@@ -195,7 +195,7 @@ def _replaced(node: nodes.Node) -> nodes.Node:
 
 
 def parse_expression(environment: jinja2.Environment, text: str) -> nodes.Template:
-    """Return the tree of a template that is the expression `text` alone. Raises jinja2.TemplateSyntaxError."""
+    """Return the tree of a template that consists only of the expression `text`. Raises jinja2.TemplateSyntaxError."""
     parser = Parser(environment, text, state="variable")
     expression = parser.parse_expression()
     if not parser.stream.eos:

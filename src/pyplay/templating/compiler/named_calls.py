@@ -1,4 +1,4 @@
-"""The filters and tests that a template names, those among the arguments of others included (`map('upper')`)."""
+"""The filters and tests that a template names, including those passed as arguments (`map('upper')`)."""
 
 from __future__ import annotations
 

@@ -15,9 +15,9 @@ _IMPURE = frozenset({"random", "secrets", "uuid", "time", "datetime", "os", "sub
 
 
 def replayed(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
-    """Return `function` so that an apply gets the results that the plan got.
+    """Wrap `function` so that an apply gets the same results as its plan.
 
-    Most only compute, and may be called a million times: one that uses none of the modules above is left as it is.
+    Most only compute, and may be called a million times: one that uses none of the modules above is left unchanged.
     """
     used = {*map(_home, getattr(function, "__globals__", {}).values())}
     if _IMPURE.isdisjoint({*used, *getattr(getattr(function, "__code__", None), "co_names", ())}):

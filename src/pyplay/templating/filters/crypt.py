@@ -89,7 +89,7 @@ def _md5(parts: Iterable[bytes]) -> bytes:
 
 
 def md5_crypt(password: bytes, salt: str) -> str:
-    """Return `$1$…`, the MD5 hash with at most 8 characters of `salt`: for systems that know nothing better."""
+    """Return `$1$…`, the MD5 hash with at most 8 characters of `salt`: for systems that support nothing stronger."""
     seasoning = salt.encode()
     alternate = _md5((password, seasoning, password))
     parts = [password, b"$1$", seasoning, _repeat(alternate, len(password))]

@@ -1,4 +1,4 @@
-"""Filters that give digests of text, for comparing contents."""
+"""Filters that compute digests of text, for comparing contents."""
 
 from __future__ import annotations
 
