@@ -196,6 +196,19 @@ def test_a_mode_that_the_kernel_does_not_take_is_no_change(asked: int, kept: int
         assert (said, path.stat().st_mode & 0o7777) == (str(changes), kept)
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
+@pytest.mark.parametrize("check", [False, True])
+def test_a_path_below_an_unreadable_directory_is_absent_with_a_warning(module: RunModule, *, check: bool) -> None:
+    with tempfile.TemporaryDirectory(dir="/tmp") as top:
+
+        def outcome() -> object:
+            result = module("file", path=f"{top}/x/y", state="absent", check=check)
+            return bool(result.get("failed")), result["changed"], len(result.get("warnings", ()))
+
+        assert outcome() == (False, False, 0)  # as root, which also loads the module
+        assert as_nobody(outcome) == str((False, False, 1))
+
+
 def as_nobody(call: Callable[[], object]) -> str:
     """Return what `call` gives, as text, in a process of a user without groups."""
     out, into = os.pipe()

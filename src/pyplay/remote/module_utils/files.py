@@ -109,8 +109,14 @@ def group_name(gid: int) -> str:
 
 
 def describe(path: str) -> dict:
-    """Return a file's result fields: uid, gid, owner, group, mode, state, size, secontext (with SELinux)."""
-    status = lstat(path)
+    """Return a file's result fields: uid, gid, owner, group, mode, state, size, secontext (with SELinux).
+
+    A path below a directory that may not be searched counts as absent.
+    """
+    try:
+        status = lstat(path)
+    except PermissionError:
+        status = None
     if status is None:
         return {"state": "absent"}
     facts = {
