@@ -145,7 +145,7 @@ def test_a_misspelt_action_without_a_module_file_is_known(pyplay: CommandLine, w
         ),
         pytest.param(["inventory", "--list", "--graph"], 5, "specify one of --list", id="inventory with two"),
         pytest.param(["config", "view"], 1, "no configuration file found", id="no configuration"),
-        pytest.param(["config", "view", "-c", "nope"], 5, "no configuration file found nope", id="not that one"),
+        pytest.param(["config", "view", "-c", "nope"], 5, "nope not found", id="not that one"),
     ],
 )
 def test_other_commands_end_with_the_codes_of_core(pyplay: CommandLine, words: list[str], code: int, said: str) -> None:

@@ -99,7 +99,7 @@ def test_extensions_of_vars_files_count_beside_the_playbook_too(pyplay: CommandL
 def test_a_vars_file_that_cannot_be_read_fails_its_hosts_in_its_line(pyplay: CommandLine, place: str) -> None:
     pyplay.write({"p.yml": PLAY + "  tasks:\n  - debug:\n", place: "x: 1\ny: [\n"})
     done = pyplay("-i", "h,", "p.yml")
-    assert (done.code, "unclosed" in done.out, "internal error in pyplay" in done.out + done.err) == (
+    assert (done.code, "unbalanced brackets" in done.out, "internal error in pyplay" in done.out + done.err) == (
         2,
         True,
         False,

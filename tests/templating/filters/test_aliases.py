@@ -23,7 +23,7 @@ def test_aliases_that_stand_for_too_much_are_told(text: str) -> None:
 
 @pytest.mark.parametrize("text", ["a: &a [*a]", "a: &a {b: [1, *a]}", "- &x {y: &z [*x, *z]}"])
 def test_data_that_holds_itself_is_told(text: str) -> None:
-    with pytest.raises(FilterError, match="part of"):
+    with pytest.raises(FilterError, match="recursive alias"):
         check_aliases(yaml.safe_load(text), text)
 
 
