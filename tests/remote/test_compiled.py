@@ -38,6 +38,15 @@ if __name__ == "__main__":
     main(run, OPTIONS)
 """
 BROKEN = "import sys\nfrom pyplay.remote.module_utils import options\noptions.options_of(3)\n"
+RESPAWNS = """
+import sys
+from ansible.module_utils.basic import AnsibleModule
+from ansible.module_utils.common.respawn import has_respawned, respawn_module
+module = AnsibleModule({"python": {}})
+if not has_respawned():
+    respawn_module(module.params["python"])
+module.exit_json(python=sys.executable)
+"""
 # This Python, but it greets with another bytecode tag.
 OTHER_PYTHON = f"""#!{sys.executable}
 import os, sys
@@ -98,6 +107,17 @@ def _keeping(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     runner_payload.cache_clear()
     yield
     runner_payload.cache_clear()
+
+
+@pytest.mark.usefixtures("_keeping")
+def test_a_module_respawns_under_any_python_after_its_parts_came_as_code(tmp_path: Path) -> None:
+    write_module(tmp_path, "theirs.py", "from ansible.module_utils.basic import *\nAnsibleModule({}).exit_json()\n")
+    write_module(tmp_path, "respawns.py", RESPAWNS)
+    pythons = [str(PYTHONS[0]), str(PYTHONS[-1])]
+    calls = [("respawns", {"python": python}, dict[str, str]()) for python in pythons]
+    first, *respawned, last = call_on(sys.executable, tmp_path, ("theirs", {}, {}), *calls, ("theirs", {}, {}))
+    assert [result.get("python", result) for result in respawned] == pythons
+    assert first == last
 
 
 @pytest.mark.usefixtures("_keeping")

@@ -65,6 +65,11 @@ class BuiltModule:
         return None if declared is None else tuple(declared)
 
     @cached_property
+    def may_respawn(self) -> bool:
+        """Whether the module may start again under another Python, which needs its parts as source."""
+        return any(part.name == THEIRS + ".common.respawn" for part in self.parts)
+
+    @cached_property
     def zip_bytes(self) -> bytes:
         """The module as a zip that runs by hand (`python3 module.pyz < args.json`); the file itself for programs."""
         if self.style not in ("pyplay", "python"):

@@ -123,6 +123,7 @@ class RunnerSession:
         self._limits = limits
         self._process = process
         self._compiled = compiled  # our sources are sent as bytecode
+        self._sent_as_code: set[str] = set()
         self.interpreter = interpreter
         self._host, self._address = host, address
         self._calls: dict[int, _Call] = {}
@@ -218,10 +219,12 @@ class RunnerSession:
         body: list[bytes] = []
         new: list[list[Any]] = []
         if module.digest not in self._sent:
-            fresh = {part.digest: part for part in (module.main, *module.parts) if part.digest not in self._sent}
+            known = self._sent - self._sent_as_code if module.may_respawn else self._sent
+            fresh = {part.digest: part for part in (module.main, *module.parts) if part.digest not in known}
             header["describe"] = module.description
             for part in fresh.values():
-                as_code = self._compiled and bool(part.code)
+                as_code = self._compiled and bool(part.code) and not module.may_respawn
+                (self._sent_as_code.add if as_code else self._sent_as_code.discard)(part.digest)
                 body.append(part.code if as_code else part.packed)
                 new.append([part.digest, len(body[-1]), as_code])
             header["new"] = new

@@ -9,6 +9,7 @@ import tempfile
 import zipfile
 
 _MARK = "PYPLAY_RESPAWNED"
+_START = "import runpy; runpy.run_module(%r, run_name='__main__', alter_sys=True)"
 
 
 def has_respawned():
@@ -48,7 +49,13 @@ def _program():
     table = main.__loader__.table
     with zipfile.ZipFile(file, "w") as archive:
         for name, entry in table.items():
-            archive.writestr("__main__.py" if name == "__main__" else entry[1], parts[entry[0]])
+            if name != "__main__":
+                archive.writestr(entry[1], parts[entry[0]])
+            elif main.__package__:  # relative imports work only from the module's own package
+                archive.writestr("%s/%s" % (main.__package__.replace(".", "/"), entry[1]), parts[entry[0]])
+                archive.writestr("__main__.py", _START % ("%s.%s" % (main.__package__, entry[1][: -len(".py")])))
+            else:
+                archive.writestr("__main__.py", parts[entry[0]])
     return file
 
 
