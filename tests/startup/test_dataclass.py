@@ -164,6 +164,8 @@ def test_however_many_travel_each_comes_back() -> None:
         assert pickle.loads(pickle.dumps(given)) == given
         assert cls.__getstate__ is not taking
         assert cls.__setstate__ is not putting
+    with pytest.raises(dataclasses.FrozenInstanceError):
+        setattr(copy.copy(ManyFrozen(1)), "number", 2)  # noqa: B010  # pyright refuses the assignment
     odd = Many(1)
     del odd.words
     with pytest.raises(AttributeError, match="words"):

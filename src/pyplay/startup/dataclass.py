@@ -83,6 +83,7 @@ _FOUND = ("__dataclass_fields__", "__dataclass_params__", "__match_args__")
 
 _OF_INSTANCES = frozenset({"__dict__", "__weakref__"})
 _BY_HAND, _BY_LOOP = 16, 200  # instances
+_MANY = 6  # fields; filling fewer is not worth a `_thawed` class
 _NO_FIELDS = ("ClassVar", "InitVar", "KW_ONLY")
 _LOOKING = RLock()
 
@@ -170,6 +171,21 @@ def _taken(cls: type) -> tuple[str, ...]:
     raise TypeError(f"{cls.__name__} is not a dataclass")
 
 
+@cache
+def _thawed(cls: type) -> type:
+    """Return a subclass of the frozen `cls` whose fields can be assigned.
+
+    An instance belongs to it while it is filled, because assignments are much faster than calls of setters.
+    """
+    body = {"__slots__": (), "__setattr__": object.__setattr__, "__delattr__": object.__delattr__}
+    return type(cls.__name__, (cls,), body)
+
+
+def _while_thawed(lines: list[str]) -> list[str]:
+    """Return the source that runs `lines`, which assign fields of a frozen `self`."""
+    return ["_class = self.__class__", "_set(self, '__class__', _thawed(_class))", *lines, "self.__class__ = _class"]
+
+
 def _add(cls: type, **methods: Any) -> None:
     """Add the methods that `cls` does not define itself."""
     for name, method in methods.items():
@@ -231,12 +247,14 @@ def _values(fields: tuple[Field[Any], ...], args: tuple[Any, ...], kwargs: dict[
 
 def _written_init(cls: Any, *, frozen: bool) -> Callable[..., None]:
     """Generate and compile the `__init__` of a dataclass."""
-    names: dict[str, Any] = {"_set": object.__setattr__, "_left_out": MISSING}
+    names: dict[str, Any] = {"_set": object.__setattr__, "_thawed": _thawed, "_left_out": MISSING}
     fields = _fields(cls)
+    thaws = frozen and len(fields) >= _MANY
     positional = [_parameter(field, names) for field in fields if field.init and not field.kw_only]
     keywords = [_parameter(field, names) for field in fields if field.init and field.kw_only]
     star = ["*"] if keywords else []
-    lines = [_assignment(cls, field, names, frozen=frozen) for field in fields]
+    lines = [_assignment(cls, field, names, frozen=frozen and not thaws) for field in fields]
+    lines = _while_thawed(lines) if thaws else lines
     if hasattr(cls, "__post_init__"):
         lines.append("self.__post_init__()")
     head = f"def __init__({', '.join(['self', *positional, *star, *keywords])}):"
@@ -370,10 +388,7 @@ def _first_taking(cls: Any) -> Callable[[Any], tuple[Any, ...]]:
 
 
 def _first_putting(cls: Any, *, frozen: bool) -> Callable[[Any, tuple[Any, ...]], None]:
-    """Return the matching `__setstate__`.
-
-    It is also replaced by a compiled one, unless the class is frozen.
-    """
+    """Return the matching `__setstate__`, which is also replaced by a compiled one."""
     names = [field.name for field in _fields(cls)]
     setters = [getattr(cls, name).__set__ for name in names]
     left = _BY_LOOP
@@ -381,8 +396,10 @@ def _first_putting(cls: Any, *, frozen: bool) -> Callable[[Any, tuple[Any, ...]]
     def __setstate__(self: Any, state: tuple[Any, ...]) -> None:  # noqa: N807  # becomes a method
         nonlocal left
         left -= 1
-        if left == 0 and not frozen:
-            cls.__setstate__ = _written("__setstate__", f"(self, state): [{_listed(names)}] = state")
+        if left == 0:
+            lines = [f"[{_listed(names)}] = state"]
+            body = "; ".join(_while_thawed(lines) if frozen else lines)
+            cls.__setstate__ = _written("__setstate__", f"(self, state): {body}")
         for put, value in zip(setters, state, strict=True):
             put(self, value)
 
@@ -395,7 +412,7 @@ def _listed(names: list[str]) -> str:
 
 def _written(name: str, rest: str) -> Any:
     """Return the function `name`, whose parameters and body are `rest`."""
-    made: dict[str, Any] = {}
+    made: dict[str, Any] = {"_set": object.__setattr__, "_thawed": _thawed}
     exec(f"def {name}{rest}", made)  # noqa: S102  # only field names
     return made[name]
 
