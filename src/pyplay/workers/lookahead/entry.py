@@ -8,7 +8,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.workers.lookahead.guard import NotAhead, at_once, counted_ahead
 from pyplay.workers.lookahead.items import LoopGate
 from pyplay.workers.lookahead.messages import Foretold, RoundAhead
-from pyplay.workers.lookahead.rules import may_be_done_at_once
+from pyplay.workers.lookahead.rules import may_be_done_at_once, may_be_foreseen
 from pyplay.workers.lookahead.tasks import TaskLookAhead
 
 if TYPE_CHECKING:
@@ -46,9 +46,9 @@ class LookAhead:
 
     def at_once(self, work: Round, host: str) -> TaskResult | None:
         """Return the result of a task that is skipped or only computes, without a coroutine; None for other tasks."""
-        if self.takes(work, host):
-            return None
         task = self._tasks[work.task_id]
+        if not may_be_foreseen(task) or self.takes(work, host):
+            return None
         try:
             run = self._mode.task_run(self._context, task, host)
             result = run.skipped()
