@@ -28,13 +28,23 @@ _dumps = json.JSONEncoder(default=_type_name, skipkeys=True).encode
 
 
 class Occasion:
-    """One attempt at the task or item that `name` identifies; `state` knows which templates are being rendered."""
+    """One attempt at the task or item that `name` identifies; `state` knows which templates are being rendered.
 
-    __slots__ = ("_counts", "_name", "_state")
+    A new occasion is also a context manager, which does what `during` does in less time.
+    """
+
+    __slots__ = ("_before", "_counts", "_name", "_state")
 
     def __init__(self, name: tuple[Any, ...] = (), state: RenderState | None = None) -> None:
         self._name, self._state = name, state
         self._counts: dict[str, int] = {}
+
+    def __enter__(self) -> None:
+        self._before = CURRENT.get()
+        CURRENT.set(self)
+
+    def __exit__(self, *_: object) -> None:
+        CURRENT.set(self._before)
 
     def next_key(self, question: Question) -> str:
         """Return the key of the next answer to `question`."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import copy
 from functools import cached_property, partial
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.actions.base import ActionRefused
 from pyplay.actions.registry import action_of
@@ -30,6 +30,7 @@ if TYPE_CHECKING:
     from pyplay.actions.base import ActionCall, Remote
     from pyplay.playbook.model import Task
     from pyplay.workers.contract.messages import Round, TaskResult
+    from pyplay.workers.planning.recording import ExaminedRemote
     from pyplay.workers.task.background import Background
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.item_run import ItemOutcome
@@ -107,8 +108,8 @@ class _OpenTask(RecordedTask):
         result = super().skipped()
         return result and self._marked(result)
 
-    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
-        return self._marked(await super()._finish(result, label))
+    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
+        return self._marked(await super()._finish(result, label, **fields))
 
     def _marked(self, result: TaskResult) -> TaskResult:
         mark = Step(address=self._task.address, verdict=Verdict.UNDECIDED, open_ended=True)
@@ -190,7 +191,8 @@ class AppliedItem(RecordedItem):
 
     async def _unchanged(self, call: ActionCall) -> dict[str, Any]:
         """Re-probe an action that calls no module on the host, such as synchronize. Raises _HaltError."""
-        answer = await action_of(call.task.resolved_action)(replace(call, check_mode=True))
+        remote = cast("ExaminedRemote", call.remote).plain
+        answer = await action_of(call.task.resolved_action)(replace(call, check_mode=True, remote=remote))
         if answer.get("changed"):
             raise _contradiction([f"{call.task.action}: the plan has no change, but the host needs one"])
         return answer

@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from pyplay.workers.task.loops import Loop
 
 _OF_FAILURE = ("ansible_failed_task", "ansible_failed_result")
+_SUMMARY = ("changed", "skipped", "warnings", "deprecations")
 
 
 class PlanMode(RunMode):
@@ -168,16 +169,22 @@ class _PlannedTask(RecordedTask):
             return await super()._with_projections(finished, result)
         return replace(finished, projected=dict.fromkeys(self._templates, unknown.derived(defined=True)))
 
-    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
-        finished = await super()._finish(result, label)
+    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
         if not any(FORESEEN in ended.result for ended in self._outcomes):
-            return finished
+            return await super()._finish(self._needed(result), label, **fields)
+        finished = await super()._finish(result, label, **fields)
         foreseen = result[FORESEEN] if FORESEEN in result else self._foreseen_loop(result)
         projected = {finished.register: foreseen} if finished.register else finished.projected
         if self._of_failure:  # they outlast the rescue
             projected = self._of_failure | (projected or {})
         plain = {**outcome.public(result), MAY_NOT_CHANGE: foreseen["changed"] is not True}
         return replace(finished, register=None, projected=projected, result=plain)
+
+    def _needed(self, result: dict[str, Any]) -> dict[str, Any]:
+        """Return what the controller reads of `result`. A plan shows steps, so the rest need not be sent."""
+        if self._task.register or result.get("failed") or result.get("unreachable") or not talks(self._task):
+            return result
+        return {key: result[key] for key in _SUMMARY if key in result}
 
     def _foreseen_loop(self, result: Mapping[str, Any]) -> Any:
         """Return what later tasks see of a loop that has an item with an unknown result."""

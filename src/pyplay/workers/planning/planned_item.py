@@ -187,7 +187,7 @@ class PlannedItem(ProbedItem):
         try:
             if await self._needs_no_probe(call):
                 return self._conclude(args, {"skipped": True}, Judgement(Verdict.ACTION))
-            answer = outcome.completed(await self._probe(self._examined(call)))
+            answer = outcome.completed(await self._probe(call))
         except (ActionFailed, HostUnreachable, BecomeError, RunnerError) as error:
             self._excuse(error)
             raise

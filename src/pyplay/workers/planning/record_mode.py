@@ -6,7 +6,6 @@ from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.model import Step
-from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.examine import RecordedCalls
 from pyplay.workers.planning.recording import ExaminedRemote, NotedTask, RecordedItem, may_destroy, may_manage
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
@@ -46,8 +45,6 @@ class _PlainItem(RecordedItem):
         if self._calls or self._context.witness.has_news_of(self._ran_on):
             self._outcome.steps = self._steps() if self._calls else (Step(address="", scope=self._ran_on),)
         return self._outcome
-
-    _act = ItemRun._act  # noqa: SLF001  # its remote is examined from the start
 
     def _remote_for(self, request: RemoteRequest) -> Any:
         return ExaminedRemote(self._context.remote(request), self._call_module)
@@ -89,8 +86,7 @@ class _PlainTask(TaskRun):
         del item_vars
         return _PlainItem
 
-    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
-        finished = await super()._finish(result, label)
+    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
         steps = [step for ended in self._outcomes for step in ended.steps]
-        notes = steps and self._context.witness.notes(str.__str__(self._host), steps)
-        return replace(finished, notes=notes) if notes else finished
+        notes = self._context.witness.notes(str.__str__(self._host), steps) if steps else None
+        return await super()._finish(result, label, notes=notes, **fields)

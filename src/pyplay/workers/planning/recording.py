@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
-from pyplay.plan.snapshot.occasions import Occasion, during
+from pyplay.plan.snapshot.occasions import Occasion
 from pyplay.plan.values import Pending
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
@@ -29,7 +29,7 @@ from pyplay.workers.task.task_run import OPEN, TaskGate, TaskRun
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
-    from pyplay.actions.base import ActionCall, Remote
+    from pyplay.actions.base import Remote
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.templating.templar import Templar
     from pyplay.workers.contract.messages import TaskResult
@@ -93,13 +93,13 @@ def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occa
 
 
 class ExaminedRemote:
-    """A `Remote` whose calls of modules go through `module`."""
+    """A `Remote` whose calls of modules go through `module`; all else goes to the `plain` one."""
 
     def __init__(self, remote: Remote, module: Callable[..., Awaitable[dict[str, Any]]]) -> None:
-        self._remote, self.module = remote, partial(module, remote)
+        self.plain, self.module = remote, partial(module, remote)
 
     def __getattr__(self, name: str) -> Any:
-        return getattr(self._remote, name)
+        return getattr(self.plain, name)
 
 
 class RecordedItem(ItemRun):
@@ -119,7 +119,7 @@ class RecordedItem(ItemRun):
 
     async def run(self) -> ItemOutcome:
         """Run the item to its end, and add its steps to the outcome."""
-        with during(_occasion(self._base, self._task, self._host, self._position)):
+        with _occasion(self._base, self._task, self._host, self._position):
             await super().run()
             self._outcome.steps += self._steps()
         return self._outcome
@@ -193,12 +193,9 @@ class RecordedItem(ItemRun):
         self._detached = background is not None and not background.poll
         return self._pretends, diff, background
 
-    async def _act(self, call: ActionCall, background: Background | None) -> dict[str, Any]:
-        return await super()._act(self._examined(call), background)
-
-    def _examined(self, call: ActionCall) -> ActionCall:
-        """Return `call` with a remote that notes each call of a module."""
-        return replace(call, remote=ExaminedRemote(call.remote, self._module))
+    def _remote_for(self, request: RemoteRequest) -> Any:
+        """Return a remote that notes each call of a module."""
+        return ExaminedRemote(self._context.remote(request), self._module)
 
     async def _module(self, remote: Remote, name: str, args: Mapping[str, Any], **how: Any) -> dict[str, Any]:
         if self._witness is None:
@@ -312,27 +309,26 @@ class RecordedTask(TaskRun):
         """See `TaskRun`. The condition gets the same recorded answers as it would in the task's only item."""
         if not self._task.when:
             return None
-        with during(_occasion(self._base, self._task, self._host, 0)):
+        with _occasion(self._base, self._task, self._host, 0):
             return super().skipped()
 
     async def run(self) -> TaskResult:
         """See `TaskRun`."""
-        with during(_occasion(self._base, self._task, self._host, None)):
+        with _occasion(self._base, self._task, self._host, None):
             return await super().run()
 
     def _item_class(self, item_vars: Mapping[str, Any]) -> Callable[..., ItemRun]:
         position, _ = self._positions.setdefault(id(item_vars), (len(self._positions), item_vars))
         return partial(self._make_item, position=position)
 
-    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
-        finished = await super()._finish(result, label)
+    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
         halts = any(ended.halts for ended in self._outcomes)
         steps = tuple(step for ended in self._outcomes for step in ended.steps)
         notes = self._witness.notes(str.__str__(self._host), steps) if self._witness and steps else None
         if self._witness is not None:
             self._witness.lifecycle.took(str.__str__(self._host), steps)
-        ignored = finished.ignored and not halts
-        return replace(finished, steps=steps if self.sends_steps else (), notes=notes, halts=halts, ignored=ignored)
+        finished = await super()._finish(result, label, steps=steps if self.sends_steps else (), notes=notes, **fields)
+        return replace(finished, halts=True, ignored=False) if halts else finished
 
 
 class NotedTask(RecordedTask):

@@ -90,8 +90,8 @@ class _VisitTask(TaskRun):
     async def _keep_answer(self, connect: Connect) -> None:
         self._answer[ANSWER] = await self._visit(connect)
 
-    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
-        finished = await super()._finish(result, label)
+    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
+        finished = await super()._finish(result, label, **fields)
         return replace(finished, result={**finished.result, **self._answer})
 
 

@@ -304,7 +304,8 @@ class TaskRun:
     def _item_templar(self, item_vars: Mapping[str, Any]) -> Templar:
         return self._base.with_vars({**self._loop_state.overlay, **item_vars})
 
-    async def _finish(self, result: dict[str, Any], label: Any) -> TaskResult:
+    async def _finish(self, result: dict[str, Any], label: Any, **fields: Any) -> TaskResult:
+        """Return the task's result; a subclass may give further `fields` of it."""
         task = self._task
         failed, unreachable = bool(result.get("failed")), bool(result.get("unreachable"))
         whole = self._outcomes[0] if len(self._outcomes) == 1 else joined(self._outcomes)
@@ -331,6 +332,7 @@ class TaskRun:
             label=label,
             diff=whole.diff,
             action=self._action(),
+            **fields,
         )
         if self._templates:
             finished = await self._with_projections(finished, result)
