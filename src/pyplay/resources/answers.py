@@ -19,10 +19,11 @@ _COMPANIONS = ("path", "group")  # the kinds that other resources may imply
 
 def check_consistent(resources: Sequence[Resource], result: Mapping[str, Any], endpoint: str) -> None:
     """Raise BadEntryError unless `resources` match the `result` and are in the scope of the call."""
-    if not result.get("changed") and not result.get("failed") and any(each.changes for each in resources):
-        raise BadEntryError("one of them changes, but the result says 'changed: false'")
-    if any(each.endpoint != endpoint for each in resources):
-        raise BadEntryError("one of them has an endpoint that the task does not name")
+    for each in resources:
+        if each.changes and not result.get("changed") and not result.get("failed"):
+            raise BadEntryError("one of them changes, but the result says 'changed: false'")
+        if each.endpoint != endpoint:
+            raise BadEntryError("one of them has an endpoint that the task does not name")
 
 
 def check_kinds(resources: Sequence[Resource], kind: str) -> None:

@@ -7,12 +7,13 @@ resource, all that imply it. Without these bounds, a report of one megabyte take
 from __future__ import annotations
 
 from collections import Counter
+from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from pyplay.resources.model import Change
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Sequence
 
     from pyplay.resources.model import Resource
 
@@ -23,14 +24,14 @@ _MOST_MEMBERS = 500_000
 _MOST_PATH_BYTES = 1 << 28
 _MOST_ALONG_BYTES = 1 << 26
 _OVERHEAD = 64  # bytes of overhead per string
+_HARMLESS = 1 << 14  # characters of paths that cannot reach _MOST_PATH_BYTES
+_identity = attrgetter("identity")
 
 
 def excess(resources: Sequence[Resource]) -> str:
     """Return which bound `resources` exceed, or an empty string."""
-    if (
-        sum((path.count("/") + path.count("#")) * (len(path) // 2 + _OVERHEAD) for path in _paths(resources))
-        > _MOST_PATH_BYTES
-    ):
+    paths = _paths(resources)
+    if sum(map(len, paths)) > _HARMLESS and sum(map(_bytes_above, paths)) > _MOST_PATH_BYTES:
         return "their paths are too many and too deep"
     if len(resources) < 2:
         return ""
@@ -46,9 +47,15 @@ def excess(resources: Sequence[Resource]) -> str:
     return next((reason for reason, holds in exceeded.items() if holds), "")
 
 
-def _paths(resources: Sequence[Resource]) -> Iterator[str]:
+def _paths(resources: Sequence[Resource]) -> list[str]:
+    paths: list[str] = []
     for each in resources:
-        yield from (*each.reads, *each.writes, *(key.identity for key in (each.id, *each.needs, *each.missing)))
+        paths += (each.id.identity, *each.reads, *each.writes, *map(_identity, each.needs + each.missing))
+    return paths
+
+
+def _bytes_above(path: str) -> int:
+    return (path.count("/") + path.count("#")) * (len(path) // 2 + _OVERHEAD)
 
 
 def _removes_tree(resource: Resource) -> bool:

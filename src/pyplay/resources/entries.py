@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.resources.bounds import excess
@@ -26,6 +27,7 @@ _SIDES = {  # whether the resource exists before and after
     "create_then_remove": ((True, True),),
     "remove": ((True, False),),
 }
+_CHANGES = {each.value: each for each in Change}
 
 
 class BadEntryError(ValueError):
@@ -70,8 +72,8 @@ def _resource(entry: Any) -> Resource:
         raise BadEntryError(f"'before' and 'after' do not match the change '{change}'")
     lists: dict[str, Any] = {name: _list(entry[name], member) for name, member in _LISTS.items() if name in entry}
     return Resource(
-        id=_id([entry.get("kind"), entry.get("id")]),
-        change=Change(change),
+        id=_named(entry.get("kind"), entry.get("id")),
+        change=_CHANGES[change],
         endpoint=_text(entry["endpoint"]) if entry.get("endpoint") else "",
         before=before,
         after=after,
@@ -93,10 +95,21 @@ def _attributes(value: Any) -> dict[str, Any] | None:
         return None
     if not is_map(value) or len(value) > MOST_MEMBERS:
         raise BadEntryError(f"'before' and 'after' must be null or mappings of at most {MOST_MEMBERS} attributes")
+    _check_names(*value)
     return {
-        _name(name): list(_list(each, _scalar)) if isinstance(each, list) else _scalar(each)
+        name: each if each.__class__ is str and len(each) <= LONGEST_TEXT else _attribute(each)
         for name, each in value.items()
     }
+
+
+@lru_cache(64)  # most resources of a kind have the same attributes
+def _check_names(*names: Any) -> None:
+    for name in names:
+        _name(name)
+
+
+def _attribute(value: Any) -> Any:
+    return list(_list(value, _scalar)) if isinstance(value, list) else _scalar(value)
 
 
 def _scalar(value: Any) -> Any:
@@ -132,7 +145,11 @@ def _path(value: Any) -> str:
 def _id(pair: Any) -> ResourceId:
     if not is_list(pair) or len(pair) != 2:
         raise BadEntryError("a reference to a resource needs its kind and its identity")
-    return ResourceId(_name(pair[0]), _path(pair[1]) if pair[0] == "path" else _text(pair[1]))
+    return _named(*pair)
+
+
+def _named(kind: Any, identity: Any) -> ResourceId:
+    return ResourceId(kind, _path(identity)) if kind == "path" else ResourceId(_name(kind), _text(identity))
 
 
 _LISTS: dict[str, Callable[[Any], Any]] = {

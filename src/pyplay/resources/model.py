@@ -29,6 +29,9 @@ class Change(StrEnum):
     REMOVE = "remove"
 
 
+_IDLE = Change.NONE, Change.READ
+
+
 class ResourceId(NamedTuple):
     """A resource within its scope: its kind (`path`, `package`, `user` …) and its canonical identity."""
 
@@ -84,4 +87,4 @@ class Resource:
     @property
     def changes(self) -> bool:
         """Whether the resource is altered."""
-        return self.change not in (Change.NONE, Change.READ)
+        return self.change not in _IDLE

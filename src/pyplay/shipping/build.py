@@ -70,6 +70,13 @@ class BuiltModule:
         return any(part.name == THEIRS + ".common.respawn" for part in self.parts)
 
     @cached_property
+    def secret_options(self) -> tuple[str, ...]:
+        """The options that it declares as secrets, aliases included."""
+        options: dict[str, Any] = (self.options or {}).get("options", {})
+        secret = [(name, *option.get("aliases", ())) for name, option in options.items() if option.get("no_log")]
+        return tuple(name for names in secret for name in names)
+
+    @cached_property
     def zip_bytes(self) -> bytes:
         """The module as a zip that runs by hand (`python3 module.pyz < args.json`); the file itself for programs."""
         if self.style not in ("pyplay", "python"):

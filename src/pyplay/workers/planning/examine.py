@@ -27,7 +27,7 @@ Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Re
 JOB_STATUS = "async_status"
 _EXAMINERS = "pyplay.remote.module_utils.examining."
 _SURVEYS = "pyplay.remote.module_utils.resources."
-_RESOURCES, _CONTRADICTED, _UNSURE = "_resources", "_contradicted", "_unsure"  # as on the host
+_RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"  # as on the host
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -76,7 +76,7 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
         terms = replace(terms, identify=True)
     examiner = how["examiner"] = _Examiner(args, terms)
     result = await remote.module(name, args, **how)
-    return _finding(examiner, result)
+    return examiner.finding(result)
 
 
 class RecordedCalls:
@@ -103,12 +103,7 @@ class RecordedCalls:
             return None
         examiner = _Examiner(args, Terms())
         examiner.expect(module)
-        return _finding(examiner, result)
-
-
-def _finding(examiner: _Examiner, result: dict[str, Any]) -> Finding:
-    marks = _marks(result.pop("_machine")) if "_machine" in result else {}
-    return replace(examiner.finding(result), marks=marks) if marks else examiner.finding(result)
+        return examiner.finding(result)
 
 
 def _marks(sent: Any) -> dict[str, str]:
@@ -124,6 +119,7 @@ class _Examiner:
         self._args, self._terms = args, terms
         self._table: dict[str, Any] = {}
         self._builtin = ""  # the name of the module, if it is one of ours
+        self._secret_options: tuple[str, ...] = ()
         self._wish: Wish | None = None
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
@@ -139,6 +135,7 @@ class _Examiner:
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
         self._table, self._builtin = module.options or {}, module.name.rpartition(".")[2] if module.ours else ""
+        self._secret_options = module.secret_options
 
     def _for_wrapper(self, module: BuiltModule, builder: ModuleBuilder) -> dict[str, Any]:
         declaration = builder.declarations.get(module.name)
@@ -171,9 +168,8 @@ class _Examiner:
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
-        return Finding(
-            result, resources, contradicted, self._secret_options(), bool(result.pop(_UNSURE, False)), self._checked
-        )
+        unsure, marks = bool(result.pop(_UNSURE, False)), _marks(result.pop(_MACHINE)) if _MACHINE in result else {}
+        return Finding(result, resources, contradicted, self._secret_options, unsure, self._checked, marks)
 
     def _checked(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
         if self._builtin == JOB_STATUS:
@@ -187,8 +183,3 @@ class _Examiner:
         if self._wish is not None:
             answers.check_declared(resources, self._wish)
         return resources
-
-    def _secret_options(self) -> tuple[str, ...]:
-        options: dict[str, Any] = self._table.get("options", {})
-        secret = [(name, *option.get("aliases", ())) for name, option in options.items() if option.get("no_log")]
-        return tuple(name for names in secret for name in names)
