@@ -237,12 +237,34 @@ class AppliedItem(RecordedItem):
         self._guarding = approved or self._guarding  # a job's contradiction comes with its status
         if approved is None:
             await self._announce(remote, name, args, how)
-        terms = Terms(job=self._job, approved=approved, settled=self._settled, allow_newer=self._how.allow_newer)
+        brief = approved is not None and self._repeats(approved, args)
+        terms = Terms(
+            job=self._job, approved=approved, settled=self._settled, allow_newer=self._how.allow_newer, brief=brief
+        )
         finding = await examine(remote, name, args, terms, **how)
         if finding.contradicted:
             self._halt = _contradiction(self._both_sides(approved or self._guarding, finding))
             raise self._halt
         return finding
+
+    def _repeats(self, planned: Call, args: Mapping[str, Any]) -> bool:
+        """Whether the item makes the only call of a settled step that changes nothing, exactly as it was planned."""
+        step, task = self._held_to, self._task
+        if step is None or step.verdict is not Verdict.NONE or not step.settled or len(step.calls) != 1:
+            return False
+        if task.async_seconds or task.lifecycle or step.lifecycle or self._pretends:
+            return False
+        return args == planned.args and not any(each.unknown for each in planned.resources)
+
+    def _note(self, name: str, args: Mapping[str, Any], finding: Finding, how: Mapping[str, Any]) -> None:
+        """Add a call to those of the item, unless it went as planned and the ledger holds its step."""
+        step, witness = self._held_to, self._witness
+        if step and witness and finding.is_as_approved:
+            here = self._task.address, self._key(), self._route, self._ran_on
+            same = (step.address, step.key, step.route, step.scope or self._host) == here
+            if same and witness.is_recorded(str.__str__(self._host), step):
+                return
+        super()._note(name, args, finding, how)
 
     def _both_sides(self, planned: Call | None, finding: Finding) -> list[str]:
         if planned is None:

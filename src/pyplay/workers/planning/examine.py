@@ -27,6 +27,8 @@ Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Re
 JOB_STATUS = "async_status"
 _EXAMINERS = "pyplay.remote.module_utils.examining."
 _SURVEYS = "pyplay.remote.module_utils.resources."
+_FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.keeping"  # `examination` loads them late
+_AS_APPROVED = "as approved"  # as on the host
 _RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"  # as on the host
 
 
@@ -41,6 +43,8 @@ class Terms:
         settled: Whether change, `before` and `after` must all agree; if not, only the known values of `after`.
         allow_newer: Whether moving values may differ from the approved ones.
         job: When asking for the status of a job, the `check` of the call that started it.
+        brief: Whether the host may answer that it found exactly the approved resources, instead of listing them.
+        is_probe: Whether it is a plan's call. The host then loads what an apply needs only if it turns out to be used.
         identify: Whether the host is to say which machine it is; `examine` takes it as a keyword, too.
     """
 
@@ -49,6 +53,8 @@ class Terms:
     settled: bool = True
     allow_newer: bool = False
     job: Check | None = None
+    brief: bool = False
+    is_probe: bool = False
     identify: bool = False
 
 
@@ -68,6 +74,7 @@ class Finding:
     unsure: bool = False
     check: Check | None = None  # validates the resources of this call
     marks: Mapping[str, str] = field(default_factory=dict[str, str])  # what identifies the machine, if it was asked
+    is_as_approved: bool = False  # the host has answered so, as `Terms.brief` allows
 
 
 async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Terms, **how: Any) -> Finding:
@@ -91,7 +98,7 @@ class RecordedCalls:
         if module.digest not in self._prepared:
             survey = _SURVEYS + (module.options or {})["resource"]["survey"]
             rehearse = traits_of(module.name.rpartition(".")[2]).exact_check
-            parts = _EXAMINERS + "examination", survey.rpartition(".")[0]
+            parts = _EXAMINERS + "examination", survey.rpartition(".")[0], *_FOR_CHANGES
             extended = builder.with_parts(module, _EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
             terms = {"recorded": True, "rehearse": rehearse, "identify": self._identify, "survey": survey}
             self._prepared[module.digest] = extended, terms
@@ -130,7 +137,8 @@ class _Examiner:
         if survey is None:
             return module, None
         sent = self._sent() | {"survey": _SURVEYS + survey, "observe": self._args.get(OBSERVE)}
-        return builder.with_parts(module, _EXAMINERS + "examination", _SURVEYS + survey.partition(".")[0]), sent
+        parts = _EXAMINERS + "examination", _SURVEYS + survey.partition(".")[0]
+        return builder.with_parts(module, *parts, *(() if self._terms.is_probe else _FOR_CHANGES)), sent
 
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
@@ -157,19 +165,23 @@ class _Examiner:
                 "resources": list(map(entry_of, terms.approved.resources)),
                 "settled": terms.settled,
                 "allow_newer": terms.allow_newer,
+                "brief": terms.brief,
             }
         return sent
 
     def finding(self, result: dict[str, Any]) -> Finding:
         """Extract the report from `result`. An invalid report fails the call."""
         contradicted = bool(result.pop(_CONTRADICTED, False))
+        report = result.pop(_RESOURCES, [])
+        repeats = report == _AS_APPROVED and self._terms.brief and not (result.get("changed") or result.get("failed"))
+        approved = self._terms.approved if repeats else None  # the plan has validated its resources
         try:
-            resources = self._checked(resources_of(result.pop(_RESOURCES, [])), result)
+            resources = approved.resources if approved else self._checked(resources_of(report), result)
         except BadEntryError as error:
             resources = ()
             result.update(failed=True, msg=f"the module reported invalid resources: {error}")
         unsure, marks = bool(result.pop(_UNSURE, False)), _marks(result.pop(_MACHINE)) if _MACHINE in result else {}
-        return Finding(result, resources, contradicted, self._secret_options, unsure, self._checked, marks)
+        return Finding(result, resources, contradicted, self._secret_options, unsure, self._checked, marks, repeats)
 
     def _checked(self, resources: tuple[Resource, ...], result: Mapping[str, Any]) -> tuple[Resource, ...]:
         if self._builtin == JOB_STATUS:

@@ -111,14 +111,14 @@ class ProbedItem(RecordedItem):
         if resources := self._remembered(args, how):
             return Finding({"changed": False}, resources)
         predicted = self._predicted(args)
-        finding = await examine(remote, name, args, Terms(predicted=predicted), **how)
+        finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **how)
         self._routes[self._target] = await remote.route()
         await self._turn(self._position)
         for _ in range(2):  # once for the earlier items, once for where `~` or a link leads then
             sent, predicted = predicted, predicted | self._predicted(args, finding.resources)
             if predicted == sent:
                 break
-            finding = await examine(remote, name, args, Terms(predicted=predicted), **how)
+            finding = await examine(remote, name, args, Terms(predicted=predicted, is_probe=True), **how)
         self._unsure |= finding.unsure
         if changing := tuple(each for each in finding.resources if each.changes):
             self._own.add(Effect(task=self._task.label, resources=changing))

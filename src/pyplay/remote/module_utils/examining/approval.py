@@ -3,6 +3,9 @@
 from pyplay.remote.module_utils.module import CONTRADICTED, RESOURCES
 from pyplay.remote.module_utils.resources.target import changes
 
+AS_APPROVED = "as approved"
+"""What a call that changed nothing reports in place of its entries, if they are the approved ones."""
+
 
 class Approval:
     """A planned call: whether it `changed`, its `resources`, whether it is `settled`, and `allow_newer`."""
@@ -67,8 +70,50 @@ class Approval:
             for planned, entry in pairs
         )
 
+    def is_repeated_by(self, entries):
+        """Whether `entries` are exactly the approved ones."""
+        pairs = self._pairs(entries)
+        return len(pairs) == len(entries) == len(self.entries) and all(
+            planned[name] == entry[name] for planned, entry in pairs for name in ("change", "before", "after")
+        )
+
     def _pairs(self, entries):
         return [(self.entries[key], entry) for key, entry in _by_id(entries).items() if key in self.entries]
+
+
+def guard(real, rehearse):
+    """Return the result of the `Pass` `real` if it is as approved, else a contradiction.
+
+    `rehearse(pins, diff)` returns the result of another pass, in check mode.
+    """
+    terms = real.module.terms["approved"]
+    approval = Approval(terms)
+    result = _guarded(real, rehearse, approval)
+    if result.get("failed"):
+        if CONTRADICTED not in result and approval.pins():
+            newest = rehearse(None)[RESOURCES]
+            if approval.has_moved(newest) and not any(map(changes, result[RESOURCES])):
+                return contradiction(newest)  # the approved version is gone
+    elif terms.get("brief") and not result.get("changed") and approval.is_repeated_by(result[RESOURCES]):
+        result[RESOURCES] = AS_APPROVED
+    return result
+
+
+def _guarded(real, rehearse, approval):
+    pins, survey = approval.pins(), real.survey
+    if not approval.permits(real.targets):
+        rehearsal = rehearse(pins, diff=True)  # the user is shown what a file holds now
+        return dict(contradiction(rehearsal[RESOURCES]), diff=rehearsal.get("diff"))
+    proven = (survey.exact and approval.is_proven_by(real.targets)) if approval.settled else (survey.exact or not pins)
+    if not proven:
+        rehearsal = rehearse(pins)
+        if rehearsal.get("failed"):
+            return dict(rehearsal, **{"changed": False, RESOURCES: []})
+        if not approval.agrees(rehearsal[RESOURCES], bool(rehearsal.get("changed"))):
+            return contradiction(rehearsal[RESOURCES])
+        if not rehearsal.get("changed") and not survey.acts:
+            return rehearsal
+    return real.result(pins)
 
 
 def contradiction(entries):

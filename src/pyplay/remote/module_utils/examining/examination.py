@@ -1,11 +1,9 @@
 """Running a built-in module so that it reports its resources, and does only what was approved."""
 
-from pyplay.remote.module_utils.examining.approval import Approval, contradiction
 from pyplay.remote.module_utils.examining.machine import identify
-from pyplay.remote.module_utils.module import CONTRADICTED, LACKS, MACHINE, RESOURCES, attempt
+from pyplay.remote.module_utils.module import LACKS, MACHINE, RESOURCES, attempt
 from pyplay.remote.module_utils.resources.real_paths import Paths, UnknownHomeError
-from pyplay.remote.module_utils.resources.target import changes, report
-from pyplay.remote.module_utils.undo.keeping import Keeper
+from pyplay.remote.module_utils.resources.target import report
 
 
 class Pass:
@@ -37,8 +35,11 @@ class Pass:
         try:
             if pins:
                 self.survey.pin(pins)
-            keeper = self._safely(Keeper, self.survey, self.targets)
+            check = self.module.check_mode  # it alters nothing, so undo data can wait until a change is predicted
+            keeper = None if check else self._keeper()
             result = dict(attempt(self.run, self.module))
+            if check and (result.get("changed") or result.get("failed")):
+                keeper = self._keeper()
             result[RESOURCES] = [] if self.problem else self._safely(self._entries, result)
             if keeper:
                 self._safely(keeper.add_to, result[RESOURCES])
@@ -49,6 +50,11 @@ class Pass:
         if self.problem and not isinstance(self.problem, UnknownHomeError) and not result.get("failed"):
             self.module.warn("cannot tell which resources %s manages: %s" % (self.module.name, self.problem))
         return result
+
+    def _keeper(self):
+        from pyplay.remote.module_utils.undo.keeping import Keeper  # noqa: PLC0415  # most probes change nothing
+
+        return self._safely(Keeper, self.survey, self.targets)
 
     def _entries(self, result):
         check = self.module.check_mode
@@ -65,30 +71,6 @@ def examine(run, module):
     if "approved" not in module.terms:
         return real.result()
 
-    def rehearse(pins, diff=False):
-        return Pass(run, module, rehearsal=True, diff=diff).result(pins)
+    from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
 
-    approval = Approval(module.terms["approved"])
-    result = _guarded(real, rehearse, approval)
-    if result.get("failed") and CONTRADICTED not in result and approval.pins():
-        newest = rehearse(None)[RESOURCES]
-        if approval.has_moved(newest) and not any(map(changes, result[RESOURCES])):
-            return contradiction(newest)  # the approved version is gone
-    return result
-
-
-def _guarded(real, rehearse, approval):
-    pins, survey = approval.pins(), real.survey
-    if not approval.permits(real.targets):
-        rehearsal = rehearse(pins, diff=True)  # the user is shown what a file holds now
-        return dict(contradiction(rehearsal[RESOURCES]), diff=rehearsal.get("diff"))
-    proven = (survey.exact and approval.is_proven_by(real.targets)) if approval.settled else (survey.exact or not pins)
-    if not proven:
-        rehearsal = rehearse(pins)
-        if rehearsal.get("failed"):
-            return dict(rehearsal, **{"changed": False, RESOURCES: []})
-        if not approval.agrees(rehearsal[RESOURCES], bool(rehearsal.get("changed"))):
-            return contradiction(rehearsal[RESOURCES])
-        if not rehearsal.get("changed") and not survey.acts:
-            return rehearsal
-    return real.result(pins)
+    return guard(real, lambda pins, diff=False: Pass(run, module, rehearsal=True, diff=diff).result(pins))

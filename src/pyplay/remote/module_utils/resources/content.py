@@ -36,9 +36,11 @@ class Copy(PathSurvey):
             return self._tree(source)
         dest, name = args["dest"], args["_name"] or os.path.basename(args["src"] or "")
         makes_parents = dest.endswith("/")
-        if name and (makes_parents or paths.is_directory(dest)):
-            dest = os.path.join(dest, name)
-        real = paths.real(dest, follow=args["follow"] and paths.type(paths.real(dest)) is not None)
+        real = None if makes_parents else paths.real(dest, follow=False)
+        if real is None or paths.type(real) in ("directory", "link"):
+            if name and (makes_parents or paths.is_directory(dest)):
+                dest = os.path.join(dest, name)
+            real = paths.real(dest, follow=args["follow"] and paths.type(paths.real(dest)) is not None)
         if paths.predicted and not os.path.lexists(real) and not makes_parents:
             args["dest"] = dest  # the module cannot see that it will be a directory
         target = path_target(paths, real, {})

@@ -54,8 +54,9 @@ def with_parents(paths, target, real=None, args=None):
 
 def need_owners(target, args):
     """Record that `target` needs the owner and the group that `args` name."""
-    unknown = files.unknown_names(files.Wanted(args.get("owner"), args.get("group")))
-    for kind, name in (("user", args.get("owner")), ("group", args.get("group"))):
+    owner, group = args.get("owner"), args.get("group")
+    unknown = files.unknown_names(files.Wanted(owner, group)) if owner or group else ()
+    for kind, name in (("user", owner), ("group", group)):
         if name and not name.isdigit():
             target.need(kind, name, (kind, name) not in unknown)
 
@@ -74,12 +75,12 @@ def want_attributes(target, args):
     kind = target.wanted.get("type") or before.get("type")
     if mode is None or kind == "link":
         return
-    starts = (0, 0o7777, int(before.get("mode", "0"), 8))
-    least, most, actual = (modes.spell_mode(modes.parse_mode(mode, start, kind == "directory")) for start in starts)
-    if least == most:
-        target.wanted["mode"] = actual
+    directory = kind == "directory"
+    least = modes.parse_mode(mode, 0, directory)
+    if least == modes.parse_mode(mode, 0o7777, directory):
+        target.wanted["mode"] = modes.spell_mode(least)
     elif "mode" in before:
-        target.foreseen["mode"] = actual
+        target.foreseen["mode"] = modes.spell_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
     else:
         target.unknown.append("mode")
 

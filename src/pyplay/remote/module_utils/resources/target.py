@@ -1,6 +1,6 @@
 """One resource of one call, and the entry that reports it to the controller (`pyplay.resources.model.Resource`)."""
 
-_LISTS = ("moving", "needs", "missing", "reads", "writes")
+_OPTIONAL = ("moving", "needs", "missing", "reads", "writes", "opaque", "implied")
 
 
 class Target:
@@ -62,19 +62,24 @@ class Target:
         change = "read" if self.read_only else _change(self.before, after)
         entry = {"kind": self.kind, "id": self.identity, "change": change, "before": self.before}
         entry["after"] = self.before if check and change == "none" else after
-        optional = {name: getattr(self, name) for name in _LISTS + ("opaque", "implied")}
+        for name in _OPTIONAL:
+            if getattr(self, name):
+                entry[name] = getattr(self, name)
         if len(self.edit) > 1:
-            optional["edit"] = [self.edit[0], self.edit[-1]]
+            entry["edit"] = [self.edit[0], self.edit[-1]]
         if check and after is not None:
-            optional["derived"] = sorted(self.foreseen)
-            optional["unknown"] = [name for name in self.unknown if name not in after]
-        entry.update((name, value) for name, value in optional.items() if value)
+            if self.foreseen:
+                entry["derived"] = sorted(self.foreseen)
+            if self.unknown:
+                entry["unknown"] = [name for name in self.unknown if name not in after]
         return entry
 
 
 def _change(before, after):
+    if before is after:
+        return "none"
     if before is None:
-        return "none" if after is None else "create"
+        return "create"
     if after is None:
         return "remove"
     differs = any(before.get(name) != value for name, value in after.items() if name != "file_content")

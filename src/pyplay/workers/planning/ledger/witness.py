@@ -103,7 +103,7 @@ class StackObserver:
         """Return what the controller must record of the `steps` of one task."""
         news: list[Report] = []
         for step in steps if self.records else ():
-            if not self._is_recorded(host, step):
+            if not self.is_recorded(host, step):
                 reports = list(reports_of(self.stack, host, step, self.ledger.codec))
                 self._reported.update(hash(report.key) for report in reports)
                 news += reports
@@ -112,7 +112,8 @@ class StackObserver:
         }
         return Notes(reports=tuple(news), machines=machines) if news or machines else None
 
-    def _is_recorded(self, host: str, step: Step) -> bool:
+    def is_recorded(self, host: str, step: Step) -> bool:
+        """Whether the ledger can learn nothing from `step`."""
         if any(resource.changes for resource in step.resources):
             return False
         for report in reports_of(self.stack, host, step, self.ledger.codec, with_blobs=False):
