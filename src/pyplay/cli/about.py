@@ -12,13 +12,16 @@ from pyplay.cli import options as o
 from pyplay.cli.names import Program
 from pyplay.remote.module_utils.core_version import COMPATIBLE
 
+VERSION = "0.1.0"
+"""The version of pyplay. The build takes it from here."""
+
 
 def about() -> str:
     """Return pyplay's version, its Ansible compatibility, and where it runs from."""
     python = f"{sys.version.split()[0].rstrip('+')} ({sys.executable})"
     return "\n".join(
         [
-            f"pyplay {_version('pyplay')}",
+            f"pyplay {VERSION}",
             f"  compatible with ansible-core {COMPATIBLE.rpartition('.')[0]}",
             f"  package location = {_package()}",
             f"  python version = {python}",
@@ -46,14 +49,9 @@ def about_as(program: Program) -> str:
             f"  python version = {' '.join(sys.version.split())} ({sys.executable})",
             f"  jinja version = {_version('jinja2')}",
             f"  pyyaml version = {_version('pyyaml')}",
-            f"  pyplay version = {_version('pyplay')}",
+            f"  pyplay version = {VERSION}",
         ]
     )
-
-
-def own_version() -> str:
-    """Return the version of pyplay."""
-    return _version("pyplay")
 
 
 def _version(distribution: str) -> str:

@@ -57,9 +57,8 @@ def _without_own_secrets(text: str) -> str:
 
 
 def read_proposal(path: str, key: Key | None, version: str) -> Proposal:
-    """Return the proposal saved at `path`. Raises AuthorError."""
-    document, plan = read_archive(path, key, version, ("document", "plan"))
-    return replace(_decoded(path, plan), document=_decoded(path, document))
+    """Return the proposal saved at `path`, without its document: an apply does not show it. Raises AuthorError."""
+    return _decoded(path, read_archive(path, key, version, ("plan",))[0])
 
 
 def read_document(path: str, key: Key | None, version: str) -> Mapping[str, Any]:

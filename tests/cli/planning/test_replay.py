@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.cli.about import own_version
+from pyplay.cli.about import VERSION
 from pyplay.plan.archive import read_archive
 from pyplay.plan.proposal import read_proposal
 from pyplay.source.sealing import find_key
@@ -142,7 +142,7 @@ def test_what_happens_to_the_project_after_the_plan_makes_no_difference(pyplay: 
     files = {str(path.relative_to(out)): path.read_text() for path in out.rglob("*") if path.is_file()}
     assert not [name for name, text in files.items() if "NEW" in text]
     assert [files[f"one-{name}"] for name in ("script", "include", "role")] == ["OLD\n", "OLD\n", "OLD OLD\n"]
-    saved = read_proposal(str(root / "x.plan"), find_key(pyplay.environ), own_version())
+    saved = read_proposal(str(root / "x.plan"), find_key(pyplay.environ), VERSION)
     for host in HOSTS:
         step = next(step for step in saved.plan.hosts[host].steps if step.action.endswith("template"))
         assert files[f"{host}-all"] == step.diffs[0]["after"]
@@ -197,8 +197,10 @@ def test_passwords_are_not_saved_and_replayed_secrets_stay_masked(pyplay: Comman
     assert plan.code == 0, plan.out + plan.err
 
     path, key = str(pyplay.root / "x.plan"), find_key(pyplay.environ)
-    assert "-PASSWORD" not in repr(read_proposal(path, key, own_version()))
-    assert b"vaulted-value" not in read_archive(path, key, own_version(), ["document"])[0]
+    assert "-PASSWORD" not in repr(read_proposal(path, key, VERSION))
+    (document,) = read_archive(path, key, VERSION, ["document"])
+    assert b"-PASSWORD" not in document
+    assert b"vaulted-value" not in document
     (pyplay.root / "files/vault").rename(pyplay.root / "home/moved")
     pyplay.root /= "home"
     done = pyplay("apply", path, "--vault-password-file", "moved")

@@ -7,7 +7,7 @@ import os
 import click
 
 from pyplay.cli import options as o
-from pyplay.cli.about import own_version
+from pyplay.cli.about import VERSION
 
 
 @click.command(cls=o.Command, context_settings={"help_option_names": ["-h", "--help"]})
@@ -24,7 +24,7 @@ def command(*, path: str, as_json: bool, verbose: int) -> int:
     from pyplay.source.settings import load_settings  # noqa: PLC0415
     from pyplay.templating.secrets import SecretTexts  # noqa: PLC0415
 
-    document = read_document(path, find_key(os.environ), own_version())
+    document = read_document(path, find_key(os.environ), VERSION)
     settings = load_settings(os.environ, os.getcwd()).changed(progress="never")  # noqa: PTH109  # plain text
     show(document, Screen(settings, RunOptions(verbosity=verbose), SecretTexts()).output, as_json=as_json)
     return 0

@@ -9,7 +9,7 @@ import os
 import sys
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.about import own_version
+from pyplay.cli.about import VERSION
 from pyplay.cli.planning import applying, making
 from pyplay.cli.planning.snapshots import replaying, take_snapshot
 from pyplay.cli.running.session import Session
@@ -56,12 +56,12 @@ def check_can_save(path: str) -> None:
 
 def save(proposal: Proposal, path: str) -> None:
     """Write a plan file under the user's key. Raises AuthorError."""
-    write_proposal(path, proposal, ensure_key(os.environ), own_version())
+    write_proposal(path, proposal, ensure_key(os.environ), VERSION)
 
 
 def restore(path: str) -> Proposal:
     """Return the proposal in a plan file. Raises AuthorError unless the file is verified."""
-    return read_proposal(path, find_key(os.environ), own_version())
+    return read_proposal(path, find_key(os.environ), VERSION)
 
 
 def check_can_ask(params: Mapping[str, Any], hint: str = "") -> None:
