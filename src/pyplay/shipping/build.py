@@ -153,10 +153,10 @@ class ModuleBuilder:
         key = module.digest, (*names, "", *late)
         if key not in self._extended:
             closure = _Closure(self._library)
+            closure.parts.update((part.name, part) for part in module.parts)  # with all that they import
             closure.add([Import(name, "", eager=name in names) for name in (*names, *late)])
-            parts = closure.parts | {part.name: part for part in module.parts}
             self._extended[key] = _finished(
-                replace(module, parts=tuple(parts.values()), imports=(*module.imports, *closure.early()))
+                replace(module, parts=tuple(closure.parts.values()), imports=(*module.imports, *closure.early()))
             )
         return self._extended[key]
 

@@ -28,7 +28,7 @@ JOB_STATUS = "async_status"
 _EXAMINERS = "pyplay.remote.module_utils.examining."
 _SURVEYS = "pyplay.remote.module_utils.resources."
 _FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.keeping"  # `examination` loads them late
-_AS_APPROVED = "as approved"  # as on the host
+_AS_APPROVED, _NOT_RUN = "as approved", "not run"  # as on the host
 _RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"  # as on the host
 
 
@@ -87,22 +87,34 @@ async def examine(remote: Remote, name: str, args: Mapping[str, Any], terms: Ter
 
 
 class RecordedCalls:
-    """The examiner of calls that the ledger holds: built-in modules report their resources only if they change them."""
+    """The examiner of calls that the ledger holds: built-in modules report their resources only if they change them.
 
-    def __init__(self, *, identify: bool) -> None:
-        self._identify = identify
+    If the worker `may_repeat` a call, a module with an exact check mode is sent without the code that finds resources.
+    """
+
+    def __init__(self, *, identify: bool, may_repeat: bool) -> None:
+        self._identify, self._may_repeat = identify, may_repeat
         self._prepared: dict[str, tuple[BuiltModule, dict[str, Any] | None]] = {}
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         """Return the module with its parts, and its terms."""
         if module.digest not in self._prepared:
-            survey = _SURVEYS + (module.options or {})["resource"]["survey"]
-            rehearse = traits_of(module.name.rpartition(".")[2]).exact_check
-            parts = _EXAMINERS + "examination", survey.rpartition(".")[0], *_FOR_CHANGES
-            extended = builder.with_parts(module, _EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
-            terms = {"recorded": True, "rehearse": rehearse, "identify": self._identify, "survey": survey}
-            self._prepared[module.digest] = extended, terms
+            self._prepared[module.digest] = self._prepare(module, builder)
         return self._prepared[module.digest]
+
+    def _prepare(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any]]:
+        rehearse = traits_of(module.name.rpartition(".")[2]).exact_check
+        terms = {"recorded": True, "rehearse": rehearse, "identify": self._identify}
+        if rehearse and self._may_repeat:
+            return builder.with_parts(module, _EXAMINERS + "recorded"), terms
+        survey = _SURVEYS + (module.options or {})["resource"]["survey"]
+        parts = _EXAMINERS + "examination", survey.rpartition(".")[0], *_FOR_CHANGES
+        extended = builder.with_parts(module, _EXAMINERS + "recorded", *(() if rehearse else parts), late=parts)
+        return extended, {**terms, "survey": survey}
+
+    def must_repeat(self, result: Mapping[str, Any]) -> bool:
+        """Whether the call was only rehearsed, and has more to do than to confirm the ledger."""
+        return self._may_repeat and result.get(_RESOURCES) == _NOT_RUN
 
     def finding(self, module: BuiltModule, args: Mapping[str, Any], result: dict[str, Any]) -> Finding | None:
         """Take the report out of `result`; return None if there is none."""

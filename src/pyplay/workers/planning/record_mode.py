@@ -6,6 +6,7 @@ from functools import cache, partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.model import Step
+from pyplay.workers.lookahead.lanes import CallTurn
 from pyplay.workers.planning.examine import RecordedCalls
 from pyplay.workers.planning.recording import ExaminedRemote, NotedTask, RecordedItem, may_destroy, may_manage
 from pyplay.workers.task.item_run import ItemOutcome, ItemRun
@@ -63,8 +64,11 @@ class _PlainItem(RecordedItem):
             or not _has_survey(module := remote.build(name))
         ):
             return await self._module(remote, name, args, **how)
-        examiner = _examiner(identify=not witness.knows(self._ran_on))
+        in_lane = isinstance(self._gate, CallTurn)  # later calls may be under way, and would overtake a second one
+        examiner = _examiner(identify=not witness.knows(self._ran_on), may_repeat=not in_lane)
         result = await remote.module(name, args, examiner=examiner, **how)
+        if examiner.must_repeat(result):
+            return await self._module(remote, name, args, **how)
         if finding := examiner.finding(module, args, result):
             witness.meet(self._ran_on, finding.marks, connection, self._base.environment.secrets)
             if finding.resources:

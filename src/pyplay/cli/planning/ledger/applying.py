@@ -116,6 +116,7 @@ def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Genera
             message = printable(f"the plan is stale, so nothing was applied: {reasons[0]}{more}")
             raise StaleError.of("stale-plan", message, help="make a new plan")
         recording = Applying(session, ledger, stack, own)
+        recording.begin()
         recording.announce(plan)
         yield recording
         recording.end()

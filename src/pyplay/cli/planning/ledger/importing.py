@@ -35,6 +35,7 @@ def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, 
     scopes = {report.key.scope for report in matching}
     locks.take(set(map(scope_lock, scopes)))
     recording = Recording(session, ledger, basis.stack, "import")
+    recording.begin()
     update(ledger, lambda: machines.recorded(ledger, basis.machines))
     claimed = {
         key for scope in scopes for key, entry in ledger.entries(scope).items() if matches(entry, (), basis.stack)

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from contextlib import closing
+from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.cli.planning.ledger.hosts import known_machines, review_machines, settle_intents
 from pyplay.cli.planning.ledger.opening import open_ledger, stack_of
 from pyplay.cli.running.run import run_playbooks
-from pyplay.engine.planning.bookkeeper import Bookkeeper
+from pyplay.engine.planning.bookkeeper import Bookkeeper, Follower
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.locks import Locks, now
@@ -16,9 +16,10 @@ from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.witness import StackObserver
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Generator, Sequence
 
     from pyplay.cli.running.session import Session
+    from pyplay.engine.context import Observer
     from pyplay.engine.run import Loaded
     from pyplay.workers.processes.zygote import Zygote
 
@@ -30,12 +31,15 @@ class Recording:
         self, session: Session, ledger: Ledger, stack: str, operation: str, locks: Locks | None = None
     ) -> None:
         ledger.codec.digest(None, secret=True)  # fail on an unavailable key before a host is changed
-        document = new_run(stack, operation)
-        ledger.write(Batch(put=[document]))
-        self.ledger, self.stack, self.run = ledger, stack, document.name
+        self._document = new_run(stack, operation)
+        self.ledger, self.stack, self.run = ledger, stack, self._document.name
         self.bookkeeper = Bookkeeper(
             StackObserver(ledger, stack, records=True, run=self.run), ledger, self.run, session.warn, locks
         )
+
+    def begin(self) -> None:
+        """Record that the run has begun."""
+        self.ledger.write(Batch(put=[self._document]))
 
     def end(self) -> None:
         """Record the end of the run, and its observations."""
@@ -44,12 +48,26 @@ class Recording:
         self.ledger.write(Batch(put=[replace(document, body={**(document.body or {}), **ending})]))
 
 
+class _RecordedRun(Follower):
+    """Begins and ends `recording` while the workers start and stop, so that the run does not wait for the disk."""
+
+    def __init__(self, recording: Recording) -> None:
+        super().__init__(recording.bookkeeper.witness)
+        self._recording = recording
+
+    @contextmanager
+    def following(self, observer: Observer) -> Generator[Observer]:
+        self._recording.begin()
+        with self._recording.bookkeeper.following(observer) as both:
+            yield both
+        self._recording.end()
+
+
 def run_recorded(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
     """Run the playbooks plainly, record what they do, and return the exit code. It takes no lock."""
     with closing(open_ledger(session)) as ledger:
         settle_intents(session, ledger)
         known, recording = known_machines(ledger), Recording(session, ledger, stack_of(session), "run")
-        code = run_playbooks(session, playbooks, early, follower=recording.bookkeeper)
-        recording.end()
+        code = run_playbooks(session, playbooks, early, follower=_RecordedRun(recording))
         review_machines(session, known, recording.bookkeeper.machines)
         return code

@@ -3,12 +3,19 @@
 from pyplay.remote.module_utils.examining.machine import identify
 from pyplay.remote.module_utils.module import MACHINE, RESOURCES, attempt
 
+NOT_RUN = "not run"
+
 
 def examine(run, module):
-    """Return the result of `run(module)`. With the term `rehearse`, check mode first tests whether it would change."""
+    """Return the result of `run(module)`. With the term `rehearse`, check mode first tests whether it would change.
+
+    A call that came without a `survey` is only rehearsed. If it has more to do, the controller must send it again.
+    """
     result = _unchanged(run, module) if module.terms.get("rehearse") else None
     if result is not None:
         return dict(result, **{MACHINE: identify()}) if module.terms.get("identify") else result
+    if "survey" not in module.terms:
+        return {RESOURCES: NOT_RUN}
     from pyplay.remote.module_utils.examining import examination  # noqa: PLC0415  # costs more than a small module
 
     result = examination.examine(run, module)
