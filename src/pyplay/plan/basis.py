@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
+from operator import attrgetter
 from typing import TYPE_CHECKING
 
 from pyplay.ledger.drift import cause_of
@@ -20,6 +21,8 @@ if TYPE_CHECKING:
     from pyplay.ledger.model import Entry, Key
     from pyplay.plan.model import Call
     from pyplay.resources.model import Resource
+
+_verdict = attrgetter("verdict")
 
 Causes = dict[tuple[str, int], dict[int, str]]  # by host and position of the step, then by the resource's `id()`
 
@@ -54,8 +57,9 @@ def compared(
     """Return `plan` with the cause of each change, and the versions that it depends on. `replaced` scopes are void."""
     versions: dict[str, Versions] = {}
     causes: Causes = defaultdict(dict)
-    for scope, hosts in hosts_by_scope(plan).items():
-        if only_causes and not any(step.verdict is Verdict.CHANGE for host in hosts for step in plan.hosts[host].steps):
+    changing_hosts = {name for name, host in plan.hosts.items() if Verdict.CHANGE in map(_verdict, host.steps)}
+    for scope, hosts in hosts_by_scope(plan).items() if changing_hosts or not only_causes else ():
+        if only_causes and changing_hosts.isdisjoint(hosts):
             continue
         entries, uses = ledger.entries(scope), list(_uses(plan, scope, hosts))
         changing = {key.id: _version(entries, key) for key, *_, resource in uses if resource.changes}

@@ -137,7 +137,7 @@ def _text(value: Any) -> str:
 
 
 def _path(value: Any) -> str:
-    if not _text(value).startswith("/"):
+    if _text(value)[0] != "/":
         raise BadEntryError("paths must be absolute")
     return value
 

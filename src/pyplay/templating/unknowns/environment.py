@@ -133,6 +133,8 @@ class _Compiled(Compiled):
             parts.extend(super().parts(templar))
         except UnknownUseError as use:
             parts.append(use.unknown.derived())
+        if {str}.issuperset(map(type, parts)):
+            return iter(parts)
         parts = [part for part in parts if part is not None] or parts
         if len(parts) < 2 or parts[0] is None:
             return iter(parts)

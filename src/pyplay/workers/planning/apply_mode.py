@@ -143,7 +143,7 @@ class AppliedItem(RecordedItem):
         self._guarding: Call | None = None
         self._held_to: Step | None = None
         self._settled = True
-        self._attempted = False
+        self._attempted = self._confirmed = False
         self._halt: _HaltError | None = None
 
     async def run(self) -> ItemOutcome:
@@ -151,6 +151,11 @@ class AppliedItem(RecordedItem):
         await super().run()
         self._outcome.ignore_errors &= not self._outcome.halts
         return self._outcome
+
+    def _step(self, verdict: Verdict, **fields: Any) -> Step:
+        if self._confirmed and verdict is Verdict.NONE and not self._calls:  # the controller only counts it
+            return Step(address=self._task.address, scope=self._ran_on)
+        return super()._step(verdict, **fields)
 
     async def _call_catching_errors(self) -> tuple[dict[str, Any], bool]:
         try:
@@ -262,7 +267,8 @@ class AppliedItem(RecordedItem):
         if step and witness and finding.is_as_approved:
             here = self._task.address, self._key(), self._route, self._ran_on
             same = (step.address, step.key, step.route, step.scope or self._host) == here
-            if same and witness.is_recorded(str.__str__(self._host), step):
+            self._confirmed = same and witness.is_recorded(str.__str__(self._host), step)
+            if self._confirmed:
                 return
         super()._note(name, args, finding, how)
 

@@ -35,6 +35,7 @@ class Journal:
         self._lock = threading.Lock()  # lookups ask from threads
         self._unread: defaultdict[bytes, list[bytes]] = defaultdict(list)
         self._forecasts: defaultdict[bytes, Forecast] = defaultdict(Forecast)
+        self._nothing = Forecast()
         self._locations: dict[str, str] = {}
         self.is_empty = True  # nothing is predicted for any machine
 
@@ -72,6 +73,8 @@ class Journal:
 
     def forecast(self, machine: str) -> Forecast:
         """Return the forecast of `machine` as of the last `refresh` or `add`."""
+        if self.is_empty:
+            return self._nothing
         key = self._key(machine)
         with self._lock:
             forecast = self._forecasts[key]

@@ -88,14 +88,14 @@ class ProbedItem(RecordedItem):
 
     def _remembered(self, args: Mapping[str, Any], how: Mapping[str, Any]) -> tuple[Resource, ...]:
         """Return a call's resources from the ledger, if `--no-refresh` allows skipping the call."""
-        witness, forecast = self._witness, self._forecast
-        if witness is None or not witness.trusts or uses_result(self._task) or forecast.marked(OPAQUE):
+        witness = self._witness
+        if witness is None or not witness.trusts or uses_result(self._task) or self._forecast.marked(OPAQUE):
             return ()
         if args.get("state") in ("restarted", "reloaded", "touch") or (how.get("blobs") and "checksum" not in args):
             return ()
         claimant = witness.stack, self._host, self._task.address, self._key()
         resources = witness.remembered(self._machine(), claimant, stored(args))
-        return () if any(map(forecast.disturbs, resources)) else resources
+        return () if any(map(self._forecast.disturbs, resources)) else resources
 
     def _predicted(self, args: Mapping[str, Any], reached: tuple[Resource, ...] = ()) -> dict[str, Any]:
         """Return what is predicted of the paths in `args`, and of those that a probe has `reached`."""
@@ -127,7 +127,7 @@ class ProbedItem(RecordedItem):
         return finding
 
     def _step(self, verdict: Verdict, **fields: Any) -> Step:
-        if self._only_shown and verdict is Verdict.NONE:
+        if self._only_shown:
             fields["secret"] = True  # it never reaches the ledger, so it need not be searched for secrets
         return super()._step(verdict, **fields)
 
@@ -182,6 +182,8 @@ class ProbedItem(RecordedItem):
     def _stale_source(self) -> Unknown | None:
         """Return the unknown content of a file on the controller that an earlier task may write."""
         controller = self._journal.forecast(CONTROLLER)
+        if not controller.first:
+            return None
         sources = [str(made.args["_source"]) for made in self._calls if "_source" in made.args]
         built = controller.marked(OPAQUE) if sources and traits_of(self._task.resolved_action).name == "copy" else ""
         cause = built or first_cause(map(controller.writes, sources))

@@ -40,7 +40,7 @@ def judge(
 ) -> Judgement:
     """Judge the `answer` that `task` gave in check mode. If it `only_looks`, a run would do no more than the probe."""
     managed = [resource for resource in resources if resource.change is not Change.READ]
-    cause = forecast.marked(OPAQUE) or first_cause(map(forecast.disturbs, resources))
+    cause = forecast.first and (forecast.marked(OPAQUE) or first_cause(map(forecast.disturbs, resources)))
     if unsure:
         cause = cause or task.label
     if not managed:
@@ -91,12 +91,16 @@ def without_content(call: Call) -> Call:
 
 def content_diffs(diff: Any) -> tuple[Mapping[str, Any], ...]:
     """Return those parts of a result's `diff` whose two sides differ."""
-    parts = [part for part in (diff if is_list(diff) else [diff]) if is_map(part)]
-    return tuple(stored(part) for part in parts if part and part.get("before", 0) != part.get("after"))
+    parts: list[Any] = diff if is_list(diff) else [diff]
+    return tuple(
+        [stored(part) for part in parts if part and is_map(part) and part.get("before", 0) != part.get("after")]
+    )
 
 
 def rewriter(resources: Iterable[Resource], forecast: Forecast) -> str:
     """Return an earlier task that overwrites a file which already contains one of `resources` as a part."""
+    if not forecast.first:
+        return ""
     files = (each.writes[0] for each in resources if each.writes and FILE_CONTENT in (each.before or ()))
     return first_cause(map(forecast.rewrites, files))
 

@@ -33,6 +33,7 @@ SHARED = (
 """Modules that both the controller and workers need, imported once before the fork."""
 
 PLANNING = (
+    "cryptography.hazmat.primitives.ciphers.aead",
     "tempfile",
     "pyplay.ledger.key",
     "pyplay.ledger.store.connect",

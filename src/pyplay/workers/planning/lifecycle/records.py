@@ -29,6 +29,7 @@ class Records:
         self._lineages: dict[int, Lineage] = {}
         self._claimed: dict[str, dict[tuple[str, ...], list[Entry]]] = {}
         self._marked: dict[str, Mapping[Key, Entry]] = {}
+        self._tainted: dict[str, set[Key]] = {}
         self._entries: dict[str, Mapping[Key, Entry]] = {}
         self._written: defaultdict[str, dict[Key, list[Mapping[str, Any]]]] = defaultdict(dict)
 
@@ -40,7 +41,9 @@ class Records:
 
     def tainted(self, scope: str) -> set[Key]:
         """Return the tainted resources of a scope."""
-        return {key for key, entry in self._marked_in(scope).items() if entry.tainted}
+        if scope not in self._tainted:
+            self._tainted[scope] = {key for key, entry in self._marked_in(scope).items() if entry.tainted}
+        return self._tainted[scope]
 
     def protections(self, scope: str, lifted: Key | None = None) -> Protections:
         """Return what is under `prevent_destroy` in a scope."""
