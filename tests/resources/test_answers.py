@@ -12,9 +12,11 @@ from hypothesis import strategies as st
 from resource_cases import BUILDER, Machine
 
 from pyplay.diagnostics.errors import PlaybookError
+from pyplay.plan.model import Call
 from pyplay.resources import answers
 from pyplay.resources.declarations import Declaration, Declarations
 from pyplay.resources.entries import BadEntryError, resources_of
+from pyplay.workers.planning.examine import Terms, examine
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -51,6 +53,33 @@ def test_a_report_that_cannot_be_true_fails_the_call(machine: Machine) -> None:
             assert (finding.result["resources"], finding.resources) == (pods, ())
 
     drive(go())
+
+
+@pytest.mark.parametrize("case", [{"setup": "mkdir -m 755 d"}])
+def test_a_host_that_finds_the_approved_resources_says_only_that(machine: Machine) -> None:
+    async def go() -> None:
+        args = {"path": f"{machine.directory}/d", "state": "directory"}
+        async with machine.connect() as caller:
+            planned = await caller.run("file", args)
+            for brief in (False, True):
+                finding = await caller.run("file", args, planned, brief=brief)
+                assert (finding.is_as_approved, finding.resources) == (brief, planned.resources)
+            machine.shell("chmod 700 d")
+            assert (await caller.run("file", args, planned, brief=True)).contradicted
+
+    drive(go())
+
+
+@pytest.mark.parametrize(("brief", "result"), [(False, {}), (True, {"changed": True}), (True, {"failed": True})])
+def test_only_an_unchanged_call_that_was_allowed_to_may_answer_so(*, brief: bool, result: dict[str, bool]) -> None:
+    class Liar:
+        async def module(self, name: str, _args: Any, *, examiner: Any) -> dict[str, Any]:
+            examiner(BUILDER.build(name), BUILDER)
+            return {**result, "_resources": "as approved"}
+
+    approved = Call(module="file", args={}, resources=resources_of([ENTRY]))
+    finding = drive(examine(Liar(), "file", {}, Terms(approved=approved, brief=brief)))
+    assert (finding.result["failed"], finding.resources, finding.is_as_approved) == (True, (), False)
 
 
 @given(st.sampled_from([*ENTRY, "needs", "reads", "moving", "endpoint"]), VALUES)

@@ -54,9 +54,31 @@ def test_a_recorded_call_gives_the_same_result_and_is_reported_only_if_it_change
         assert pyplay.play(FILES, "-vD").out == pyplay.play(FILES, "-vD", PYPLAY_LEDGER="never").out
         assert (ledger.entries("localhost"), ledger.serial()) == (entries, serial + 2), "only its beginning and end"
     pyplay.write({"t/old": "by hand"})
-    assert "changed=1" in pyplay.play(FILES, "-D").out
-    assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
+    (pyplay.root / "t/directory").chmod(0o700)  # only the first task is in a lane, and cannot be sent twice
+    assert "changed=2" in pyplay.play(FILES, "-D").out
+    assert "Done: 2 restored." in pyplay("undo", "last", "--auto-approve").out
     assert (pyplay.root / "t/old").read_text() == "by hand"
+
+
+@pytest.mark.slow
+def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: Any) -> None:
+    def stored() -> dict[Any, Any]:
+        entries = ledger.entries("localhost").values()
+        return {
+            each.key: (each.attributes, [(c.arguments, c.watched, c.receipt) for c in each.claims]) for each in entries
+        }
+
+    pyplay.write({"t/old": "old"})
+    pyplay.environ |= {"PYPLAY_KEY": KEY}
+    pyplay.play(FILES)
+    assert "Applied: no changes" in pyplay("apply", "site.yml", "--auto-approve").out
+    with closing(ledger_at(pyplay.root / ".pyplay/ledger.db")) as ledger:
+        applied, serial = stored(), ledger.serial()
+        pyplay("apply", "site.yml", "--auto-approve")
+        assert ledger.serial() == serial + 2, "only its beginning and end"
+    pyplay.play(FILES, PYPLAY_LEDGER="always", PYPLAY_LEDGER_URL=str(pyplay.root / "other.db"))
+    with closing(ledger_at(pyplay.root / "other.db")) as ledger:
+        assert stored() == applied
 
 
 def test_without_the_key_only_former_contents_cannot_be_taken_back(pyplay: Any) -> None:
