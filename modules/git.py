@@ -6,7 +6,7 @@ import shlex
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import directories, files, pinning
 
 OPTIONS = {
     "options": {
@@ -79,16 +79,32 @@ class Repository:
         self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # inspecting a work tree writes nothing and takes no locks
         self.bare = args["bare"]
         self.behind = False  # whether `version` has moved on since the commit was approved
+        self.pin, self.view = None, None
+        if self.dest:
+            self.hold(pinning.Pin, self.dest)
+
+    def hold(self, pin_of, path):
+        """Keep other users from redirecting git away from the work tree at `path`, or from its separate data."""
+        self.pin = pin_of(path)
+        pins = [self.pin] + ([pin_of(self.args["separate_git_dir"])] if self.args["separate_git_dir"] else [])
+        pins = [pin for pin in pins if pin.complete]
+        for pin in pins:
+            # If git accepts another user's repository, it runs that user's hooks, so blocking links would not help.
+            pin.blocks_links = not pin.shared and pin.is_shared_below()
+        self.view = pinning.view(pins)
+
+    def is_directory(self):
+        """Whether `dest` is a directory."""
+        return self.pin is not None and self.pin.complete
 
     def there(self):
         """Whether a repository is at `dest`."""
-        place = os.path.join(self.dest, "HEAD" if self.bare else ".git")
-        return bool(self.dest) and os.path.exists(place)
+        return self.is_directory() and os.path.exists(os.path.join(self.pin.name, "HEAD" if self.bare else ".git"))
 
     def ask(self, *words, **how):
         """Run git in the repository; return (status, stdout, stderr)."""
-        cwd = how.pop("cwd", self.dest)
-        return self.module.run_command([self.git] + list(words), environment=self.environment, cwd=cwd, **how)
+        how.update(cwd=how.get("cwd", self.dest), environment=self.environment, prepare=self.view)
+        return self.module.run_command([self.git] + list(words), **how)
 
     def do(self, *words, **how):
         """Run git; fail with its message if it fails."""
@@ -114,7 +130,7 @@ class Repository:
     def remote_heads(self):
         """Return {reference: commit} of the remote repository."""
         words = ["ls-remote", self.args["repo"]]
-        out = self.do(*words, cwd=self.dest if os.path.isdir(self.dest) else "/")
+        out = self.do(*words, cwd=self.dest if self.is_directory() else "/")
         rows = (line.split("\t") for line in out.splitlines() if "\t" in line)
         return {name: commit for commit, name in rows}
 
@@ -177,9 +193,50 @@ def clone(repository, kind):
         words += ["--reference", args["reference"]]
     if args["separate_git_dir"]:
         words.append("--separate-git-dir=" + args["separate_git_dir"])
-    parent = os.path.dirname(repository.dest)
-    files.make_directories(parent)
-    repository.do(*words + ["--", args["repo"], repository.dest], cwd=parent)
+    words += ["--", args["repo"]]
+    dest, was_there = repository.dest, repository.is_directory()
+    repository.hold(pinning.made, dest)
+    if repository.is_directory() and repository.pin.shared:
+        clone_aside(repository, words)
+    else:
+        if not repository.is_directory():
+            files.make_directories(os.path.dirname(dest))
+        try:
+            repository.do(*words + [dest], cwd=os.path.dirname(dest))
+        finally:
+            if not was_there:
+                remove_if_empty(dest)
+    if not repository.is_directory():
+        repository.hold(pinning.Pin, dest)
+
+
+def clone_aside(repository, words):
+    """Clone into a private directory in `dest`, and move the result up. The owner of `dest` could swap `.git`."""
+    outer, view, name = repository.pin, repository.view, ".pyplay-" + os.urandom(6).hex()
+    try:
+        private = directories.make_private(name, outer.descriptor)
+        try:
+            path = os.path.join(outer.path, name)
+            repository.hold(pinning.Pin, path)
+            if not (repository.pin.complete and os.path.samestat(os.fstat(private), os.stat(repository.pin.name))):
+                raise OSError("%s was replaced while the task ran" % path)
+            repository.do(*words + [path], cwd=os.path.dirname(repository.dest))
+            for entry in os.listdir(private):
+                os.rename(entry, entry, src_dir_fd=private, dst_dir_fd=outer.descriptor)
+        finally:
+            os.close(private)
+            remove_if_empty(name, outer.descriptor)
+    except OSError as error:
+        repository.module.fail("cannot clone into %s: %s" % (repository.dest, error))
+    repository.pin, repository.view = outer, view
+
+
+def remove_if_empty(path, directory=None):
+    """Remove the directory at `path` unless it has content."""
+    try:
+        os.rmdir(path, dir_fd=directory)
+    except OSError:
+        pass
 
 
 def fetch(repository, kind):
@@ -328,7 +385,7 @@ def run(module):
         result.update(changed=True, after=repository.wanted(repository.remote_heads())[0])
         return _with_diff(repository, result)
     else:
-        if os.path.isdir(repository.dest) and os.listdir(repository.dest):
+        if repository.is_directory() and os.listdir(repository.pin.name):
             module.fail("%s is not empty and not a repository" % repository.dest, **result)
         commit, kind = repository.wanted(repository.remote_heads())
         if commit is None:

@@ -3,6 +3,8 @@
 import os
 import re
 
+from pyplay.remote.module_utils import pinning
+
 OPTIONS = {
     "options": {
         "repo": {
@@ -48,7 +50,14 @@ class Svn:
         args = module.args
         self.repo, self.dest, self.revision = args["repo"], args["dest"], args["revision"]
         self.program = args["executable"] or module.find_program("svn", required=True)
-        self.old = None
+        self.old, self.view = None, None
+        if self.dest:
+            self.hold(pinning.Pin(self.dest))
+
+    def hold(self, pin):
+        """Keep other users from redirecting svn away from the directory of `pin`."""
+        pin.blocks_links = pin.shared or (pin.complete and pin.is_shared_below())
+        self.pin, self.view = pin, pinning.view([pin])
 
     def by_stdin(self):
         """Whether svn reads the password from stdin, where no other process can see it (1.10 and newer)."""
@@ -74,14 +83,14 @@ class Svn:
             else:
                 self.module.warn("this svn is older than 1.10: the password is visible in the process list")
                 argv += ["--password", args["password"]]
-        rc, out, err = self.module.run_command(argv + words, stdin=stdin)
+        rc, out, err = self.module.run_command(argv + words, stdin=stdin, prepare=self.view)
         if check and rc != 0:
             self.module.fail(err.strip(), rc=rc, stdout=out, stderr=err, cmd=" ".join(argv + words))
         return rc, out
 
     def is_working_copy(self):
         """Whether `dest` is a working copy."""
-        return self.call(["info", self.dest], check=False)[0] == 0
+        return self.pin.complete and self.call(["info", self.dest], check=False)[0] == 0
 
     def checkout(self, force):
         """Check out; over an existing directory with `force`."""
@@ -154,6 +163,9 @@ def create(svn, module):
     if args["export"]:
         svn.export(args["force"])
         return {"changed": True}
+    if svn.view is not None:
+        svn.remote()  # a wrong address must not leave an empty directory behind
+        svn.hold(pinning.made(svn.dest))
     svn.checkout(False)
     return {"changed": True, "before": None, "after": svn.state()}
 

@@ -1,7 +1,10 @@
 """Copy trees with rsync. The controller decides which side is remote."""
 
+import os
 import re
 import shlex
+
+from pyplay.remote.module_utils import pinning
 
 OPTIONS = {
     "options": {
@@ -55,6 +58,7 @@ OPTIONS = {
 }
 
 MARK = "<<CHANGED>>"
+_FOLLOWS = re.compile(r"--(keep-dirlinks|(link|copy|compare)-dest|backup-dir)|-[A-Za-z]*K")  # may need links in dest
 MOST_OUTPUT = 1 << 27  # bytes: rsync passes on whatever the other side writes, and this may be the controller
 
 
@@ -128,6 +132,17 @@ def spell(word):
     return name + equals + shlex.quote(value) if word.startswith("--") and equals else shlex.quote(word)
 
 
+def view_of(args):
+    """Return what keeps other users from redirecting a `dest` on this machine, or None."""
+    if ":" in args["dest"].split("/", 1)[0]:
+        return None
+    pin = pinning.Pin(args["dest"])
+    source = os.path.join(os.path.abspath(args["src"]), "")
+    follows = source.startswith(pin.path + "/") or args["link_dest"] or any(map(_FOLLOWS.match, args["rsync_opts"]))
+    pin.blocks_links = not follows and (pin.shared or (pin.complete and pin.is_shared_below()))
+    return pinning.view([pin])
+
+
 def run(module):
     """Copy, and tell from rsync's list whether anything changed."""
     args = module.args
@@ -136,7 +151,7 @@ def run(module):
     program = module.find_program(args["_local_rsync_path"], required=True)
     words = command(args, program, module.check_mode)
     shown = " ".join(spell(word) for word in words)
-    rc, out, err = module.run_command(words, most=MOST_OUTPUT)
+    rc, out, err = module.run_command(words, most=MOST_OUTPUT, prepare=view_of(args))
     if rc != 0:
         module.fail((err or out).strip(), rc=rc, cmd=shown, stdout=out, stderr=err)
     clean = out.replace(MARK, "")

@@ -5,7 +5,7 @@ import re
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import account_programs, accounts, directories, files
+from pyplay.remote.module_utils import account_programs, accounts, directories, files, pinning
 
 OPTIONS = {
     "options": {
@@ -139,7 +139,13 @@ class Account:
         """Record a change and, outside check mode, make it by calling a method of the account programs."""
         self.changed = True
         if not self.module.check_mode:
+            self.programs.view = pinning.view(self.pins())
             change(*words, **how)
+
+    def pins(self):
+        """Return the pins of the directories that the present and the wanted home lie in. Raises ModuleFailed."""
+        homes = (self.args["home"], self.entry and self.entry.pw_dir)
+        return [pinning.Pin(path) for path in sorted({os.path.dirname(home.rstrip("/")) for home in homes if home})]
 
     def wanted_groups(self):
         """Return the names of the supplementary groups; fails for one that is missing."""
@@ -293,8 +299,12 @@ def home_directory(account):
     skeleton = args["skeleton"] or "/etc/skel"
     try:
         mask = int(args["umask"], 8) if args["umask"] else login_umask()
-        files.make_directories(os.path.dirname(home))
-        held = directories.make_private(home)
+        above, name = os.path.split(home.rstrip("/"))
+        parent = pinning.made(above)
+        if not parent.complete:
+            files.make_directories(above)
+            parent = pinning.Pin(above)
+        held = directories.make_private(name, parent.descriptor)
         try:
             if os.path.isdir(skeleton):
                 fill(files.name_of(held, home), skeleton)

@@ -52,13 +52,14 @@ class ShadowUtils:
         self.module = module
         self.args = module.args
         self.out, self.err = "", ""
+        self.view = None  # see `pinning.view`
 
     def run(self, program: str, *words: str, **how: object) -> None:
         """Run a program that makes a change; fail if it does."""
         path = self.module.find_program(program, required=True)
-        rc, out, err = self.module.run_command([path] + list(words), **how)
+        rc, out, err = self.module.run_command([path] + list(words), prepare=self.view, **how)
         if rc == _USER_BUSY and _wait_for_logout(err):
-            rc, out, err = self.module.run_command([path] + list(words), **how)
+            rc, out, err = self.module.run_command([path] + list(words), prepare=self.view, **how)
         if rc != 0:
             reason = (err or out).strip() or "%s exited with status %d" % (path, rc)
             self.module.fail(reason, name=self.args["name"], **self._status(rc))

@@ -56,6 +56,7 @@ def run(
     started: object = None,
     prompt: object = None,
     most: object = None,
+    prepare: object = None,
 ) -> tuple:
     r"""Run a program and return (exit status, stdout, stderr).
 
@@ -66,17 +67,17 @@ def run(
     The call ends when the program itself has ended, not when its output is closed: a daemon that it started may hold
     that open for ever. `started` is called with the Popen object. Raises OSError if it cannot be started, TimedOut
     after `timeout` seconds, Prompted where its standard output matches `prompt` (a pattern of bytes) and there is no
-    `stdin`, OSError once it has written more than `most` bytes.
+    `stdin`, OSError once it has written more than `most` bytes. `prepare` is called with `cwd` in the new process.
     """
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})
     words = [executable or "/bin/sh", "-c", argv] if isinstance(argv, str) else list(argv)
     feeds = stdin is not None
-    if cwd is None and umask is None and started is None and not pass_fds:
+    if cwd is None and umask is None and started is None and prepare is None and not pass_fds:
         child = spawn.start(words, words[0], env, feeds)
     else:
-        lower = None if umask is None else lambda: os.umask(umask)
-        child = spawn.start_with_all(words, feeds, cwd=cwd, env=env, preexec_fn=lower, pass_fds=pass_fds)
+        first = None if umask is None and prepare is None else lambda: _before_start(umask, prepare, cwd)
+        child = spawn.start_with_all(words, feeds, cwd=cwd, env=env, preexec_fn=first, pass_fds=pass_fds)
     if isinstance(stdin, str):
         stdin = stdin.encode("utf-8", "surrogateescape")
     try:
@@ -92,6 +93,13 @@ def run(
     if binary:
         return child.returncode, out, err
     return child.returncode, out.decode("utf-8", "backslashreplace"), err.decode("utf-8", "backslashreplace")
+
+
+def _before_start(umask: object, prepare: object, cwd: object) -> None:
+    if prepare is not None:
+        prepare(cwd)
+    if umask is not None:
+        os.umask(umask)
 
 
 def _talk(child: object, stdin: object, timeout: object, prompt: object, most: object) -> tuple:

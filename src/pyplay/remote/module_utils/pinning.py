@@ -1,0 +1,229 @@
+"""Keep a path pointing at one directory while root runs a program that works by path, such as git or useradd.
+
+A user who can write to a directory on the way could swap a name at any moment. So the program gets a mount namespace
+in which each such directory is replaced by a snapshot of its entries. All paths keep their spelling.
+Nothing is done unless the module runs as root and another user can write on the way.
+"""
+
+import errno
+import os
+import stat
+
+from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils.module import ModuleFailed
+
+_LINKS = 40  # as many as Linux follows in one path
+_NEW_NAMESPACE = 0x20000  # CLONE_NEWNS of unshare(2)
+_READ_ONLY, _REMOUNT, _NO_LINKS, _BIND, _RECURSIVE, _SLAVE = 0x1, 0x20, 0x100, 0x1000, 0x4000, 0x80000  # mount(2)
+_KEPT_FLAGS = 0xF  # ro, nosuid, nodev and noexec have the same bits in statvfs(3) and mount(2)
+_CANNOT_START = 126
+
+
+def is_shared(status: object) -> bool:
+    """Whether a user other than root may be able to write to the directory with this status."""
+    return status.st_uid != 0 or bool(status.st_mode & 0o022)
+
+
+def _may_swap(directory: object, entry: object) -> bool:
+    """Whether another user may be able to replace `entry` in `directory`; both are statuses."""
+    protected = directory.st_uid == 0 and directory.st_mode & stat.S_ISVTX and entry.st_uid == 0
+    return is_shared(directory) and not protected
+
+
+class Pin:
+    """The directory at a path, or the last existing one on the way to it, resolved once and held.
+
+    Attributes:
+        path: Its path without links.
+        name: A path that leads to it whatever is renamed.
+        complete: Whether it is the directory that was asked for.
+        missing: If it is not, the name in it that could not be entered.
+        shared: Whether we are root and another user can write to it.
+        swappable: Whether we are root and another user can redirect the path.
+        blocks_links: Whether programs are kept from following links inside it. It starts out as `shared`.
+        steps: For each name on the way: its directory, its path, its identity, and whether others can swap it.
+    """
+
+    def __init__(self, path: str) -> None:
+        """Resolve `path`. Raises ModuleFailed if another user's link leads out of that user's directories."""
+        self.descriptor, self.path, self.steps = files.hold_directory("/"), "/", []
+        self.missing, self._owners, self._links = "", set(), {}
+        try:
+            self._walk(os.path.join(os.getcwd(), path) if not os.path.isabs(path) else path)
+            self.complete = True
+        except OSError:
+            self.complete = False
+        is_root = os.geteuid() == 0
+        self.name = files.name_of(self.descriptor, self.path)
+        self.blocks_links = self.shared = is_root and self.path != "/" and is_shared(os.fstat(self.descriptor))
+        self.swappable = is_root and any(step[-1] for step in self.steps)
+        for user, link in self._links.items():
+            if is_root and user not in self._owners:
+                text = "root does not follow the link %s: it belongs to %s, and leads out of that user's directories"
+                mend = ". Name the real path, or run the task as that user"
+                raise ModuleFailed(text % (link, files.user_name(user)) + mend, {})
+
+    def __del__(self) -> None:
+        """Close the directory."""
+        os.close(self.descriptor)
+
+    def _walk(self, path: str) -> None:
+        parts, followed = path.split("/"), 0
+        while parts:
+            name = parts.pop(0)
+            if name == "..":
+                parts[:0] = ["/"] + os.path.dirname(self.path).split("/")
+            elif name == "/":
+                self._enter(name)
+                self._owners.clear()
+            elif name not in ("", "."):
+                self.missing = name
+                target = self._step(name)
+                followed += target is not None
+                if followed > _LINKS:
+                    raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
+                if target is not None:
+                    parts[:0] = (["/"] if os.path.isabs(target) else []) + target.split("/")
+
+    def _step(self, name: str) -> object:
+        """Enter the directory `name`, or return the target of the link of that name."""
+        directory, above, path = self.path, os.fstat(self.descriptor), os.path.join(self.path, name)
+        with files.Held(name, self.descriptor, path) as held:
+            status, target = held.status, None
+            if stat.S_ISLNK(status.st_mode):
+                is_open = held.descriptor >= 0  # then owner and target are surely those of one link
+                target = os.readlink("" if is_open else name, dir_fd=held.descriptor if is_open else self.descriptor)
+                if status.st_uid != 0:
+                    self._links[status.st_uid] = path
+            else:
+                status = self._enter(name)
+                self._owners.add(status.st_uid)
+        identity = (status.st_dev, status.st_ino) if target is None else target
+        self.steps.append((directory, path, identity, directory != "/" and _may_swap(above, status)))
+        return target
+
+    def _enter(self, name: str) -> object:
+        flags = getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY | os.O_NOFOLLOW
+        inner = os.open(name, flags, dir_fd=self.descriptor)
+        os.close(self.descriptor)
+        self.descriptor, self.path = inner, os.path.join(self.path, name)
+        return os.fstat(inner)
+
+    def is_shared_below(self) -> bool:
+        """Whether we are root and another user can write to a directory inside this one."""
+        waiting = [self.name] if os.geteuid() == 0 else []
+        while waiting:
+            try:
+                for entry in list(os.scandir(waiting.pop())):
+                    if entry.is_dir(follow_symlinks=False):
+                        if is_shared(entry.stat(follow_symlinks=False)):
+                            return True
+                        waiting.append(entry.path)
+            except OSError:
+                return True
+        return False
+
+
+def made(path: str) -> Pin:
+    """Return the pin of `path`; if others could plant that directory, create it first. Raises ModuleFailed."""
+    pin = Pin(path)
+    if pin.complete or not (pin.shared or pin.swappable):
+        return pin
+    for _ in os.path.realpath(path).split("/"):
+        if pin.complete:
+            break
+        try:
+            os.mkdir(pin.missing, dir_fd=pin.descriptor)
+        except FileExistsError:
+            pass
+        except OSError as error:
+            raise ModuleFailed("cannot make the directory %s: %s" % (path, error.strerror), {}) from None
+        pin = Pin(path)
+    if not pin.complete:
+        raise ModuleFailed("cannot make the directory %s: something else is in its place" % path, {})
+    return pin
+
+
+def view(pins: list) -> object:
+    """Return the `prepare` argument of `process.run` that enforces `pins`, or None if there is no need or no way."""
+    pins = [pin for pin in pins if pin.swappable or pin.blocks_links]
+    if not pins or os.uname().sysname != "Linux" or pins[0].name == pins[0].path:
+        return None
+    try:
+        import ctypes  # noqa: PLC0415  # most tasks need no view
+    except ImportError:
+        return None
+    return _View(pins, ctypes)
+
+
+class _View:
+    """Sets up the namespace, in the program's process before it starts."""
+
+    def __init__(self, pins: list, ctypes: object) -> None:
+        self._pins, self._ctypes, self._libc = pins, ctypes, ctypes.CDLL(None, use_errno=True)
+
+    def __call__(self, cwd: object) -> None:
+        try:
+            if self._libc.unshare(_NEW_NAMESPACE) != 0:
+                return  # as in most containers; the user who attacks has no influence on this
+            self._mount("none", "/", _RECURSIVE | _SLAVE)
+        except OSError:
+            return
+        try:
+            self._enforce()
+            os.chdir(cwd or os.getcwd())
+        except OSError as error:
+            os.write(2, os.fsencode("cannot keep other users from redirecting %s: %s\n" % (self._pins[0].path, error)))
+            os._exit(_CANNOT_START)
+
+    def _enforce(self) -> None:
+        """Go from the top down, so that each path is safe by the time it is used."""
+        written, frozen = {pin.path for pin in self._pins}, set()
+        for pin in self._pins:
+            for directory, path, identity, swappable in pin.steps:
+                if swappable and directory not in written | frozen:
+                    frozen.add(directory)
+                    self._freeze(directory)
+                if path in frozen:
+                    continue  # it was checked before it was covered
+                status = os.lstat(path)
+                if identity != (os.readlink(path) if stat.S_ISLNK(status.st_mode) else (status.st_dev, status.st_ino)):
+                    raise OSError("%s was replaced while the task ran" % path)
+            if pin.blocks_links:
+                self._mount(pin.path, pin.path, _BIND | _RECURSIVE)
+                self._restrict(pin.path, _NO_LINKS)
+
+    def _freeze(self, directory: str) -> None:
+        """Cover `directory` with a file system of our own, and mount its present entries there."""
+        real = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
+        mode = stat.S_IMODE(os.fstat(real).st_mode)
+        self._mount("tmpfs", directory, 0, b"mode=%o" % mode)
+        for name in os.listdir(real):
+            try:
+                self._copy_entry(name, real, os.path.join(directory, name))
+            except OSError:
+                continue  # it is gone, or closed to root; if the path needs it, its identity will not match
+        os.close(real)
+        if not mode & stat.S_ISVTX:  # new files would be lost, which only suits a directory like /tmp
+            self._restrict(directory, _READ_ONLY)
+
+    def _copy_entry(self, name: str, real: int, path: str) -> None:
+        with files.Held(name, real, path) as held:
+            if stat.S_ISLNK(held.status.st_mode):
+                os.symlink(os.readlink("", dir_fd=held.descriptor), path)
+                os.lchown(path, held.status.st_uid, held.status.st_gid)
+                return
+            (os.mkdir if stat.S_ISDIR(held.status.st_mode) else os.mknod)(path)
+            self._mount(held.name, path, _BIND | _RECURSIVE)
+
+    def _restrict(self, path: str, flag: int) -> None:
+        try:
+            self._mount("none", path, _REMOUNT | _BIND | flag | os.statvfs(path).f_flag & _KEPT_FLAGS)
+        except PermissionError:
+            pass  # a container's policy may allow mounts but not this
+
+    def _mount(self, source: str, target: str, flags: int, options: object = None) -> None:
+        words = os.fsencode(source), os.fsencode(target), b"tmpfs", self._ctypes.c_ulong(flags), options
+        if self._libc.mount(*words) != 0:
+            number = self._ctypes.get_errno()
+            raise OSError(number, os.strerror(number), target)
