@@ -9,6 +9,7 @@ Source: the Ansible documentation, "Understanding variable precedence".
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.dataclass import dataclass
@@ -16,6 +17,7 @@ from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.layers import WrittenVars
 from pyplay.variables.magic import HOST_MAGIC
+from pyplay.variables.store import UNEXPECTED
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -67,13 +69,18 @@ def _parsed_vars_files(place: Place, _name: str | None) -> Sequence[Values]:
 
 
 def _facts(place: Place, name: str | None) -> Sequence[Values]:
-    store, host = place.manager.store, place.name or ""
     if name == "ansible_facts":
-        return ({name: store.ansible_facts(host)},)
-    facts: Values = store.layer("facts", host) if place.manager.inject_facts else {}
+        return ({name: place.manager.store.ansible_facts(place.name or "")},)
     if name is None:
-        return *_facts(place, "ansible_facts"), {fact: value for fact, value in facts.items() if may_be_injected(fact)}
-    return (facts,) if name in facts and may_be_injected(name) else ()
+        return *_facts(place, "ansible_facts"), *_injected(place, None, unexpected=False)
+    return _injected(place, name, unexpected=False)
+
+
+def _injected(place: Place, name: str | None, *, unexpected: bool) -> Sequence[Values]:
+    facts: Values = place.manager.store.layer("facts", place.name or "") if place.manager.inject_facts else {}
+    if name is None:
+        return ({fact: value for fact, value in facts.items() if _injected(place, fact, unexpected=unexpected)},)
+    return (facts,) if name in facts and may_be_injected(name) and (UNEXPECTED + name in facts) is unexpected else ()
 
 
 def _host_magic(place: Place, name: str | None) -> Sequence[Values]:
@@ -84,6 +91,8 @@ def _host_magic(place: Place, name: str | None) -> Sequence[Values]:
 
 
 FACTS = Layer("facts", read=_facts, with_host=True)
+UNEXPECTED_FACTS = Layer("unexpected facts", read=partial(_injected, unexpected=True), with_host=True)
+"""Facts of a third-party module that neither its code nor the task names. The host may have made them up."""
 
 PRECEDENCE: tuple[Layer, ...] = (
     Layer("extra vars", lambda written: (written.extra_vars,)),
@@ -103,6 +112,7 @@ PRECEDENCE: tuple[Layer, ...] = (
     Layer("magic variables of the host", read=_host_magic, with_host=True),
     Layer("inventory", read=lambda place, _: place.inventory_vars, with_host=True),
     Layer("role defaults", WrittenVars.role_defaults),
+    UNEXPECTED_FACTS,
 )
 """All layers, strongest first."""
 

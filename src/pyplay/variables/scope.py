@@ -11,7 +11,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.magic import FALLBACKS, MAGIC
-from pyplay.variables.precedence import FACTS
+from pyplay.variables.precedence import FACTS, UNEXPECTED_FACTS
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -22,6 +22,8 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Play, Task
     from pyplay.variables.place import RunValues
     from pyplay.variables.precedence import Layer, Stack, Values
+
+_OF_FACTS = (FACTS.name, UNEXPECTED_FACTS.name)
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +84,7 @@ class VariableScope:
 
     def find_without_facts(self, name: str) -> Any:
         """Return the raw value that `name` would have if there were no facts, or MISSING."""
-        holders = (values for layer, values in self._layers(name) if layer is not FACTS and name in values)
+        holders = (values for layer, values in self._layers(name) if layer.name not in _OF_FACTS and name in values)
         return next((values[name] for values in holders), MISSING)
 
     def source_of(self, name: str) -> ValueSource | None:
@@ -140,7 +142,7 @@ class VariableScope:
         if self.name is None or name not in self.manager.store.facts(self.name) or not may_be_injected(name):
             return False
         source = self.source_of(name)
-        return source is not None and source.layer == FACTS.name
+        return source is not None and source.layer in _OF_FACTS
 
     def _layers(self, name: str | None) -> Iterator[tuple[Layer, Values]]:
         """Yield the mappings that may hold `name` (None: any name), strongest first, each with its layer."""

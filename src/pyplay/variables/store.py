@@ -29,13 +29,20 @@ PLAY_LAYERS = ("play", "prompts")
 _NONE: Mapping[str, Any] = {}
 
 
+UNEXPECTED = "_ansible_unexpected:"
+"""With a fact's name appended, the key that marks it as unexpected (`shipping.fact_rules`), also in a fact cache."""
+
 _PREFIX = "ansible_"
 _WHOLE = frozenset({"ansible_local"})
 
 
 def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
     """Return `facts` with the names that they have under `ansible_facts`."""
-    return {name if name in _WHOLE else name.removeprefix(_PREFIX): value for name, value in facts.items()}
+    return {
+        name if name in _WHOLE else name.removeprefix(_PREFIX): value
+        for name, value in facts.items()
+        if not name.startswith(UNEXPECTED)
+    }
 
 
 class Store:

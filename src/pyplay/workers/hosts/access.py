@@ -11,9 +11,9 @@ if TYPE_CHECKING:
     from pyplay.actions.base import Prompter
     from pyplay.connection.base import CommandConnection, Connection
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.playbook.action_table import FactNames
     from pyplay.shipping.build import ModuleBuilder
     from pyplay.shipping.client import RunnerClient
+    from pyplay.shipping.fact_rules import FactRule
     from pyplay.shipping.search import ModuleSearch
     from pyplay.source.settings import Settings
     from pyplay.workers.hosts.connection_options import Destination
@@ -33,7 +33,7 @@ class HostAccess:
     ) -> None:
         self._verbosity = verbosity
         self._search, self._settings, self._prompter, self._tell = search, settings, prompter, tell
-        self.job_facts: dict[str, FactNames] = {}
+        self.job_facts: dict[str, FactRule] = {}
         self._builder: ModuleBuilder | None = None
         self._connections: Connections | None = None
 

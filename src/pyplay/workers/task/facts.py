@@ -5,14 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
+from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.scope import VariableScope
-from pyplay.variables.store import namespaced
+from pyplay.variables.store import UNEXPECTED, namespaced
 from pyplay.workers.contract.values import variable
 from pyplay.workers.task.projections import TASK, projections
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
 
     from pyplay.playbook.model import Task
     from pyplay.templating.scope import Scope
@@ -39,6 +40,10 @@ class FactStore:
             self._put("facts", host, facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON
         return facts  # pyright: ignore[reportUnknownVariableType]  # JSON
 
+    def mark_unexpected(self, names: Iterable[str], host: str) -> None:
+        """Give the facts `names` of `host` the lowest precedence."""
+        self._put("facts", host, {UNEXPECTED + name: True for name in names})
+
     def merge(self, layers: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> None:
         """Collect the values that an action assigned to layers itself."""
         for layer, hosts in layers.items():
@@ -47,6 +52,21 @@ class FactStore:
 
     def _put(self, layer: str, host: str, values: Mapping[str, Any]) -> None:
         self.layers.setdefault(layer, {}).setdefault(host, {}).update(values)
+
+
+def overruled(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -> set[str]:
+    """Return the `unexpected` facts that would replace a variable of the inventory or a role default, and warn."""
+    if not isinstance(scope, VariableScope):
+        return set()
+    names = {name for name in unexpected if may_be_injected(name) and scope.find_without_facts(name) is not MISSING}
+    if names := names - scope.above_facts(names):
+        names_shown, first = ", ".join(sorted(names)[:5]), min(names).removeprefix("ansible_")
+        warning = (
+            "these facts do not replace your variables, since neither the module nor the task names them: "
+            f"{names_shown}. To accept one, use `set_fact` with `ansible_facts.{first}`"
+        )
+        result["warnings"] = [*result.get("warnings", ()), warning]
+    return names
 
 
 def visible(

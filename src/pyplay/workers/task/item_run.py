@@ -29,7 +29,7 @@ from pyplay.workers.task.arguments import module_defaults, render_arguments, ren
 from pyplay.workers.task.background import START, background_of, start_job, wait_for_job
 from pyplay.workers.task.context import RemoteRequest
 from pyplay.workers.task.delegate_words import delegate_words, delegated_vars
-from pyplay.workers.task.facts import FactStore, visible
+from pyplay.workers.task.facts import FactStore, overruled, visible
 from pyplay.workers.task.keywords import (
     Refused,
     address_of,
@@ -397,6 +397,7 @@ class ItemRun:
         keeps_invocation = await evaluate(_keeps_invocation, templar, context.settings)  # fail before the action runs
         self._outcome.diff = diff
         self._check_background(background)
+        unexpected_facts: set[str] = set()
         remote = self._remote_for(
             RemoteRequest(
                 owner=self._host,
@@ -412,6 +413,7 @@ class ItemRun:
                 gate=self._gate,
                 lost=self._loop_state.lost.get(self._target),
                 named_by_data=self._named_by_data,
+                unexpected_facts=unexpected_facts,
             )
         )
         if may_have_unknown_become(task, context.options, context.settings):
@@ -438,7 +440,7 @@ class ItemRun:
         result = outcome.completed(answer)
         if not keeps_invocation:
             result.pop("invocation", None)
-        await self._take_facts(call, result)
+        await self._take_facts(call, result, unexpected_facts)
         return result
 
     def _remote_for(self, request: RemoteRequest) -> Remote:
@@ -502,16 +504,22 @@ class ItemRun:
         if background is not None and not traits_of(self._task.resolved_action).may_run_in_background:
             raise ActionFailed(f"{self._task.action} does not support async, because part of it runs on the controller")
 
-    async def _take_facts(self, call: ActionCall, result: dict[str, Any]) -> None:
+    async def _take_facts(self, call: ActionCall, result: dict[str, Any], unexpected: set[str]) -> None:
         task, store = self._task, self._loop_state.store
         evaluate = self._context.evaluator.run
         delegated = call.delegate and await evaluate(flag, call.templar, task.delegate_facts, "delegate_facts")
         store.merge(call.store)
-        facts = store.take(result, task, call.delegate if call.delegate and delegated else self._host)
+        owner = call.delegate if call.delegate and delegated else self._host
+        facts = store.take(result, task, owner)
+        if facts and (unexpected := unexpected & facts.keys()):
+            store.mark_unexpected(unexpected, owner)
         if facts and not delegated:  # as in ansible-core, even if the delegate is the host itself
             injects = self._context.settings.inject_facts_as_vars
             own = partial(self._context.variables.templar, self._host, self._play, task)
-            self._loop_state.overlay.update(visible(facts, task, call.templar, lambda: own().scope, injects=injects))
+            seen = visible(facts, task, call.templar, lambda: own().scope, injects=injects)
+            for name in overruled(unexpected, own().scope, result) if unexpected and injects else ():
+                seen.pop(name, None)
+            self._loop_state.overlay.update(seen)
 
 
 def _names_null(args: Mapping[str, Any]) -> bool:

@@ -13,9 +13,11 @@ from typing import TYPE_CHECKING, Any, Protocol, cast
 from pyplay.connection.base import PLAIN_SHELL, CommandConnection
 from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
-from pyplay.playbook.action_table import ANY_FACTS, NO_FACTS, FactNames, traits_of
+from pyplay.playbook.action_table import traits_of
+from pyplay.shipping.fact_rules import FactRule, third_party_rule
 from pyplay.shipping.result import MEMBERS, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
+from pyplay.source.shapes import is_map
 from pyplay.source.text import may_be_evaluated
 from pyplay.startup.dataclass import replace
 from pyplay.startup.late_modules import late_modules
@@ -76,7 +78,7 @@ class HostServices(Protocol):
         ...
 
     @property
-    def job_facts(self) -> dict[str, FactNames]:
+    def job_facts(self) -> dict[str, FactRule]:
         """The facts that the async jobs of this worker may return, by job id."""
         ...
 
@@ -145,7 +147,7 @@ class TaskRemote:
         background = self._request.background if main else None
         job = background.job() if background is not None else None
         if job is not None:
-            self._access.job_facts[job.jid] = self._allowed_facts(name, module, args)
+            self._access.job_facts[job.jid] = self._fact_rule(name, module, args)
         call = runner.prepare(
             module,
             module_args,
@@ -165,22 +167,25 @@ class TaskRemote:
         else:
             result = parse_result(answer)
         if "ansible_facts" in result:
-            limit_facts(result, self._allowed_facts(name, module, args))
+            rule = self._fact_rule(name, module, args)
+            limit_facts(result, rule.allowed)
+            if is_map(facts := result["ansible_facts"]):
+                self._request.unexpected_facts.update(fact for fact in facts if fact not in rule.expected)
         _add_hint(result, destination)
         self._note_interpreter(result, runner, destination)
         return result
 
-    def _allowed_facts(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactNames:
+    def _fact_rule(self, called_as: str, module: BuiltModule, args: Mapping[str, Any]) -> FactRule:
         """Return the facts that a call may return. A host cannot widen them by choosing the module."""
         name = module.name.rpartition(".")[2]
         detects = traits_of(self._request.task.resolved_action).detects
         if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # no user wrote the name
-            return traits_of(name).facts if name == "setup" else NO_FACTS  # setup detects the manager
+            return FactRule(traits_of(name).facts) if name == "setup" else FactRule()  # setup detects the manager
         if not module.ours:
-            return ANY_FACTS
+            return third_party_rule(module, self._request.task.args, args)
         if name == "async_status":
-            return self._access.job_facts.get(str(args.get("jid")), NO_FACTS)
-        return traits_of(name).facts
+            return self._access.job_facts.get(str(args.get("jid")), FactRule())
+        return FactRule(traits_of(name).facts)
 
     @property
     def request(self) -> RemoteRequest:
