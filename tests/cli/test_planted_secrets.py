@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import datetime as dt
 import json
+import re
 import shlex
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote, quote_plus
@@ -238,6 +239,17 @@ DERIVED = {
     "document in YAML": "{{ (document | from_yaml).nested[0] }}",
     "a number in a document": "{{ (document | from_json).port }}",
     "first": "{{ secret | truncate(9) }}",
+    "letters": "{{ secret | list }}",
+    "letters in a text": "<{{ secret | list }}>",
+    "letters joined": "{{ secret | list | join(' ') }}",
+    "letters in JSON": "{{ secret | list | to_json }}",
+    "letters changed": "{{ secret | map('upper') | list }}",
+    "letters in batches": "{{ secret | batch(3) }}",
+    "letters sorted": "{{ secret | sort }}",
+    "a command": "{{ lookup('pipe', 'echo ' ~ secret ~ ' | tr a-z b-za') }}",
+    "a command's lines": "{{ query('lines', 'echo ' ~ secret ~ ' | tr a-z c-zab') }}",
+    "an encrypted table": "{{ lookup('csvfile', 'db', file='table.csv', delimiter=',') }}",
+    "an encrypted template": "{{ lookup('template', 'secret.j2') }}",
     "over set_fact": "{{ kept | upper }}",
 }
 
@@ -249,12 +261,70 @@ def test_what_templates_make_of_a_secret_is_not_shown(pyplay: CommandLine) -> No
     tasks += [{"debug": {"msg": "{{ secret | length }} {{ 'present' if secret else 'absent' }} {{ 'plain' | upper }}"}}]
     pyplay.write({
         "secrets.yml": json.dumps({"secret": secret, "document": json.dumps(document)}) + "\n", "pw": "word\n",
+        "table.csv": "db,echidna\n", "secret.j2": "platypus {{ 1 + 1 }}",
         "site.yml": json.dumps([{"hosts": "all", "gather_facts": False, "vars_files": ["secrets.yml"], "tasks": tasks}]),
     })  # fmt: skip
-    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml").code == 0
+    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml", "table.csv", "secret.j2").code == 0
     done = pyplay("-i", "h,", "-c", "local", "site.yml", "-v", "--vault-password-file", "pw")
     assert done.code == 0, done.out + done.err
     shown = [line for line in done.out.splitlines() if "(item=" in line]
     assert len(shown) == len(DERIVED)
     assert {name: line for name, line in zip(DERIVED, shown, strict=True) if "********" not in line} == {}
     assert "19 present PLAIN" in done.out
+
+
+SHORT = """\
+- hosts: all
+  gather_facts: false
+  vars_files: [secrets.yml]
+  vars:
+    alias: "{{ vault_tls }}"
+    nested: {wrapped: "{{ vault_tls }}", public: true}
+    other: {tls: false}
+    inline: !vault INLINE
+  tasks:
+  - debug: {var: vault_tls}
+  - debug: {var: alias}
+  - debug: {var: inline}
+  - debug: {var: pin}
+  - debug: {var: grouped}
+  - debug: {var: extra}
+  - include_vars: more.yml
+  - debug: {var: more}
+  - include_role: {name: r}
+  - debug: {var: "hostvars[inventory_hostname].grouped"}
+  - debug: {var: db}
+  - debug: {var: db.tls}
+  - debug: {var: nested.wrapped}
+  - debug: {var: digits}
+  - debug: {var: (document | from_json).inside}
+  - debug: {msg: "{{ vault_tls }}"}
+  - debug: {msg: "it is {{ db.tls | lower }}"}
+  - debug: {msg: "it is {{ db }}"}
+  - debug: {msg: "{{ db | to_json }}"}
+  - set_fact: {copied: "{{ pin }}"}
+  - debug: {var: copied}
+  - debug: {msg: item}
+    loop: "{{ db | dict2items }}"
+  - assert: {that: [vault_tls is sameas true, copied == 731, db.code == 'q7z', inline == 'k9'], quiet: true}
+  - debug: {msg: [PUBLIC, "{{ nested.public }}", "{{ other }}", "{{ 700 + 31 }}"]}
+"""
+
+
+def test_booleans_and_short_values_are_masked_under_their_names(pyplay: CommandLine) -> None:
+    secrets = {"vault_tls": True, "pin": 731, "db": {"tls": True, "code": "q7z"}, "digits": [731, 2]}
+    pyplay.write({
+        "secrets.yml": json.dumps(secrets | {"document": '{"inside": true}'}), "group_vars/all": "grouped: true\n",
+        "pw": "word\n", "inline": "k9",
+        "more.yml": "more: true", "extra.yml": "extra: true", "roles/r/vars/main.yml": "own: true",
+        "roles/r/defaults/main.yml": "preset: true", "roles/r/tasks/main.yml": "[debug: {var: own}, debug: {var: preset}]",
+        "inv": "h ansible_connection=local\n",
+    })  # fmt: skip
+    files = "secrets.yml group_vars/all inline more.yml extra.yml roles/r/vars/main.yml roles/r/defaults/main.yml"
+    assert pyplay("vault", "encrypt", "--vault-password-file", "pw", *files.split()).code == 0
+    pyplay.write({"site.yml": SHORT.replace("INLINE", json.dumps((pyplay.root / "inline").read_text()))})
+    done = pyplay("-i", "inv", "site.yml", "-v", "-e", "@extra.yml", "--vault-password-file", "pw")
+    assert done.code == 0, done.out + done.err
+    hidden, _, public = done.out.replace("no_log: true", "").partition("PUBLIC")
+    assert [line for line in hidden.splitlines() if re.search(r"(?i)\b(true|731|q7z|k9)\b", line)] == []
+    assert re.findall(r"true|false|731", public) == ["true", "false", "731"]

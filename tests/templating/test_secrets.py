@@ -19,7 +19,7 @@ from pyplay.source.text import Trusted
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 from pyplay.templating.compiler.calls import guarded
 from pyplay.templating.environment import TemplateEnvironment
-from pyplay.templating.secrets import DERIVED, MASK, SHORTEST, SecretTexts
+from pyplay.templating.secrets import IN_PATTERN, MASK, SHORTEST, SecretTexts, Word
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -144,13 +144,31 @@ def test_what_did_not_come_of_a_secret_is_none() -> None:
     assert list(texts) == ["wombat", "YWRtaW46d29tYmF0"]
 
 
-def test_what_is_made_of_secrets_is_remembered_up_to_a_bound() -> None:
+def test_any_number_of_derived_values_is_remembered() -> None:
     texts = SecretTexts()
     texts.add("wombat")
-    for number in range(2 * DERIVED):
-        texts.derive(["wombat"], f"made-{number:05}")
-    assert len(texts) == DERIVED + 1
-    assert texts.mask(f"made-{DERIVED - 1:05}") == MASK
+    made = [f"made-{number:05}" + 'x"' * (number % 40) for number in range(IN_PATTERN + 200)]
+    for text in made:
+        texts.derive(["wombat"], text)
+    texts.derive([f"<{made[-1]}>"], "made of the last")
+    texts.add(Word("8443"))
+    for text in (*made[IN_PATTERN:], json.dumps(made[-1])[1:-1], "made of the last", "8443"):
+        assert texts.mask(f"made-<{text}> 184433") == f"made-<{MASK}> 184433"
+        assert texts.occur_in([text])
+
+
+def test_a_very_long_secret_is_masked_whole() -> None:
+    texts, secret = SecretTexts(), "-".join(map(str, range(100_000)))
+    texts.add(secret)
+    assert texts.mask(f"<{secret}>") == f"<{MASK}>"
+
+
+def test_a_secret_that_a_filter_leaves_alone_does_not_cover_for_one_that_it_changes() -> None:
+    texts = SecretTexts()
+    texts.add("wombat")
+    texts.add("BILBY")
+    texts.derive(["wombat BILBY"], "wombat bilby")
+    assert texts.mask("wombat bilby") == MASK
 
 
 def test_hundreds_of_secrets_cost_little() -> None:

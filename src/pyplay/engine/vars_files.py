@@ -97,7 +97,7 @@ class VarsFiles:
     def _values(self, paths: tuple[str, ...]) -> Mapping[str, Any]:
         merged = self._merged.get(paths)
         if merged is None:
-            merged = dict[str, Any]()
+            merged = SourceMap()
             for path in paths:
                 values = self._mapping(path)
                 for warning in reserved_variables(values):

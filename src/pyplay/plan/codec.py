@@ -22,6 +22,7 @@ from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Tru
 from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.sealed import Opened
+from pyplay.templating.secrecy.short import Pair
 from pyplay.templating.secrets import Word
 
 _TAG, _ROW, _TUPLE = _MARKS = "$", "@", "()"
@@ -67,6 +68,7 @@ _FORMS: Mapping[type, _Form] = {
     SecretDate: _Form("secret-date", lambda value: [value.isoformat()], SecretDate.fromisoformat),
     SecretDateTime: _Form("secret-datetime", lambda value: [value.isoformat()], SecretDateTime.fromisoformat),
     Word: _Form("secret-word", lambda value: [_text(value)], Word),
+    Pair: _Form("secret-pair", lambda value: [_text(value)], Pair),
     VaultText: _Form("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords
     Opened: _Form("opened", lambda value: [_text(value), value.sealed], Opened),
 }

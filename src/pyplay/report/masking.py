@@ -12,8 +12,11 @@ from functools import cache
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.model import Diagnostic
+from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.events import Event, Subject, TaskStart
 from pyplay.startup.dataclass import replace
+from pyplay.templating.secrecy.short import pair_of
+from pyplay.templating.secrets import spelled
 from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
 if TYPE_CHECKING:
@@ -78,11 +81,19 @@ def masked(value: Any, mask: Mask) -> Any:
         return _scalar(value, mask)
     if isinstance(value, dict):
         members = cast("dict[Any, Any]", value)
-        shown = {masked(key, mask): masked(member, mask) for key, member in members.items()}
+        shown = {masked(key, mask): _member(members, key, mask) for key in members}
         return _with_lines(members, shown)
+    if (letters := spelled(value)) and MASK in mask(letters):
+        return [MASK]
     if isinstance(value, list | tuple):
         return [masked(member, mask) for member in cast("list[Any]", value)]
     return value
+
+
+def _member(members: dict[Any, Any], key: Any, mask: Mask) -> Any:
+    """Return one member masked; a short secret is known by its name, which `dict2items` puts under `key`."""
+    pair = pair_of(members.get("key") if key == "value" and "key" in members else key, members[key])
+    return MASK if pair is not None and mask(pair) == MASK else masked(members[key], mask)
 
 
 def _with_lines(members: dict[Any, Any], shown: dict[Any, Any]) -> dict[Any, Any]:

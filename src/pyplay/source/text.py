@@ -77,6 +77,12 @@ def may_be_evaluated(value: object) -> TypeGuard[Trusted]:
     return isinstance(value, Trusted) and not isinstance(value, Computed)
 
 
+class VaultPath(str):
+    """The path in the origins of an encrypted file's keys. It marks their values, since a boolean has no subclass."""
+
+    __slots__ = ()
+
+
 class SourceMap(dict[str, Any]):
     """A mapping a user wrote. Text keys are exact `str` or `TemplateKey`; `key_origins` holds their locations."""
 

@@ -15,7 +15,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside, scalars
 from pyplay.source.shapes import is_list, is_map
-from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted
+from pyplay.source.text import SourceList, SourceMap, TemplateKey, Trusted, VaultPath
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain, as_secret, is_vault_text
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.yaml_library import yaml
@@ -141,7 +141,7 @@ class _Builder:
         parser: Any = PARSER,
     ) -> None:
         self.make_parser = parser
-        self.text, self.name, self.first_line = text, name, line
+        self.text, self.name, self.first_line = text, VaultPath(name) if secret else name, line
         self.vault, self.on_warning, self.duplicates = vault, on_warning, duplicates
         self.make_text: Any = Secret if secret else Trusted
         self.secret = secret

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import TYPE_CHECKING, Any, cast
 
 import jinja2
@@ -12,10 +13,11 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
 from pyplay.source.collection_homes import home_hint
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
+from pyplay.startup.dataclass import replace
 from pyplay.templating.atoms import StandIn
 from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
-from pyplay.templating.lookups.registry import REPEATABLE
+from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import Undefined, UndefinedUse, failed
@@ -25,6 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from pyplay.templating.rendering import Renderer
+    from pyplay.templating.secrets import SecretTexts
 
 ERRORS = ("strict", "warn", "ignore")
 
@@ -66,16 +69,30 @@ def run_lookup(
     """
     call = lookup_call(templar, wantlist=wantlist)
     function = find_lookup(templar, name)
+    contents: list[str] = []  # of the files that it reads
+    if (read := call.read_bytes) is not None:
+        call = replace(call, read_bytes=partial(_read_into, contents, read, templar.environment.secrets))
 
     def ask() -> list[Any]:
         return trust_kept(list(function(terms, call, **(options or {}))))
 
     try:
-        return ask() if short_name(name) in REPEATABLE else outside.answer(("lookup", name, terms, options), ask)
+        results = ask() if short_name(name) in REPEATABLE else outside.answer(("lookup", name, terms, options), ask)
     except (PyplayError, jinja2.UndefinedError, LookupFailed):
         raise
     except Exception as error:  # plugin code may raise anything
         raise LookupFailed(f"lookup '{name}': {error or type(error).__name__}") from error
+    if short_name(name) not in REARRANGING:
+        templar.environment.secrets.derive((terms, options, contents), results)
+    return results
+
+
+def _read_into(contents: list[str], read: Callable[[str], bytes], secrets: SecretTexts, path: str) -> bytes:
+    """Return the file at `path`. If the run has secrets by then, add its text to `contents`."""
+    data = read(path)
+    if secrets:
+        contents.append(data.decode("utf-8", "replace"))
+    return data
 
 
 def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[str, Any], *, wantlist: bool) -> Any:

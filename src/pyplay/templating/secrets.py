@@ -1,8 +1,8 @@
 """Track the secrets seen in this process, so that they can be masked in all output.
 
-Values that filters, methods and slices derive from a secret are secret too: `SecretTexts.derive` receives their
-arguments and result. Secrets are recognized by their text, regardless of how they got into an argument. If there are no
-secrets, nothing is inspected.
+Values that filters, lookups, methods and slices derive from a secret are secret too: `SecretTexts.derive` receives
+their arguments and result. Secrets are recognized by their text, regardless of how they got into an argument. If there
+are no secrets, nothing is inspected.
 """
 
 from __future__ import annotations
@@ -12,20 +12,23 @@ import re
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.startup.patterns import late_pattern
+from pyplay.templating.secrecy.forms import SHORTEST, alone, either, forms_of
+from pyplay.templating.secrecy.index import SecretIndex, masked_spans
+from pyplay.templating.secrecy.short import Pair, is_short, last_name, pair_of, written_out
+from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-SHORTEST = 4
-"""Shorter secrets are not masked in texts: replacing every `1` would reveal more than it hides."""
-
-
-DERIVED = 1000
-"""The maximum number of derived secrets to remember, since templates may derive one per host."""
+IN_PATTERN = 1000
+"""The number of secrets that are found with a regular expression. All later ones go into an index."""
 FRESH = 300
 """The number of secret forms that are searched individually; above it, one pattern is compiled for all."""
+_LONGEST = 1 << 16  # characters of a secret in the pattern
 _SEARCHED = 1 << 28  # characters that are searched for the parts of one result
 _DEPTH = 20  # levels of a container that are looked into
+_PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
 
 
 class Word(str):
@@ -35,23 +38,36 @@ class Word(str):
 
 
 class SecretTexts:
-    """Texts that must not be shown: vault values that were decrypted, in the order in which they were used."""
+    """Texts that must not be shown: vault values that were decrypted, in the order in which they were used.
+
+    `expects_short` is set if the run has a vault password. Only then do templates look for short secrets.
+    """
 
     def __init__(self) -> None:
+        self.expects_short = False
         self._texts: dict[str, None] = {}
+        self._patterned: list[str] = []
         self._pattern: re.Pattern[str] | None = None
         self._fresh: dict[str, None] = {}  # texts and their forms that are not in the pattern yet
-        self._derived = 0
+        self._index = SecretIndex()
+        self._has_pairs = False
+        self._short: dict[str, set[str]] = {}  # the short secrets of each name, in lower case
 
     def add(self, text: str) -> None:
         """Remember `text`, and the lines of it if it has several, since programs print them one by one."""
-        parts = (text,) if isinstance(text, Word) else (text, *text.splitlines())
-        for part in parts:
+        if isinstance(text, Pair):
+            self._texts[text], self._has_pairs = None, True
+            return
+        is_word = isinstance(text, Word)
+        for part in (text,) if is_word else (text, *text.splitlines()):
             stripped = str.__str__(part).strip()
             if len(stripped) >= SHORTEST and stripped not in self._texts:
-                if self._pattern is not None:
-                    self._add_to_pattern(stripped, is_word=isinstance(text, Word))
-                self._texts[Word(stripped) if isinstance(text, Word) else stripped] = None
+                secret = Word(stripped) if is_word else stripped
+                if len(self._patterned) < IN_PATTERN and len(secret) <= _LONGEST:
+                    self._add_to_pattern(secret)
+                else:
+                    self._index.add(stripped, is_word=is_word)
+                self._texts[secret] = None
 
     def add_scalar(self, value: float | dt.date) -> None:
         """Remember a number or a date; a date also as JSON and as a list in a template spell it."""
@@ -60,41 +76,83 @@ class SecretTexts:
             self.add(Word(value.isoformat()))
             self.add(Word(repr(value)))
 
-    def _add_to_pattern(self, text: str, *, is_word: bool) -> None:
+    def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
+        """Remember the short `value` of `name`, if it was `encrypted` or its template `raw` writes out such a one."""
+        if not (is_short(value) if encrypted else self._short and is_template(raw) and self._shows_short(raw, value)):
+            return
+        if pair := pair_of(name, value):
+            self.add(pair)
+            if is_short(value):
+                self._short.setdefault(last_name(name), set()).add(str(value).lower())
+
+    def _shows_short(self, template: str, value: Any) -> bool:
+        shorts = [short for name in written_out(template) for short in tuple(self._short.get(name, ()))]
+        is_text = isinstance(value, str) or is_short(value)
+        return is_text and any(short in str(value).lower() for short in shorts)
+
+    def _add_to_pattern(self, text: str) -> None:
         """Start masking `text`. The pattern is kept if there are few new texts and none contains an older one."""
-        if is_word or len(self._fresh) > FRESH or self._rest_of(text) != text:
+        if self._pattern is None or isinstance(text, Word) or len(self._fresh) > FRESH or self._rest_of(text) != text:
             self._pattern = None
         else:
-            self._fresh.update(dict.fromkeys(_forms(text)))
+            self._fresh.update(dict.fromkeys(forms_of(text)))
+        self._patterned.append(text)
 
     def derive(self, arguments: Iterable[Any], result: Any) -> None:
-        """If any of `arguments` contains a secret, remember the new strings in `result` as secrets."""
-        if not self._texts or self._derived >= DERIVED:
+        """If any of `arguments` contains a secret, remember the new strings in `result` as secrets.
+
+        A string in which all those secrets can still be found needs no entry of its own.
+        """
+        if not self._texts:
             return
-        before = [text for argument in arguments for text in _texts_of(argument)]
+        before = [text for argument in arguments for text in _texts_of(argument, pairs=self._has_pairs)]
+        before = [text for text in before if not isinstance(text, Pair) or text in self._texts]
         rest = [self._rest_of(text) for text in before]
         if rest == before:
             return
-        for text in _not_within("\0".join(rest), _texts_of(result)):
-            if self._derived >= DERIVED:
-                break
-            if self._rest_of(text) == text:
-                self._derived += 1
-                self.add(text)
+        whole = "\0".join(rest)
+        new = list(_not_within(whole, _texts_of(result)))
+        is_changed = any(isinstance(text, Pair) for text in before) or not self._found_in(before) <= self._found_in(new)
+        for text in [text for text in new if is_changed or self._rest_of(text) == text]:
+            self.add(text)
+        if (letters := spelled(result)) and letters in self._texts:
+            self.add(str(result))
+        if whole == MASK:
+            self._add_members(result)
+
+    def _found_in(self, texts: Iterable[str]) -> set[str]:
+        """Return the secrets, or their indexed pieces, that occur literally in `texts`."""
+        whole = "\0".join(texts)
+        pieces = {whole[start:end] for start, end in self._index.spans(whole)}
+        return pieces | {secret for secret in self._patterned if secret in whole}
+
+    def _add_members(self, value: Any, depth: int = _DEPTH) -> None:
+        """Remember the short members of a document that was a secret as a whole."""
+        if type(value) is dict and depth:
+            for name, member in cast("dict[Any, Any]", value).items():
+                self.add_short(name, member)
+                self._add_members(member, depth - 1)
+        elif type(value) is list and depth:
+            for member in cast("list[Any]", value):
+                self._add_members(member, depth - 1)
+
+    def are_spelled_in(self, arguments: Iterable[Any]) -> bool:
+        """Whether one of `arguments` is a list that spells a secret."""
+        return any((letters := spelled(each)) and self._rest_of(letters) != letters for each in arguments)
 
     def _rest_of(self, text: str) -> str:
-        """Return `text` with all literal occurrences of secrets removed."""
+        """Return `text` with all literal occurrences of secrets masked."""
         if text in self._texts:
-            return ""
-        inside = [secret for secret in self._texts if secret in text and not isinstance(secret, Word)]
+            return MASK
+        inside = [secret for secret in self._patterned if secret in text and not isinstance(secret, Word)]
         for secret in sorted(inside, key=len, reverse=True):
             text = text.replace(secret, MASK)
-        return text
+        return masked_spans(text, self._index.spans(text))
 
     def occur_in(self, value: Any) -> bool:
         """Whether a text or number in `value` holds a secret."""
         whole = "\0".join(_texts_of(value))
-        return any(secret in whole for secret in self)
+        return any(secret in whole for secret in self._patterned) or any(self._index.spans(whole))
 
     def __iter__(self) -> Iterator[str]:
         return iter(list(self._texts))
@@ -106,16 +164,36 @@ class SecretTexts:
         """Return `text` with every secret masked, including its quoted and encoded forms."""
         if not self._texts:
             return text
-        if self._pattern is None:
+        if isinstance(text, Pair):
+            return MASK if text in self._texts else text
+        if self._pattern is None or (self._index and self._fresh):
             self._fresh.clear()
-            texts = [secret for secret in self._texts if not isinstance(secret, Word)]
-            forms = {form for secret in texts for form in _forms(secret)}
-            alternatives = [*([_either(forms)] if forms else []), *map(_alone, self._texts.keys() - set(texts))]
-            self._pattern = re.compile("|".join(alternatives))
-        text = self._pattern.sub(MASK, text)
+            forms = {form for secret in self._patterned if not isinstance(secret, Word) for form in forms_of(secret)}
+            words = [alone(secret) for secret in self._patterned if isinstance(secret, Word)]
+            self._pattern = re.compile("|".join([*([either(forms)] if forms else []), *words]) or "(?!)")
+        if self._index:  # a secret of one kind may lie within one of the other
+            in_pattern = (match.span() for match in self._pattern.finditer(text))
+            text = masked_spans(text, sorted((*in_pattern, *self._index.spans(text))))
+        else:
+            text = self._pattern.sub(MASK, text)
         for form in sorted(self._fresh, key=len, reverse=True) if self._fresh else ():  # none has an older one in it
             text = text.replace(form, MASK)
+        if self._has_pairs:
+            text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
         return text
+
+
+def spelled(value: Any, depth: int = 2) -> str:
+    """Return the text that a list of single characters or short pieces spells, or "" for any other value."""
+    if not isinstance(value, list):
+        return ""
+    pieces: list[str] = []
+    for member in list[Any].__iter__(cast("Any", value)):
+        piece = member if isinstance(member, str) and len(member) < SHORTEST else depth and spelled(member, depth - 1)
+        if not piece and not (isinstance(member, str) and not member):
+            return ""
+        pieces.append(piece or "")
+    return "".join(pieces)
 
 
 def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
@@ -138,8 +216,8 @@ def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
             at = place
 
 
-def _texts_of(value: Any, depth: int = _DEPTH) -> list[str]:
-    """Return the texts in `value`, and its numbers and dates as words."""
+def _texts_of(value: Any, depth: int = _DEPTH, *, pairs: bool = False) -> list[str]:
+    """Return the texts in `value`, its numbers and dates as words, what its lists spell, and if asked its `pairs`."""
     if isinstance(value, str):
         return [value]
     if isinstance(value, bool) or value is None or depth == 0:
@@ -148,84 +226,10 @@ def _texts_of(value: Any, depth: int = _DEPTH) -> list[str]:
         return [Word(value)]
     members: Iterable[Any] = ()  # read through the base class: a guarded container raises at undefined members
     if isinstance(value, dict):
-        members = [part for item in dict[Any, Any].items(cast("Any", value)) for part in item]
+        items = dict[Any, Any].items(cast("Any", value))
+        members = [part for item in items for part in (*item, pair_of(*item) if pairs else None)]
     elif isinstance(value, list):
-        members = list[Any].copy(cast("Any", value))
+        members = [*list[Any].copy(cast("Any", value)), spelled(value) or None]
     elif isinstance(value, tuple | set):
         members = cast("list[Any]", value)
-    return [text for member in members for text in _texts_of(member, depth - 1)]
-
-
-def _either(forms: Iterable[str], depth: int = SHORTEST - 1) -> str:
-    """Return a pattern for the longest match among `forms`, branching on their first characters.
-
-    Without that, all forms of all secrets would be tried at each character of a text.
-    """
-    groups: dict[str, list[str]] = {}
-    for form in sorted(forms, key=len, reverse=True):
-        groups.setdefault(form[0], []).append(form)
-    return "|".join(
-        f"{re.escape(first)}(?:{_either([form[1:] for form in group], depth - 1)})"
-        if depth and first != " "
-        else "|".join(map(_folded, group))
-        for first, group in groups.items()
-    )
-
-
-def _folded(form: str) -> str:
-    """Return the pattern of `form`; YAML breaks lines at blanks, and may put backslashes there."""
-    return r"[\s\\]+".join(map(re.escape, re.split(" +", form))) if " " in form else re.escape(form)
-
-
-def _alone(word: str) -> str:
-    """Return a pattern for `word` when it is not adjacent to a letter or digit, or part of a longer number."""
-    return rf"(?<![\w.-]){re.escape(word)}(?!\w|[.]\d)"
-
-
-_YAML = str.maketrans({
-    "\0": "\\0", "\a": "\\a", "\b": "\\b", "\t": "\\t", "\n": "\\n", "\v": "\\v", "\f": "\\f", "\r": "\\r",
-    "\x1b": "\\e", '"': '\\"', "\\": "\\\\", "\x85": "\\N", "\xa0": "\\_",
-})  # fmt: skip
-"""The escapes of a double quoted text in YAML."""
-
-
-def _yaml_quoted(text: str) -> str:
-    """Return `text` as a double quoted one in YAML that is all ASCII."""
-    escaped = text.translate(_YAML)
-    return "".join(
-        char
-        if char.isascii()
-        else f"\\x{ord(char):02X}"
-        if ord(char) <= 0xFF  # two digits
-        else f"\\u{ord(char):04X}"
-        if ord(char) <= 0xFFFF  # four digits
-        else f"\\U{ord(char):08X}"
-        for char in escaped
-    )
-
-
-def _within_base64(raw: bytes) -> set[str]:
-    """Return the base64 forms that `raw` takes inside a longer text, without its boundary bits."""
-    import base64  # noqa: PLC0415  # few runs have secrets
-
-    forms: set[str] = set()
-    for before in range(3):
-        whole = base64.b64encode(bytes(before) + raw).decode().rstrip("=")
-        inner = whole[-(-before * 8 // 6) : (before + len(raw)) * 8 // 6]
-        forms |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * SHORTEST else set()
-    return forms
-
-
-def _forms(secret: str) -> set[str]:
-    """Return `secret` and its encoded forms: quoted for shells, JSON and Python, base64, and URL-encoded."""
-    import base64  # noqa: PLC0415  # few runs have secrets
-    import json  # noqa: PLC0415
-    from urllib.parse import quote, quote_plus  # noqa: PLC0415
-
-    raw = secret.encode("utf-8", "surrogatepass")
-    forms = {secret, secret.replace("'", "'\"'\"'"), base64.b64encode(raw).decode()}
-    forms |= {quote(raw), quote(raw, safe=""), quote_plus(raw), secret.replace("'", "''"), _yaml_quoted(secret)}
-    forms |= {secret.translate(_YAML)} | _within_base64(raw)
-    for _ in range(2):  # a text with JSON in it is itself shown as JSON
-        forms |= {json.dumps(form, ensure_ascii=ascii_only)[1:-1] for form in forms for ascii_only in (True, False)}
-    return forms | {repr(form)[1:-1] for form in forms}
+    return [text for member in members for text in _texts_of(member, depth - 1, pairs=pairs)]

@@ -25,6 +25,7 @@ from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
 from pyplay.templating.sealed import Opened, Sealed
+from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, failed
 from pyplay.templating.values import UnstorableError, finish
@@ -180,10 +181,40 @@ class Templar:
         if kind is Trusted:
             return self._template(value) if has_template(value) else value
         if kind in _MAPS:
-            return LazyMap(self.render, value)
+            return self._noting_map(value) if self.environment.secrets.expects_short else LazyMap(self.render, value)
         if kind in _LISTS:
             return LazyList(self.render, value)
         return self._render_rare(value)
+
+    def _noting_map(self, mapping: dict[Any, Any]) -> LazyMap:
+        """Return the lazy form of `mapping`, remembering those of its members that are short secrets."""
+        names: dict[int, Any] = {}
+        for name, raw in mapping.items():
+            if is_short(raw):
+                self._note_member(mapping, name, raw)
+            elif isinstance(raw, (Trusted, VaultText)):
+                names[id(raw)] = name
+
+        def render(raw: Any) -> Any:
+            value = self.render(raw)
+            if id(raw) in names:
+                self._note_member(mapping, names[id(raw)], value)
+            return value
+
+        return LazyMap(render if names else self.render, mapping)
+
+    def _note_member(self, mapping: dict[Any, Any], name: Any, value: Any) -> None:
+        raw = dict[Any, Any].get(mapping, name)
+        origin = mapping.key_origins.get(name) if isinstance(mapping, SourceMap) else None
+        self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, origin))
+
+    def _note_variable(self, name: str, raw: Any, value: Any) -> None:
+        if is_short(value):
+            scope: Any = self.scope
+            while hasattr(scope, "parts") and name not in scope.parts[0]:
+                scope = scope.parts[1]
+            source = None if hasattr(scope, "parts") or not hasattr(scope, "source_of") else scope.source_of(name)
+            self.environment.secrets.add_short(name, value, raw, encrypted=is_from_vault(raw, source and source.origin))
 
     def _render_rare(self, value: Any) -> Any:
         if isinstance(value, (LazyMap, LazyList)):
@@ -230,8 +261,13 @@ class Templar:
         if raw is MISSING:
             return VarsView(self) if name == "vars" else self.environment.function(name)
         kind = raw.__class__
-        if kind in ATOMS:
-            return raw
+        value = raw if kind in ATOMS else self._render_variable(name, raw)
+        if self.environment.secrets.expects_short:
+            self._note_variable(name, raw, value)
+        return value
+
+    def _render_variable(self, name: str, raw: Any) -> Any:
+        kind = raw.__class__
         if kind is Trusted:
             return self._template(raw, name) if has_template(raw) else raw
         if kind is Computed:
@@ -300,6 +336,8 @@ class Templar:
                 done = member if member.__class__ in ATOMS else deep(member, known)
                 if done is not OMIT:
                     rendered[key] = done
+            for key, done in rendered.items() if self.environment.secrets.expects_short else ():
+                self._note_member(cast("dict[Any, Any]", value), key, done)
             return rendered
         every = [member if member.__class__ in ATOMS else deep(member, known) for member in value]
         return [done for done in every if done is not OMIT] if OMIT in every else every

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.source import outside
 from pyplay.source.combining import add_vars
 from pyplay.source.shapes import is_map
+from pyplay.source.text import SourceMap
 from pyplay.variables.changes import change_inventory
 from pyplay.variables.log import Delta
 
@@ -34,6 +35,11 @@ UNEXPECTED = "_ansible_unexpected:"
 
 _PREFIX = "ansible_"
 _WHOLE = frozenset({"ansible_local"})
+
+
+def new_layer(layer: str) -> dict[str, Any]:
+    """Return an empty mapping for `layer`. Those that hold files keep track of what was encrypted."""
+    return SourceMap() if layer in ("vars_files", "include_vars") else {}
 
 
 def namespaced(facts: Mapping[str, Any]) -> dict[str, Any]:
@@ -102,7 +108,10 @@ class Store:
 
     def _merge(self, layer: str, host: str, values: Mapping[str, Any]) -> None:
         merging = self.merging and layer == "include_vars"  # no others (observed with ansible-core 2.21)
-        add_vars(self._layers[layer].setdefault(host, {}), values, merging=merging)
+        hosts = self._layers[layer]
+        if host not in hosts:
+            hosts[host] = new_layer(layer)
+        add_vars(hosts[host], values, merging=merging)
         self.used.add(layer)
         if layer == "facts":
             self._namespaced.pop(host, None)

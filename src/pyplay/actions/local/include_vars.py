@@ -16,8 +16,9 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.suggest import nearest
 from pyplay.source import outside
+from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
-from pyplay.source.text import origin_of
+from pyplay.source.text import SourceMap, origin_of
 from pyplay.source.yaml import load_text, read_text
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.plain import type_name
@@ -123,10 +124,11 @@ def _read(call: ActionCall, read: _Read) -> dict[str, Any]:
     """
     args = call.args
     read.paths.clear()
-    variables: dict[str, Any] = {}
+    variables: dict[str, Any] = SourceMap()
     for path in _paths(call):
-        variables.update(_load(call, path, read))
+        add_vars(variables, _load(call, path, read), merging=False)
         read.paths.append(path)
+    variables = variables if read.encrypted else dict(variables)
     name = text(args, "name")
     if name:
         variables = {name: variables}

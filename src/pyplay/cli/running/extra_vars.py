@@ -11,7 +11,7 @@ from pyplay.source.combining import add_vars
 from pyplay.source.reserved import reserved_variables
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.splitter import parse_kv
-from pyplay.source.text import Trusted
+from pyplay.source.text import SourceMap, Trusted
 from pyplay.source.vault import VaultText
 from pyplay.source.yaml import load_file, load_text
 
@@ -37,7 +37,7 @@ def parse_extra_vars(
     Stray words between assignments cause a warning. Raises OptionsError, PlaybookError for an invalid file, and
     AuthorError for a missing one.
     """
-    variables: dict[str, Any] = {}
+    variables = SourceMap()
     tell = on_warning or _pass_over
     for word in words:
         add_vars(variables, _parse(word, vault, tell), merging=merging)
@@ -92,7 +92,8 @@ def _parse(word: str, vault: VaultSecrets | None, warn: Callable[[Diagnostic], o
             help=f"write -e @{word} to read that file" if outside.is_file(word) else _FORMS,
         )
         raise OptionsError([fault])
-    return {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type
+    variables = {str(key): item for key, item in value.items()}  # pyright: ignore[reportUnknownVariableType, reportUnknownArgumentType]  # YAML gives any type
+    return SourceMap(variables, None, value.key_origins if isinstance(value, SourceMap) else None)
 
 
 def _existing(path: str) -> str:

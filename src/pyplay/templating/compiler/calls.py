@@ -135,7 +135,7 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> F
             )
             if isinstance(result, Iterator):
                 result = list(cast("Iterator[Any]", result))
-            if derives and secrets:
+            if secrets and (derives or (kind == "filter" and _takes_apart(name, args, secrets))):
                 secrets.derive(map(ready, (*args, *kwargs.values())), result)
             return result  # noqa: TRY300  # the statements above may raise the same error
         except UndefinedUse as error:
@@ -149,6 +149,11 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> F
     if mark is not None:
         setattr(call, _PASS_ARG, mark)
     return call
+
+
+def _takes_apart(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool:
+    """Whether the filter `name` works on the characters of a text, or on a list that spells a secret."""
+    return (name in _REARRANGE and any(isinstance(arg, str) for arg in args[:2])) or secrets.are_spelled_in(args)
 
 
 def _needing_attribute(function: Function) -> Function:

@@ -38,3 +38,8 @@ LOOKUPS = LateFunctions(
 
 REPEATABLE = frozenset(LOOKUPS) - {"config", "lines", "password", "pipe", "url"}
 """Lookups that read nothing except through `source.outside`. A plan records the answers of all others."""
+
+REARRANGING = frozenset(
+    {"dict", "indexed_items", "items", "list", "nested", "random_choice", "subelements", "together", "vars"}
+)
+"""Lookups that pass values on unchanged. What the others make of a secret is a secret, too."""

@@ -44,6 +44,7 @@ class PluginServices:
     ) -> None:
         self._options, self._settings, self.directories = options, settings, list(directories)
         self._inventory, self._vault, self._secrets, self._warn = inventory, vault, secrets, warn
+        secrets.expects_short = bool(vault and vault.secrets)
 
     @cached_property
     def collections(self) -> Collections:

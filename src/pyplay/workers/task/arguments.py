@@ -10,6 +10,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.builtin import is_builtin, takes_free_form
 from pyplay.source.splitter import parse_kv
 from pyplay.source.text import Trusted, origin_of
+from pyplay.source.vault import VaultText
 from pyplay.templating.omit import OMIT
 from pyplay.variables.trust import rendered_with_trust
 from pyplay.workers.task.module_defaults import defaults_of
@@ -37,6 +38,8 @@ def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[s
     for name, raw in task.args.items():
         if name != VARIABLE:
             args[name] = rendered_with_trust(name, raw, templar) if sets_variables else templar.resolve(raw)
+            if templar.environment.secrets.expects_short:
+                templar.environment.secrets.add_short(name, args[name], raw, encrypted=isinstance(raw, VaultText))
     _spread_raw(args, task)
     return {name: value for name, value in args.items() if value is not OMIT}
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
+from pyplay.source.combining import add_vars
 from pyplay.templating.scope import MISSING
 from pyplay.variables.facts import may_be_injected
 from pyplay.variables.scope import VariableScope
-from pyplay.variables.store import UNEXPECTED, namespaced
+from pyplay.variables.store import UNEXPECTED, namespaced, new_layer
 from pyplay.workers.contract.values import variable
 from pyplay.workers.task.projections import TASK, projections
 
@@ -51,7 +52,7 @@ class FactStore:
                 self._put(layer, host, values)
 
     def _put(self, layer: str, host: str, values: Mapping[str, Any]) -> None:
-        self.layers.setdefault(layer, {}).setdefault(host, {}).update(values)
+        add_vars(self.layers.setdefault(layer, {}).setdefault(host, new_layer(layer)), values, merging=False)
 
 
 def overruled(unexpected: Iterable[str], scope: Scope, result: dict[str, Any]) -> set[str]:
