@@ -240,7 +240,7 @@ DERIVED = {
     "a number in a document": "{{ (document | from_json).port }}",
     "first": "{{ secret | truncate(9) }}",
     "letters": "{{ secret | list }}",
-    "letters in a text": "<{{ secret | list }}>",
+    "letters in a text": "<{{ ('a' ~ secret) | list }}>",
     "letters joined": "{{ secret | list | join(' ') }}",
     "letters in JSON": "{{ secret | list | to_json }}",
     "letters changed": "{{ secret | map('upper') | list }}",

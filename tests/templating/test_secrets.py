@@ -19,7 +19,7 @@ from pyplay.source.text import Trusted
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 from pyplay.templating.compiler.calls import guarded
 from pyplay.templating.environment import TemplateEnvironment
-from pyplay.templating.secrets import IN_PATTERN, MASK, SHORTEST, SecretTexts, Word
+from pyplay.templating.secrets import IN_PATTERN, MASK, PER_TEMPLATE, SHORTEST, SecretTexts, Word
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -155,6 +155,17 @@ def test_any_number_of_derived_values_is_remembered() -> None:
     for text in (*made[IN_PATTERN:], json.dumps(made[-1])[1:-1], "made of the last", "8443"):
         assert texts.mask(f"made-<{text}> 184433") == f"made-<{MASK}> 184433"
         assert texts.occur_in([text])
+
+
+@pytest.mark.parametrize("between", ["','", "\\n"], ids=["values", "lines"])
+def test_a_host_that_knows_a_secret_fails_only_its_own_template(
+    make_templar: Callable[..., Templar], between: str
+) -> None:
+    many = between.join(f"v{number:05}\\u0041" for number in range(PER_TEMPLATE + 500))
+    one = make_templar(secret=sealed("wombat"), said=f"['{many}', 'wombat']".replace("'", '"'))
+    with pytest.raises(TemplateError, match="too many to mask"):
+        one.resolve(Trusted("{{ [secret, said | from_json] }}"))
+    assert one.environment.secrets.mask(one.resolve(Trusted("{{ secret | upper }}"))) == MASK
 
 
 def test_a_very_long_secret_is_masked_whole() -> None:

@@ -250,7 +250,7 @@ class TemplateEnvironment:
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
         self.outside = outside or _nothing
-        self.state = RenderState()
+        self.state = RenderState(self.secrets)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
         self.jinja = self._make_jinja(filters or {}, tests or {}, elsewhere or {})
         self._compiled: dict[str, Compiled | PathTemplate] = {}

@@ -69,7 +69,7 @@ def run_lookup(
     """
     call = lookup_call(templar, wantlist=wantlist)
     function = find_lookup(templar, name)
-    contents: list[str] = []  # of the files that it reads
+    contents: list[str] = []  # of the encrypted files that it reads
     if (read := call.read_bytes) is not None:
         call = replace(call, read_bytes=partial(_read_into, contents, read, templar.environment.secrets))
 
@@ -88,10 +88,10 @@ def run_lookup(
 
 
 def _read_into(contents: list[str], read: Callable[[str], bytes], secrets: SecretTexts, path: str) -> bytes:
-    """Return the file at `path`. If the run has secrets by then, add its text to `contents`."""
+    """Return the file at `path`. If it was encrypted, add its text to `contents`."""
     data = read(path)
-    if secrets:
-        contents.append(data.decode("utf-8", "replace"))
+    if secrets and (text := data.decode("utf-8", "replace").strip()) in secrets:
+        contents.append(text)
     return data
 
 

@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     import jinja2
 
     from pyplay.diagnostics.model import Diagnostic
+    from pyplay.templating.secrets import SecretTexts
 
     Frame = tuple[int, int, str]  # the ids of the scope and template, and the template's name in messages
 
@@ -25,7 +26,8 @@ class RenderState(threading.local):
     the outermost one. `templar` is used to load included and imported files.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, secrets: SecretTexts) -> None:
+        self._secrets = secrets
         self.stack: list[Frame] = []
         self.template = ""
         self.sink: list[Diagnostic] | None = None
@@ -35,6 +37,7 @@ class RenderState(threading.local):
         """Make `template` the innermost one. Returns the one around it, for `leave`."""
         if not self.stack:
             self.sink = notices
+            self._secrets.start_template()
         outer, self.template = self.template, template
         return outer
 
@@ -68,6 +71,7 @@ class RenderEnvironment(Protocol):
     lookups: Mapping[str, Callable[..., Any]]
     inventory_hostnames: Callable[[str], list[str]] | None
     read_bytes: Callable[[str], bytes] | None
+    secrets: SecretTexts
 
     @property
     def jinja(self) -> jinja2.Environment:

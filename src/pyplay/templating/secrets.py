@@ -9,8 +9,10 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+import threading
 from typing import TYPE_CHECKING, Any, cast
 
+from pyplay.diagnostics.errors import TemplateError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.startup.patterns import late_pattern
 from pyplay.templating.secrecy.forms import SHORTEST, alone, either, forms_of
@@ -25,6 +27,9 @@ IN_PATTERN = 1000
 """The number of secrets that are found with a regular expression. All later ones go into an index."""
 FRESH = 300
 """The number of secret forms that are searched individually; above it, one pattern is compiled for all."""
+PER_TEMPLATE = 20_000
+"""How many values or lines one template may derive. A host that knows a secret could otherwise stall the run."""
+_LINE = 1000  # characters that count as one more line
 _LONGEST = 1 << 16  # characters of a secret in the pattern
 _SEARCHED = 1 << 28  # characters that are searched for the parts of one result
 _DEPTH = 20  # levels of a container that are looked into
@@ -35,6 +40,12 @@ class Word(str):
     """A secret that is masked only where it stands alone, as a number does."""
 
     __slots__ = ()
+
+
+class _Work(threading.local):
+    """How much the template that a thread is rendering has derived."""
+
+    derived = 0
 
 
 class SecretTexts:
@@ -50,6 +61,7 @@ class SecretTexts:
         self._pattern: re.Pattern[str] | None = None
         self._fresh: dict[str, None] = {}  # texts and their forms that are not in the pattern yet
         self._index = SecretIndex()
+        self._work = _Work()
         self._has_pairs = False
         self._short: dict[str, set[str]] = {}  # the short secrets of each name, in lower case
 
@@ -101,7 +113,8 @@ class SecretTexts:
     def derive(self, arguments: Iterable[Any], result: Any) -> None:
         """If any of `arguments` contains a secret, remember the new strings in `result` as secrets.
 
-        A string in which all those secrets can still be found needs no entry of its own.
+        A string in which all those secrets can still be found needs no entry of its own. Raises TemplateError if
+        the current template derives too much.
         """
         if not self._texts:
             return
@@ -113,12 +126,25 @@ class SecretTexts:
         whole = "\0".join(rest)
         new = list(_not_within(whole, _texts_of(result)))
         is_changed = any(isinstance(text, Pair) for text in before) or not self._found_in(before) <= self._found_in(new)
-        for text in [text for text in new if is_changed or self._rest_of(text) == text]:
+        new = [text for text in new if text not in self._texts and (is_changed or self._rest_of(text) == text)]
+        self._count(sum(len(text.splitlines()) + len(text) // _LINE for text in new))
+        for text in new:
             self.add(text)
-        if (letters := spelled(result)) and letters in self._texts:
+        if self.are_spelled_in([result]):
+            self._count(len(result) // _LINE)
             self.add(str(result))
         if whole == MASK:
             self._add_members(result)
+
+    def start_template(self) -> None:
+        """Start counting the derived values of the outermost template in this thread."""
+        self._work.derived = 0
+
+    def _count(self, values: int) -> None:
+        self._work.derived += values
+        if self._work.derived > PER_TEMPLATE:
+            message = f"this template makes more than {PER_TEMPLATE} values or lines out of a secret, too many to mask"
+            raise TemplateError.of("too-many-secrets", message, help="select the part that you need first")
 
     def _found_in(self, texts: Iterable[str]) -> set[str]:
         """Return the secrets, or their indexed pieces, that occur literally in `texts`."""
@@ -128,11 +154,12 @@ class SecretTexts:
 
     def _add_members(self, value: Any, depth: int = _DEPTH) -> None:
         """Remember the short members of a document that was a secret as a whole."""
-        if type(value) is dict and depth:
+        if isinstance(value, dict) and depth:
             for name, member in cast("dict[Any, Any]", value).items():
+                self._count(is_short(member))
                 self.add_short(name, member)
                 self._add_members(member, depth - 1)
-        elif type(value) is list and depth:
+        elif isinstance(value, list) and depth:
             for member in cast("list[Any]", value):
                 self._add_members(member, depth - 1)
 
@@ -156,6 +183,9 @@ class SecretTexts:
 
     def __iter__(self) -> Iterator[str]:
         return iter(list(self._texts))
+
+    def __contains__(self, text: str) -> bool:
+        return text in self._texts
 
     def __len__(self) -> int:
         return len(self._texts)
