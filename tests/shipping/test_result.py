@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.shipping.interpreter import explain_end, interpreter_command, is_automatic, never_ran, parse_hello
 from pyplay.shipping.result import LEVELS, CallResult, parse_result
+from pyplay.shipping.sanitizer import FACTS
 
 
 @pytest.mark.parametrize(
@@ -269,3 +270,10 @@ def test_a_result_is_nested_only_so_deep(opening: str, closing: str, times: int)
 def test_a_result_of_too_many_members_is_refused(before: str, result: dict[str, Any], reason: str) -> None:
     parsed = parse_result(CallResult(0, (before + json.dumps(result)).encode(), b""), limit=100)
     assert reason in parsed["msg"] if reason else parsed == result
+
+
+@pytest.mark.parametrize("more", [0, 1])
+def test_a_result_has_only_so_many_facts(more: int) -> None:
+    text = json.dumps({"ansible_facts": dict.fromkeys(range(FACTS + more), 0)})
+    result = parse_result(CallResult(0, text.encode(), b""))
+    assert ("ansible_facts" in result, "failed" in result) == (not more, bool(more))

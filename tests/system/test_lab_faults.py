@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 import time
@@ -9,7 +10,7 @@ import time
 import pytest
 
 pytestmark = [pytest.mark.lab, pytest.mark.slow]
-VICTIM, OTHER = "h3", "h1"
+VICTIM, OTHER = os.environ.get("PYPLAY_LAB_HOST", "h3"), os.environ.get("PYPLAY_LAB_OTHER_HOST", "h1")
 SIZE = 100 << 20
 RELAY = """
 import os, socket, subprocess, sys, threading

@@ -18,6 +18,8 @@ if TYPE_CHECKING:
 _PRIVATE = "_ansible_"
 NOTICES = 100
 """The maximum number of warnings, and of deprecations, shown per result (each with its task); the rest are counted."""
+FACTS = 50_000
+"""The maximum number of facts in a result. Each is a variable, and costs the worker and the controller time."""
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in (
     "architecture", "distribution", "distribution_file_variety", "distribution_major_version",
@@ -37,7 +39,10 @@ def checked(result: dict[str, Any]) -> dict[str, Any]:
         del result[key]
     lost: list[str] = []
     facts: Any = result.get("ansible_facts")
-    if isinstance(facts, dict):
+    if is_map(facts) and len(facts) > FACTS:
+        del result["ansible_facts"]
+        result.update(failed=True, msg=f"the module's result has more than {FACTS} facts")
+    elif isinstance(facts, dict):
         for name in [name for name in facts if name.startswith(_DISCOVERED)]:  # pyright: ignore[reportUnknownVariableType, reportUnknownMemberType]  # JSON
             del facts[name]
         lost += _drop_paths(facts)  # pyright: ignore[reportUnknownArgumentType]  # JSON

@@ -10,12 +10,15 @@ from __future__ import annotations
 import asyncio
 from typing import Any
 
+UNSENT = 1 << 28
+"""The most bytes that may wait for a server. One that sends requests and never reads the answers is dropped."""
+
 
 class CoalescingTransport:
     """Wraps a transport, buffering writes and delegating everything else."""
 
-    def __init__(self, transport: asyncio.Transport) -> None:
-        self._transport = transport
+    def __init__(self, transport: asyncio.Transport, limit: int = UNSENT) -> None:
+        self._transport, self._limit = transport, limit
         self._pieces: list[bytes] = []
         self._loop = asyncio.get_running_loop()
 
@@ -40,6 +43,8 @@ class CoalescingTransport:
             data = b"".join(self._pieces)
             self._pieces.clear()
             self._transport.write(data)
+            if self._transport.get_write_buffer_size() > self._limit:
+                self._transport.abort()
 
     def __getattr__(self, name: str) -> Any:
         """Return the transport's own attribute."""
