@@ -19,6 +19,7 @@ from pyplay.source.text import Trusted
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
 from pyplay.templating.compiler.calls import guarded
 from pyplay.templating.environment import TemplateEnvironment
+from pyplay.templating.filters.registry import FILTERS
 from pyplay.templating.secrets import IN_PATTERN, MASK, PER_TEMPLATE, SHORTEST, SecretTexts, Word
 from pyplay.templating.undefined import Undefined
 
@@ -147,7 +148,7 @@ def test_what_did_not_come_of_a_secret_is_none() -> None:
 def test_any_number_of_derived_values_is_remembered() -> None:
     texts = SecretTexts()
     texts.add("wombat")
-    made = [f"made-{number:05}" + 'x"' * (number % 40) for number in range(IN_PATTERN + 200)]
+    made = [f"made-{number:05}" + 'x"' * max(number - IN_PATTERN, 0) for number in range(IN_PATTERN + 50)]
     for text in made:
         texts.derive(["wombat"], text)
     texts.derive([f"<{made[-1]}>"], "made of the last")
@@ -162,7 +163,8 @@ def test_a_host_that_knows_a_secret_fails_only_its_own_template(
     make_templar: Callable[..., Templar], between: str
 ) -> None:
     many = between.join(f"v{number:05}\\u0041" for number in range(PER_TEMPLATE + 500))
-    one = make_templar(secret=sealed("wombat"), said=f"['{many}', 'wombat']".replace("'", '"'))
+    environment = TemplateEnvironment(Settings(), filters=FILTERS)
+    one = make_templar(environment=environment, secret=sealed("wombat"), said=f"['{many}', 'wombat']".replace("'", '"'))
     with pytest.raises(TemplateError, match="too many to mask"):
         one.resolve(Trusted("{{ [secret, said | from_json] }}"))
     assert one.environment.secrets.mask(one.resolve(Trusted("{{ secret | upper }}"))) == MASK
