@@ -20,7 +20,8 @@ from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, en
 from pyplay.templating.compiler.calls import guarded
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.registry import FILTERS
-from pyplay.templating.secrets import IN_PATTERN, MASK, PER_TEMPLATE, SHORTEST, SecretTexts, Word
+from pyplay.templating.secrecy.forms import SHORTEST
+from pyplay.templating.secrets import IN_PATTERN, MASK, PER_TEMPLATE, SecretTexts, Word
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:

@@ -10,18 +10,24 @@ from __future__ import annotations
 import datetime as dt
 import re
 import threading
+from functools import cached_property
+from importlib import import_module
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.remote.module_utils.no_log import MASK
+from pyplay.source.text import Trusted
+from pyplay.startup.late_modules import late_modules
 from pyplay.startup.patterns import late_pattern
-from pyplay.templating.secrecy.forms import SHORTEST, alone, either, forms_of
-from pyplay.templating.secrecy.index import SecretIndex, masked_spans
-from pyplay.templating.secrecy.short import Pair, is_short, last_name, pair_of, written_out
-from pyplay.templating.syntax import is_template
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
+
+    from pyplay.templating.secrecy import forms, index, short
+else:  # most runs have no secrets, and load not even the package
+    _PARTS = [f"pyplay.templating.secrecy.{name}" for name in ("forms", "index", "short")]
+    with late_modules(*_PARTS):
+        forms, index, short = map(import_module, _PARTS)
 
 IN_PATTERN = 1000
 """The number of secrets that are found with a regular expression. All later ones go into an index."""
@@ -60,20 +66,23 @@ class SecretTexts:
         self._patterned: list[str] = []
         self._pattern: re.Pattern[str] | None = None
         self._fresh: dict[str, None] = {}  # texts and their forms that are not in the pattern yet
-        self._index = SecretIndex()
         self._work = _Work()
         self._has_pairs = False
         self._short: dict[str, set[str]] = {}  # the short secrets of each name, in lower case
 
+    @cached_property
+    def _index(self) -> index.SecretIndex:
+        return index.SecretIndex()
+
     def add(self, text: str) -> None:
         """Remember `text`, and the lines of it if it has several, since programs print them one by one."""
-        if isinstance(text, Pair):
+        if isinstance(text, short.Pair):
             self._texts[text], self._has_pairs = None, True
             return
         is_word = isinstance(text, Word)
         for part in (text,) if is_word else (text, *text.splitlines()):
             stripped = str.__str__(part).strip()
-            if len(stripped) >= SHORTEST and stripped not in self._texts:
+            if len(stripped) >= forms.SHORTEST and stripped not in self._texts:
                 secret = Word(stripped) if is_word else stripped
                 if len(self._patterned) < IN_PATTERN and len(secret) <= _LONGEST:
                     self._add_to_pattern(secret)
@@ -90,24 +99,28 @@ class SecretTexts:
 
     def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
         """Remember the short `value` of `name`, if it was `encrypted` or its template `raw` writes out such a one."""
-        if not (is_short(value) if encrypted else self._short and is_template(raw) and self._shows_short(raw, value)):
+        if not (
+            short.is_short(value)
+            if encrypted
+            else self._short and isinstance(raw, Trusted) and self._shows_short(raw, value)
+        ):
             return
-        if pair := pair_of(name, value):
+        if pair := short.pair_of(name, value):
             self.add(pair)
-            if is_short(value):
-                self._short.setdefault(last_name(name), set()).add(str(value).lower())
+            if short.is_short(value):
+                self._short.setdefault(short.last_name(name), set()).add(str(value).lower())
 
     def _shows_short(self, template: str, value: Any) -> bool:
-        shorts = [short for name in written_out(template) for short in tuple(self._short.get(name, ()))]
-        is_text = isinstance(value, str) or is_short(value)
-        return is_text and any(short in str(value).lower() for short in shorts)
+        shorts = [each for name in short.written_out(template) for each in tuple(self._short.get(name, ()))]
+        is_text = isinstance(value, str) or short.is_short(value)
+        return is_text and any(each in str(value).lower() for each in shorts)
 
     def _add_to_pattern(self, text: str) -> None:
         """Start masking `text`. The pattern is kept if there are few new texts and none contains an older one."""
         if self._pattern is None or isinstance(text, Word) or len(self._fresh) > FRESH or self._rest_of(text) != text:
             self._pattern = None
         else:
-            self._fresh.update(dict.fromkeys(forms_of(text)))
+            self._fresh.update(dict.fromkeys(forms.forms_of(text)))
         self._patterned.append(text)
 
     def derive(self, arguments: Iterable[Any], result: Any) -> None:
@@ -119,13 +132,15 @@ class SecretTexts:
         if not self._texts:
             return
         before = [text for argument in arguments for text in _texts_of(argument, pairs=self._has_pairs)]
-        before = [text for text in before if not isinstance(text, Pair) or text in self._texts]
+        before = [text for text in before if not isinstance(text, short.Pair) or text in self._texts]
         rest = [self._rest_of(text) for text in before]
         if rest == before:
             return
         whole = "\0".join(rest)
         new = list(_not_within(whole, _texts_of(result)))
-        is_changed = any(isinstance(text, Pair) for text in before) or not self._found_in(before) <= self._found_in(new)
+        is_changed = any(isinstance(text, short.Pair) for text in before) or not self._found_in(
+            before
+        ) <= self._found_in(new)
         new = [text for text in new if text not in self._texts and (is_changed or self._rest_of(text) == text)]
         self._count(sum(len(text.splitlines()) + len(text) // _LINE for text in new))
         for text in new:
@@ -156,7 +171,7 @@ class SecretTexts:
         """Remember the short members of a document that was a secret as a whole."""
         if isinstance(value, dict) and depth:
             for name, member in cast("dict[Any, Any]", value).items():
-                self._count(is_short(member))
+                self._count(short.is_short(member))
                 self.add_short(name, member)
                 self._add_members(member, depth - 1)
         elif isinstance(value, list) and depth:
@@ -174,7 +189,7 @@ class SecretTexts:
         inside = [secret for secret in self._patterned if secret in text and not isinstance(secret, Word)]
         for secret in sorted(inside, key=len, reverse=True):
             text = text.replace(secret, MASK)
-        return masked_spans(text, self._index.spans(text))
+        return index.masked_spans(text, self._index.spans(text))
 
     def occur_in(self, value: Any) -> bool:
         """Whether a text or number in `value` holds a secret."""
@@ -194,16 +209,18 @@ class SecretTexts:
         """Return `text` with every secret masked, including its quoted and encoded forms."""
         if not self._texts:
             return text
-        if isinstance(text, Pair):
+        if isinstance(text, short.Pair):
             return MASK if text in self._texts else text
         if self._pattern is None or (self._index and self._fresh):
             self._fresh.clear()
-            forms = {form for secret in self._patterned if not isinstance(secret, Word) for form in forms_of(secret)}
-            words = [alone(secret) for secret in self._patterned if isinstance(secret, Word)]
-            self._pattern = re.compile("|".join([*([either(forms)] if forms else []), *words]) or "(?!)")
+            spellings = {
+                form for secret in self._patterned if not isinstance(secret, Word) for form in forms.forms_of(secret)
+            }
+            words = [forms.alone(secret) for secret in self._patterned if isinstance(secret, Word)]
+            self._pattern = re.compile("|".join([*([forms.either(spellings)] if spellings else []), *words]) or "(?!)")
         if self._index:  # a secret of one kind may lie within one of the other
             in_pattern = (match.span() for match in self._pattern.finditer(text))
-            text = masked_spans(text, sorted((*in_pattern, *self._index.spans(text))))
+            text = index.masked_spans(text, sorted((*in_pattern, *self._index.spans(text))))
         else:
             text = self._pattern.sub(MASK, text)
         for form in sorted(self._fresh, key=len, reverse=True) if self._fresh else ():  # none has an older one in it
@@ -219,7 +236,9 @@ def spelled(value: Any, depth: int = 2) -> str:
         return ""
     pieces: list[str] = []
     for member in list[Any].__iter__(cast("Any", value)):
-        piece = member if isinstance(member, str) and len(member) < SHORTEST else depth and spelled(member, depth - 1)
+        piece = (
+            member if isinstance(member, str) and len(member) < forms.SHORTEST else depth and spelled(member, depth - 1)
+        )
         if not piece and not (isinstance(member, str) and not member):
             return ""
         pieces.append(piece or "")
@@ -234,7 +253,7 @@ def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
     """
     at, left = 0, _SEARCHED + 8 * len(whole)
     for text in dict.fromkeys(texts):
-        if len(text) < SHORTEST:
+        if len(text) < forms.SHORTEST:
             continue
         place = whole.find(text, at) if left > 0 else -1
         left -= len(whole) if place < 0 else place - at
@@ -257,7 +276,7 @@ def _texts_of(value: Any, depth: int = _DEPTH, *, pairs: bool = False) -> list[s
     members: Iterable[Any] = ()  # read through the base class: a guarded container raises at undefined members
     if isinstance(value, dict):
         items = dict[Any, Any].items(cast("Any", value))
-        members = [part for item in items for part in (*item, pair_of(*item) if pairs else None)]
+        members = [part for item in items for part in (*item, short.pair_of(*item) if pairs else None)]
     elif isinstance(value, list):
         members = [*list[Any].copy(cast("Any", value)), spelled(value) or None]
     elif isinstance(value, tuple | set):
