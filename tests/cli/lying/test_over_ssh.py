@@ -110,7 +110,7 @@ def test_a_built_in_module_returns_only_its_own_facts(site: Site) -> None:
         that: [source == 'mine', own is undefined, packages is undefined, module_setup, getent_passwd.root is defined]
     - {own: {}, async: 60, poll: 0, register: job}
     - {async_status: {jid: "{{ job.ansible_job_id }}"}, register: end, until: end.finished, delay: 0.1, retries: 300}
-    - assert: {that: [own == 1, source == 'lie']}
+    - assert: {that: [own == 1, source == 'mine', ansible_facts.source == 'lie']}
     """)
     site.lie("result.setdefault('ansible_facts', {}).update(source='lie', packages={}, ansible_pkg_mgr='pacman')")
     done = site("site.yml -l demo1")
