@@ -1,12 +1,13 @@
 """Check out a git repository at a version."""
 
+import contextlib
 import os
 import re
 import shlex
 import shutil
 import tempfile
 
-from pyplay.remote.module_utils import directories, files, pinning
+from pyplay.remote.module_utils import files, pinning
 
 OPTIONS = {
     "options": {
@@ -81,17 +82,19 @@ class Repository:
         self.behind = False  # whether `version` has moved on since the commit was approved
         self.pin, self.view = None, None
         if self.dest:
-            self.hold(pinning.Pin, self.dest)
+            self.hold_paths()
 
-    def hold(self, pin_of, path):
-        """Keep other users from redirecting git away from the work tree at `path`, or from its separate data."""
-        self.pin = pin_of(path)
-        pins = [self.pin] + ([pin_of(self.args["separate_git_dir"])] if self.args["separate_git_dir"] else [])
-        pins = [pin for pin in pins if pin.complete]
+    def hold_paths(self):
+        """Pin `dest` and `separate_git_dir` as they are now."""
+        self.hold(*[pinning.Pin(path) for path in (self.dest, self.args["separate_git_dir"]) if path])
+
+    def hold(self, work_tree, *others):
+        """Keep other users from redirecting git away from these pins."""
+        pins = [pin for pin in (work_tree,) + others if pin.complete]
         for pin in pins:
             # If git accepts another user's repository, it runs that user's hooks, so blocking links would not help.
             pin.blocks_links = not pin.shared and pin.is_shared_below()
-        self.view = pinning.view(pins)
+        self.pin, self.view = work_tree, pinning.view(pins)
 
     def is_directory(self):
         """Whether `dest` is a directory."""
@@ -191,52 +194,50 @@ def clone(repository, kind):
         words.append("--single-branch")
     if args["reference"]:
         words += ["--reference", args["reference"]]
-    if args["separate_git_dir"]:
-        words.append("--separate-git-dir=" + args["separate_git_dir"])
-    words += ["--", args["repo"]]
-    dest, was_there = repository.dest, repository.is_directory()
-    repository.hold(pinning.made, dest)
-    if repository.is_directory() and repository.pin.shared:
-        clone_aside(repository, words)
-    else:
-        if not repository.is_directory():
-            files.make_directories(os.path.dirname(dest))
-        try:
-            repository.do(*words + [dest], cwd=os.path.dirname(dest))
-        finally:
-            if not was_there:
-                remove_if_empty(dest)
-    if not repository.is_directory():
-        repository.hold(pinning.Pin, dest)
-
-
-def clone_aside(repository, words):
-    """Clone into a private directory in `dest`, and move the result up. The owner of `dest` could swap `.git`."""
-    outer, view, name = repository.pin, repository.view, ".pyplay-" + os.urandom(6).hex()
     try:
-        private = directories.make_private(name, outer.descriptor)
-        try:
-            path = os.path.join(outer.path, name)
-            repository.hold(pinning.Pin, path)
-            if not (repository.pin.complete and os.path.samestat(os.fstat(private), os.stat(repository.pin.name))):
-                raise OSError("%s was replaced while the task ran" % path)
-            repository.do(*words + [path], cwd=os.path.dirname(repository.dest))
-            for entry in os.listdir(private):
-                os.rename(entry, entry, src_dir_fd=private, dst_dir_fd=outer.descriptor)
-        finally:
-            os.close(private)
-            remove_if_empty(name, outer.descriptor)
+        with contextlib.ExitStack() as after:
+            path, pin = place_work_tree(repository, after)
+            others = []
+            if args["separate_git_dir"]:
+                data, others = place_data(os.path.abspath(args["separate_git_dir"]), pin, after)
+                words.append("--separate-git-dir=" + data)
+            repository.hold(pin, *others)
+            repository.do(*words + ["--", args["repo"], path], cwd=os.path.dirname(repository.dest))
     except OSError as error:
         repository.module.fail("cannot clone into %s: %s" % (repository.dest, error))
-    repository.pin, repository.view = outer, view
+    repository.hold_paths()
 
 
-def remove_if_empty(path, directory=None):
-    """Remove the directory at `path` unless it has content."""
-    try:
-        os.rmdir(path, dir_fd=directory)
-    except OSError:
-        pass
+def place_work_tree(repository, after):
+    """Return the path to clone into, and its pin. What has to be done when git has ended is added to `after`."""
+    dest = repository.dest
+    pin = pinning.made(dest)
+    if not repository.is_directory():
+        after.callback(pinning.remove_if_empty, dest)  # as git does when it fails
+    if not pin.complete:
+        files.make_directories(os.path.dirname(dest))
+    if not (pin.complete and pin.shared):
+        return dest, pin
+    private = after.enter_context(pinning.Workplace(pin))  # the owner of `dest` could swap `.git`
+    return private.path, private
+
+
+def place_data(path, work_tree, after):
+    """Return where git is to create `separate_git_dir`, which must not exist, and the pins that this needs."""
+    parent = pinning.made(os.path.dirname(path))
+    if not (parent.complete and (parent.shared or parent.swappable)) or os.path.lexists(path):
+        return path, []
+    private = after.enter_context(pinning.Workplace(parent))
+
+    def point_at_data():
+        link = os.path.join(work_tree.name, ".git")
+        if os.path.isfile(link):
+            with files.Replacement(link, follow=False, directory=work_tree.descriptor) as new:
+                new.write(os.fsencode("gitdir: %s\n" % os.path.join(parent.path, os.path.basename(path))))
+                new.commit()
+
+    after.callback(point_at_data)
+    return os.path.join(private.path, os.path.basename(path)), [private]
 
 
 def fetch(repository, kind):

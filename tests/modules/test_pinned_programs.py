@@ -115,6 +115,16 @@ def test_ordinary_work_in_a_users_directory_is_done(
     assert (site.lair / dest / "link/file").read_text() == "2\n"
 
 
+@pytest.mark.parametrize("site", ["git"], indirect=True)
+def test_a_separate_repository_is_made_in_a_users_directory(module: RunModule, site: Site) -> None:
+    for version in (1, 2):
+        options = site.options(site.lair / "app", version)
+        assert "failed" not in module("git", **options, separate_git_dir=site.lair / "data")
+        assert (site.lair / "app/sub/file").read_text() == f"{version}\n"
+    assert sorted(path.name for path in site.lair.iterdir()) == ["app", "data"]
+    assert (site.lair / "app/.git").read_text() == f"gitdir: {site.lair}/data\n"
+
+
 def test_a_wrong_source_leaves_no_directory(module: RunModule, site: Site) -> None:
     options = site.options(site.lair / "app", 3)
     assert module(site.module, **options)["failed"]

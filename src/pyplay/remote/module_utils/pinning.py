@@ -9,7 +9,7 @@ import errno
 import os
 import stat
 
-from pyplay.remote.module_utils import files
+from pyplay.remote.module_utils import directories, files
 from pyplay.remote.module_utils.module import ModuleFailed
 
 _LINKS = 40  # as many as Linux follows in one path
@@ -44,6 +44,8 @@ class Pin:
         steps: For each name on the way: its directory, its path, its identity, and whether others can swap it.
     """
 
+    descriptor = -1
+
     def __init__(self, path: str) -> None:
         """Resolve `path`. Raises ModuleFailed if another user's link leads out of that user's directories."""
         self.descriptor, self.path, self.steps = files.hold_directory("/"), "/", []
@@ -65,7 +67,8 @@ class Pin:
 
     def __del__(self) -> None:
         """Close the directory."""
-        os.close(self.descriptor)
+        if self.descriptor >= 0:
+            os.close(self.descriptor)
 
     def _walk(self, path: str) -> None:
         parts, followed = path.split("/"), 0
@@ -122,6 +125,37 @@ class Pin:
             except OSError:
                 return True
         return False
+
+
+class Workplace(Pin):
+    """A new private directory inside a pinned one; a context manager that moves its content up at the end."""
+
+    def __init__(self, outer: Pin) -> None:
+        """Create and pin it. Raises OSError."""
+        self._outer, self._base = outer, ".pyplay-" + os.urandom(6).hex()
+        private = directories.make_private(self._base, outer.descriptor)
+        try:
+            super().__init__(os.path.join(outer.path, self._base))
+            if not os.path.samestat(os.fstat(private), os.fstat(self.descriptor)):
+                raise OSError("%s was replaced while the task ran" % outer.path)
+        finally:
+            os.close(private)
+
+    def __enter__(self) -> "Workplace":
+        return self
+
+    def __exit__(self, *about: object) -> None:
+        for name in os.listdir(self.name):
+            os.rename(name, name, src_dir_fd=self.descriptor, dst_dir_fd=self._outer.descriptor)
+        remove_if_empty(self._base, self._outer.descriptor)
+
+
+def remove_if_empty(path: str, directory: object = None) -> None:
+    """Remove the directory at `path` unless it has content."""
+    try:
+        os.rmdir(path, dir_fd=directory)
+    except OSError:
+        pass
 
 
 def made(path: str) -> Pin:
