@@ -82,6 +82,7 @@ def test_what_a_template_cannot_be(tree: CommandLine, options: str, message: str
         pytest.param("kubernetes.core.k8s: {src: absent}", "src", "absent", id="absent"),
         pytest.param("kubernetes.core.k8s: {src: 'https://x/conf'}", "src", "https://x/conf", id="URL"),
         pytest.param("kubernetes.core.k8s_cp: {local_path: conf}", "local_path", "{root}/files/conf", id="to a pod"),
+        pytest.param("kubernetes.core.k8s_cp: {local_path: p.yml}", "local_path", "p.yml", id="in this directory"),
         pytest.param("kubernetes.core.k8s_cp: {local_path: conf, state: from_pod}", "local_path", "conf", id="from it"),
     ],
 )
