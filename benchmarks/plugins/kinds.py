@@ -51,12 +51,11 @@ NEEDS_ACCOUNT_OR_DEVICE = re.compile(
     r"aws|azure|cisco|cloudscale|cloudstack|dellemc|google|hetzner|hrobot|infoblox|microsoft|openstack|vmware|vultr"
     r"|community\.dns|linode|loganalytics|online|scaleway|ovirt|opennebula|xen_orchestra|proxmox_qemu"
 )
-TASK_KEYWORDS = "the record of a task has no arguments, which the plugin removes, and no defaults of keywords"
+TASK_KEYWORDS = "the plugin removes the task's arguments from its record, and ansible-core sends them all the same"
 REMARKS = {
     "community.general.shutdown": "the default message names pyplay",
     "community.general.splunk": TASK_KEYWORDS,
     "community.general.sumologic": TASK_KEYWORDS,
-    "kubernetes.core.k8s_cp": "its message names the file by its absolute path",
 }
 BEGIN, END = "<!-- kinds: generated -->", "<!-- kinds: end -->"
 OWNERS = {

@@ -24,6 +24,8 @@ if TYPE_CHECKING:
     from pyplay.report.callbacks.run_access import RunAccess
     from pyplay.report.events import PlayStart
 
+_LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "label", "loop_var", "pause")
+
 
 class _View(playbook.View):
     """Shows keywords as they are written, with secrets masked."""
@@ -64,6 +66,8 @@ class Task(_View, playbook.Task):
         self.no_log = bool(run.settings.no_log if task.no_log is None else task.no_log)
         self.diff = run.options.diff if task.diff is None else task.diff
         self.connection = task.connection or play.connection
+        self.become_method = self._shown(task.become_method or run.options.become_method or run.settings.become_method)
+        self.poll = run.settings.poll_interval if task.poll is None else self._shown(task.poll)
         if task.origin == play.source.origin:  # no user wrote it
             self.action = task.action.rpartition(".")[2]
 
@@ -76,6 +80,17 @@ class Task(_View, playbook.Task):
             return {}
         value = super()._keyword(name)
         return ["(hidden by no_log)"] if value and self.no_log and name in ("loop", "environment") else value
+
+    def dump_attrs(self) -> dict[str, Any]:
+        """Return all keywords, with the defaults of those that nobody has written."""
+        control = {name: getattr(self.loop_control, name) for name in _LOOP_CONTROL}
+        return super().dump_attrs() | {
+            "_resolved_action": self.resolved_action,
+            "async": self.async_val,
+            "loop_control": {} if self.no_log else self._shown(control),
+        }
+
+    serialize = dump_attrs
 
     def get_include_params(self) -> dict[str, Any]:
         """Return the `vars` of the includes that brought it here; nothing under no_log."""

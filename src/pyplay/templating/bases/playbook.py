@@ -19,6 +19,7 @@ _DEFAULTS = {
     "run_once": False, "throttle": 0, "timeout": 0,
 }  # fmt: skip
 """What keywords that nobody has written read as."""
+_NOT_AS_WRITTEN = ("action", "args", "become_method", "connection", "delay", "poll")
 
 
 class Block(SimpleNamespace):
@@ -81,7 +82,7 @@ class View:
 
     def get_ds(self) -> dict[str, Any]:
         """Return the keywords that are set, inherited ones too."""
-        return {name: value for name, value in self.dump_attrs().items() if value}
+        return {name: value for name in self.FIELDS if (value := getattr(self, name, None))}
 
     def get_name(self) -> str:
         """Return the name."""
@@ -179,7 +180,7 @@ class Task(View):
     def get_ds(self) -> dict[str, Any]:
         """Return the task as a mapping, with its inherited keywords."""
         fields = super().get_ds()
-        written = {name: fields[name] for name in fields if name not in ("action", "args", "connection", "delay")}
+        written = {name: fields[name] for name in fields if name not in _NOT_AS_WRITTEN}
         return written | {self.action: self.args}
 
     def get_name(self, include_role_fqcn: bool = True) -> str:  # noqa: FBT001, FBT002
