@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import re
+import signal
 import sys
 from textwrap import dedent
 from typing import TYPE_CHECKING
@@ -143,3 +145,31 @@ def test_only_its_own_work_is_lost(pyplay: CommandLine, kind: str, deed: str, te
     else:
         assert not first_results(done)["bad"].get("failed")
         assert sum(line.startswith("warning[plugin") and text in line for line in done.err.splitlines()) == 1, done.err
+
+
+@pytest.mark.slow
+def test_an_interrupted_run_does_not_wait_for_a_callback_that_hangs(pyplay: CommandLine) -> None:
+    done = run(pyplay, "callback", "os.kill(os.getppid(), signal.SIGTERM); time.sleep(999)")
+    assert (done.code, "exited before" in done.err) == (-signal.SIGTERM, True), done.err
+
+
+def test_a_callback_ends_as_a_python_program_does(pyplay: CommandLine) -> None:
+    pyplay.write({"callback_plugins/late.py": """
+        import atexit, threading
+        from ansible.plugins.callback import CallbackBase
+        never_closed = open("log", "w")
+        atexit.register(never_closed.write, " handler")
+        class CallbackModule(CallbackBase):
+            def v2_playbook_on_stats(self, stats):
+                threading.Timer(0.1, never_closed.write, ["thread"]).start()
+    """})  # fmt: skip
+    pyplay.play("- debug:")
+    assert (pyplay.root / "log").read_text() == "thread handler"
+
+
+def test_a_run_without_plugins_imports_nothing_for_them(pyplay: CommandLine) -> None:
+    done = pyplay.play("- ping:\n- debug: msg={{ 1 | string }}", PYTHONVERBOSE="1")
+    imported = set(re.findall(r"(?m)^import 'pyplay\.(\S+)'", done.err))
+    support = r"workers\.plugins|report\.callbacks|.*\.(shims|bases|task_bases)|.*\.plugins\.(class_plugins|process)"
+    assert "workers.processes.worker" in imported
+    assert list(filter(re.compile(support).match, imported)) == []

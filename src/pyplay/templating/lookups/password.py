@@ -114,6 +114,8 @@ def _opened(path: str) -> Generator[int]:
         fcntl.flock(descriptor, fcntl.LOCK_EX)
         yield descriptor
     finally:
+        with contextlib.suppress(OSError):  # closing is not enough if a plugin's process was forked meanwhile
+            fcntl.flock(descriptor, fcntl.LOCK_UN)
         os.close(descriptor)
 
 

@@ -50,7 +50,7 @@ class PluginProcess:
         self, file: PluginFile, world: PluginWorld, make: Callable[[Parent], Any], *,
         session: bool = False, may_print: bool = False,
     ) -> None:  # fmt: skip
-        self._file, self._owner, self._unanswered = file, os.getpid(), 0
+        self._file, self._owner, self._is_busy = file, os.getpid(), False
         self.served: Any = world.display
         try:
             side = fork(session=session)
@@ -72,24 +72,21 @@ class PluginProcess:
         The process is killed shortly after `seconds` (0: no limit).
         """
         child, deadline = self._child, time.monotonic() + seconds + _GRACE_SECONDS if seconds > 0 else None
-        if not self._alive:
+        if not self._caught_up():
             raise self._lost(f"exited before {step}")
         try:
             with suppress(ConnectionError):  # the end of its channel is read next
                 child.channel.send((method, args), deadline=deadline)
-            self._unanswered += 1
-            while True:
-                (value, records), error = child.outcome(self.served, deadline)
-                outside.view().add_news(records or {})
-                self._unanswered -= 1
-                if not self._unanswered:  # Ctrl-C may have left an earlier call without its answer
-                    break
+            self._is_busy = True
+            (value, records), error = child.outcome(self.served, deadline)
+            self._is_busy = False
         except ChildEndedError as ending:
             self._alive = False
             raise self._lost(f"{ending} in {step}") from None
         except TimeoutError:
             self.kill()
             raise too_slow(self._file, step, seconds, Origin(self._file.path)) from None
+        outside.view().add_news(records or {})
         descriptors, child.channel.descriptors = child.channel.descriptors, []
         return WithDescriptors(value, descriptors) if descriptors else unwrapped((value, error))
 
@@ -100,18 +97,27 @@ class PluginProcess:
 
     def close(self, seconds: float) -> None:
         """Give the plugin's threads and exit handlers up to `seconds` (0: no limit), and end the process."""
-        if self.alive:
+        if self.alive and self._caught_up():
             self._alive = False
             deadline = time.monotonic() + seconds if seconds > 0 else None
             with suppress(ChildEndedError, OSError):
                 self._child.channel.socket.shutdown(socket.SHUT_WR)
-                for _ in range(self._unanswered + 1):
-                    self._child.outcome(self.served, deadline)
+                self._child.outcome(self.served, deadline)
         self._child.close()
 
     def close_at_exit(self) -> None:
         """Let the plugin clean up when pyplay exits."""
         atexit.register(self.close, EXIT_SECONDS)
+
+    def _caught_up(self) -> bool:
+        """Whether it takes calls. If Ctrl-C has interrupted the last one, that gets a moment to end."""
+        if self._alive and self._is_busy:
+            self._is_busy = False
+            try:
+                self._child.outcome(self.served, time.monotonic() + EXIT_SECONDS)
+            except (ChildEndedError, TimeoutError):
+                self.kill()
+        return self._alive
 
     def _lost(self, what: str) -> PluginLostError:
         file = self._file
@@ -131,7 +137,8 @@ def _live(
             for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
                 signal.signal(number, _ignore)
         outside.view().take_news()
-        _serve(parent, make(parent), file)
+        guest = make(parent)  # never released: ansible-core runs no destructors of plugins at its exit either
+        _serve(parent, guest, file)
         _finish()
         status = 0
     finally:
@@ -161,10 +168,9 @@ def _serve(parent: Parent, guest: Any, file: PluginFile) -> None:
 
 
 def _finish() -> None:
-    """Do what Python does at its exit: wait for threads, run exit handlers and destructors, and flush files."""
+    """Do what Python does at its exit: wait for threads, run exit handlers, and flush files."""
     threading._shutdown()  # noqa: SLF001  # pyright: ignore[reportAttributeAccessIssue, reportUnknownMemberType]
     atexit._run_exitfuncs()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]
     files = [each for each in gc.get_objects() if issubclass(type(each), io.IOBase)]  # the parent's are frozen
-    gc.collect()
     for file in (*files, sys.stdout):
         attempt(file.flush)

@@ -30,6 +30,7 @@ _HARMLESS = tuple(f"{name}." for name in (
 _FAR_REACHING = frozenset({
     "__builtins__", "__dict__", "__import__", "_shared_loader_obj", "delattr", "environment", "eval", "exec", "exit",
     "globals", "input", "prompt", "prompt_until", "quit", "setattr", "vars",
+    "_variable_manager", "get_variable_manager",
     "__del__", "__exit__", "open",  # the worker's copy of the call would run these, or flush the file, once more
 })  # fmt: skip
 _NOT_RUN = ("annotation", "returns")  # fields that only name a class
