@@ -171,6 +171,24 @@ def test_a_host_that_knows_a_secret_fails_only_its_own_template(
     assert one.environment.secrets.mask(one.resolve(Trusted("{{ secret | upper }}"))) == MASK
 
 
+@pytest.mark.parametrize(
+    "made",
+    [
+        pytest.param(lambda size: ["a" + "\\ " * (size // 50) + "x"], id="blanks"),
+        pytest.param(lambda size: ["a" * size + "b"], id="periodic"),
+        pytest.param(lambda size: [f"{'a' * 20}{number:05}" for number in range(size // 20)], id="alike"),
+    ],
+)
+def test_values_that_a_host_has_chosen_are_masked_in_linear_time(made: Callable[[int], list[str]]) -> None:
+    def work(size: int) -> object:
+        texts = SecretTexts()
+        texts.add("wombat")
+        texts.derive(["wombat"], made(size))
+        return texts.mask("a" * 2 * size + "\\" * size)
+
+    assert is_linear(work, small=512)
+
+
 def test_a_very_long_secret_is_masked_whole() -> None:
     texts, secret = SecretTexts(), "-".join(map(str, range(100_000)))
     texts.add(secret)

@@ -30,13 +30,14 @@ else:  # most runs have no secrets, and load not even the package
         forms, index, short = map(import_module, _PARTS)
 
 IN_PATTERN = 1000
-"""The number of secrets that are found with a regular expression. All later ones go into an index."""
+"""The most secrets that are found with a regular expression. All others go into an index."""
 FRESH = 300
 """The number of secret forms that are searched individually; above it, one pattern is compiled for all."""
 PER_TEMPLATE = 20_000
 """How many values or lines one template may derive. A host that knows a secret could otherwise stall the run."""
 _LINE = 1000  # characters that count as one more line
-_LONGEST = 1 << 16  # characters of a secret in the pattern
+_PATTERN_SIZE = 1 << 17  # characters of all secrets in the pattern
+_ALIKE = 16  # how often one beginning may occur in them
 _SEARCHED = 1 << 28  # characters that are searched for the parts of one result
 _DEPTH = 20  # levels of a container that are looked into
 _PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
@@ -64,6 +65,8 @@ class SecretTexts:
         self.expects_short = False
         self._texts: dict[str, None] = {}
         self._patterned: list[str] = []
+        self._heads: dict[str, int] = {}  # how often the first characters of those occur in them
+        self._size = 0
         self._pattern: re.Pattern[str] | None = None
         self._fresh: dict[str, None] = {}  # texts and their forms that are not in the pattern yet
         self._work = _Work()
@@ -84,7 +87,7 @@ class SecretTexts:
             stripped = str.__str__(part).strip()
             if len(stripped) >= forms.SHORTEST and stripped not in self._texts:
                 secret = Word(stripped) if is_word else stripped
-                if len(self._patterned) < IN_PATTERN and len(secret) <= _LONGEST:
+                if self._suits_pattern(stripped):
                     self._add_to_pattern(secret)
                 else:
                     self._index.add(stripped, is_word=is_word)
@@ -115,6 +118,16 @@ class SecretTexts:
         is_text = isinstance(value, str) or short.is_short(value)
         return is_text and any(each in str(value).lower() for each in shorts)
 
+    def _suits_pattern(self, text: str) -> bool:
+        """Whether the pattern stays quick with `text`. A host may have chosen it to almost match everywhere."""
+        if len(self._patterned) >= IN_PATTERN or self._size + len(text) > _PATTERN_SIZE:
+            return False
+        head = text[: forms.SHORTEST]
+        alike = self._heads.get(head, 0) + text.count(head)
+        if alike <= _ALIKE:
+            self._heads[head], self._size = alike, self._size + len(text)
+        return alike <= _ALIKE
+
     def _add_to_pattern(self, text: str) -> None:
         """Start masking `text`. The pattern is kept if there are few new texts and none contains an older one."""
         if self._pattern is None or isinstance(text, Word) or len(self._fresh) > FRESH or self._rest_of(text) != text:
@@ -142,7 +155,7 @@ class SecretTexts:
             before
         ) <= self._found_in(new)
         new = [text for text in new if text not in self._texts and (is_changed or self._rest_of(text) == text)]
-        self._count(sum(len(text.splitlines()) + len(text) // _LINE for text in new))
+        self._count(sum(map(_cost_of, new)))
         for text in new:
             self.add(text)
         if self.are_spelled_in([result]):
@@ -228,6 +241,11 @@ class SecretTexts:
         if self._has_pairs:
             text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
         return text
+
+
+def _cost_of(text: str) -> int:
+    """Return for how many values `text` counts. Its first 4,000 characters weigh more: they have encoded forms."""
+    return len(text.splitlines()) + len(text) // _LINE + min(len(text), 4000) // 100
 
 
 def spelled(value: Any, depth: int = 2) -> str:

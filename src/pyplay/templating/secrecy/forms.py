@@ -10,6 +10,7 @@ if TYPE_CHECKING:
 
 SHORTEST = 4
 """Shorter secrets are not searched for in texts: replacing every `1` would reveal more than it hides."""
+_INDENT = 250  # characters that a line break within a secret may add
 
 
 def either(forms: Iterable[str], depth: int = SHORTEST - 1) -> str:
@@ -29,8 +30,9 @@ def either(forms: Iterable[str], depth: int = SHORTEST - 1) -> str:
 
 
 def _folded(form: str) -> str:
-    """Return the pattern of `form`; YAML breaks lines at blanks, and may put backslashes there."""
-    return r"[\s\\]+".join(map(re.escape, re.split(" +", form))) if " " in form else re.escape(form)
+    """Return the pattern of `form`; YAML breaks lines at blanks, and may put backslashes there. It never backtracks."""
+    parts = re.split(r"([\s\\]+)", form)
+    return "".join(rf"[\s\\]{{1,{len(part) + _INDENT}}}+" if " " in part else re.escape(part) for part in parts)
 
 
 def alone(word: str) -> str:
