@@ -30,7 +30,7 @@ def lookup(context: ScopeContext, name: str, /, *terms: Any, wantlist: bool = Fa
 @lazy
 @jinja2.pass_context
 def query(context: ScopeContext, name: str, /, *terms: Any, **options: Any) -> Any:
-    """Call the lookup `name`; always gives a list."""
+    """Call the lookup `name`; always return a list."""
     options.pop("wantlist", None)
     return call_lookup(_templar(context), name, list(terms), options, wantlist=True)
 
@@ -56,7 +56,7 @@ def json_default(value: Any) -> Any:
 
 @jinja2.pass_context
 def render_constant(context: ScopeContext, text: str) -> Any:
-    """Render a constant of an expression that is a template itself; it stays as it is if the settings say so."""
+    """Render a constant of an expression that is a template itself; the settings can turn this off."""
     templar = _templar(context)
     if not getattr(templar.environment.settings, "allow_embedded_templates", True):
         return text

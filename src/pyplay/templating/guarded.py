@@ -1,6 +1,6 @@
 """Containers with undefined members, for functions that do not know undefined values: reading such a member fails.
 
-The error carries the member, so that the result of the function can be defaulted. Members that nobody reads do no harm.
+The error carries the member, so that the result of the function can be defaulted. Unread members cause no error.
 Source: observed in ansible-core 2.21.
 """
 

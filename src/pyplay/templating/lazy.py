@@ -112,7 +112,7 @@ class LazyMap(dict[Any, Any]):
         return RAW_MAP.__repr__(self._forced())
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Pickle and copy as the plain dict it stands for."""
+        """Pickle and copy as a plain dict."""
         return dict, (list(self.items()),)
 
 
@@ -222,7 +222,7 @@ class LazyList(list[Any]):
         return RAW_LIST.__repr__(self._forced())
 
     def __reduce__(self) -> tuple[Any, ...]:
-        """Pickle and copy as the plain list it stands for."""
+        """Pickle and copy as a plain list."""
         return list, (list(self),)
 
 

@@ -117,7 +117,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     except (UndefinedUse, PyplayError, LookupFailed) as error:
         if isinstance(error, UndefinedUse) and (errors == "strict" or not arguments or error.undefined.error is None):
             return error.undefined  # to be defaulted, or to fail when it is used
-        if isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, that is no failure
+        if isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, this is not a failure
             raise
         if errors == "strict":
             return failed(error)

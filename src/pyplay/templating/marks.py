@@ -10,13 +10,13 @@ if TYPE_CHECKING:
     Function = TypeVar("Function", bound=Callable[..., Any])
 
 LAZY = "pyplay_lazy"
-"""Attribute that tells that a filter or test takes undefined arguments."""
+"""The attribute that marks a filter or test as accepting undefined arguments."""
 
 
 def lazy(function: Function) -> Function:
     """Mark a filter or test as one that takes undefined values (`default`, `defined`, `mandatory`, …).
 
-    Its arguments arrive as they are: undefined ones are no error, and containers render their members on access. All
+    Its arguments arrive unprepared: undefined ones are allowed, and containers render their members on access. All
     others get resolved plain values, and an undefined argument is an error before they are called.
     """
     setattr(function, LAZY, True)

@@ -1,7 +1,7 @@
 """The Templar: renders values for one scope.
 
 Only `Trusted` strings are templates. A template's result is plain and is not rendered again, but variables that it
-names are rendered when they are read, however deep. Results are native: an expression alone gives its object. Source:
+names are rendered when they are read, however deep. Results are native: a single expression returns its value. Source:
 Ansible 2.19, "Templating"; details observed in ansible-core 2.21.
 """
 
@@ -77,7 +77,7 @@ class Templar:
     def resolve(self, value: Any) -> Any:
         """Return `value` rendered all the way down, as plain containers.
 
-        `omit` members are left out, `omit` alone stays.
+        `omit` members are dropped, but a top-level `omit` is kept.
         Strings without template syntax are returned unchanged. Raises UndefinedError and TemplateError with the
         template's location.
         """

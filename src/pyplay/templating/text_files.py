@@ -54,7 +54,7 @@ def render_text(templar: Renderer, content: str, *, path: str | None = None, **o
 
 
 def render_native(templar: Renderer, content: str, *, path: str | None = None, **options: Any) -> Any:
-    """Return the template `content` as `render_text` does, but an expression alone as its object (lookup `template`).
+    """Render `content` as `render_text` does, but keep the type of a single expression (lookup `template`).
 
     The result is not finished: it may be undefined, or contain undefined values. Text ends with at least as many
     newlines as `content`, even where a block tag consumes the following newline (observed in ansible-core 2.21).

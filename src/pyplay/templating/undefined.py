@@ -3,8 +3,8 @@
 `foo.bar.baz | default('x')` works with `foo` undefined, since any attribute of an undefined value is the same undefined
 value. Source: Ansible 2.19, "Undefined variables"; Jinja's StrictUndefined and ChainableUndefined.
 
-A variable, filter or lookup that fails gives an undefined value, too, which carries the error. It does no harm where it
-is not used (`a if true else broken`), but `default` and `is defined` do not forgive it.
+A variable, filter or lookup that fails also produces an undefined value, which carries the error. It does no harm where
+it is not used (`a if true else broken`), but `default` and `is defined` do not forgive it.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class UndefinedUse(jinja2.UndefinedError):
-    """An undefined value was used. It is `undefined`, whose `text` and `origin` tell where it arose."""
+    """An undefined value was used. It is `undefined`, whose `text` and `origin` show where it arose."""
 
     def __init__(self, undefined: Undefined, message: str) -> None:
         self.undefined = undefined
@@ -148,14 +148,14 @@ class Unchosen(Undefined):
 
 
 def failed(error: Exception) -> Undefined:
-    """Return the value that stands for `error` until it is used."""
+    """Return a value that carries `error` until it is used."""
     value = Undefined(str(error) or type(error).__name__)
     value.error = error
     return value
 
 
 def is_failed(value: object) -> bool:
-    """Whether `value` stands for an error, and so must not be treated as merely missing."""
+    """Whether `value` carries an error, and so must not be treated as merely missing."""
     return type(value) is Undefined and value.error is not None
 
 

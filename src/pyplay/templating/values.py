@@ -141,7 +141,7 @@ def _once(raw: Any, member: Any, make: Make, done: Done) -> Any:
 def finish(value: Any, done: Done | None = None) -> Any:
     """Return `value` as a variable or argument can hold it. Raises UndefinedUse, UnstorableError.
 
-    Members that are `omit` are left out of dicts and lists; `omit` alone stays. Tuples, sets and
+    Members that are `omit` are left out of dicts and lists; a top-level `omit` is kept. Tuples, sets and
     iterators become lists. `done` is as for `plain`.
     """
     kind = value.__class__
@@ -198,7 +198,7 @@ def text_of(value: Any) -> str:
 
 
 def concat(parts: Iterable[Any]) -> Any:
-    """Join a template's output: one part stays a native object, several become a string, and none gives None.
+    """Join a template's output: one part stays a native object, several become a string, and no parts become None.
 
     Parts that are None do not count, `omit` counts as no text. Source: observed in ansible-core 2.21.
     """

@@ -19,7 +19,7 @@ SharedTasks = Play | Role | Task
 
 
 class UnknownReferenceError(Exception):
-    """The other side named a play, role or task that was never sent here: a bug of ours."""
+    """The other side named a play, role or task that was never sent here: a bug in pyplay."""
 
 
 def known(kind: str, number: int) -> Any:

@@ -24,7 +24,7 @@ class HostTemplars(Protocol):
 
 
 class HostVars(NameView):
-    """Hosts by name. Iterating gives the hosts of the inventory; the implicit localhost can be asked for, too.
+    """Hosts by name. Iterating yields the inventory's hosts; the implicit localhost can also be looked up.
 
     Each host exposes its inventory variables, facts, set facts and registered results, and the magic variables that do
     not depend on a play: nothing of plays, roles and tasks. `basedir` is the directory whose `group_vars` and

@@ -250,7 +250,7 @@ MAGIC: dict[str, Magic] = {
     "role_names": _play_roles,
     "role_path": _role_value("path"),
 }
-"""Variables that nobody can set, by name."""
+"""Read-only variables by name."""
 
 HOST_MAGIC: dict[str, Magic] = {
     "inventory_hostname": lambda scope: scope.name,

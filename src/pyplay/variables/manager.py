@@ -133,7 +133,7 @@ class VariableManager:
         )
 
     def hostvars_of(self, play: Play | None) -> HostVars:
-        """Return the magic variable `hostvars` as it is in `play`."""
+        """Return the magic variable `hostvars` for `play`."""
         basedir = self.basedir if play is None else play.basedir
         hostvars = self._hostvars.get(basedir)
         if hostvars is None:

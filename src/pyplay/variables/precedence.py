@@ -1,7 +1,7 @@
 """The layers of variables, in the one table that says which of them wins.
 
-Looking a name up, merging mappings and telling where a value comes from all follow from `PRECEDENCE`. Magic variables
-that nobody can set come before all layers (`magic.MAGIC`). The order within the inventory's layer is a setting
+Looking a name up, merging mappings and telling where a value comes from all follow from `PRECEDENCE`. Read-only magic
+variables come before all layers (`magic.MAGIC`). The order within the inventory's layer is a setting
 (`inventory.layers`).
 
 Source: the Ansible documentation, "Understanding variable precedence".

@@ -12,7 +12,7 @@ from urllib.parse import SplitResult, unquote_plus, urlsplit
 from pyplay.templating.filters.errors import FilterError
 from pyplay.templating.filters.plain import shown
 
-#: The namespace of Ansible's documentation: the same text gives the same UUID there and here.
+#: The namespace of Ansible's documentation: the same text produces the same UUID as in Ansible.
 UUID_NAMESPACE = "361E6D51-FAEC-444A-9079-341386DA8E2E"
 
 _URL_PARTS = ("fragment", "hostname", "netloc", "password", "path", "port", "query", "scheme", "username")

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def raise_undefined(value: Undefined) -> NoReturn:
-    """Raise the error that `value` stands for."""
+    """Raise the error that `value` carries."""
     value._fail_with_undefined_error()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # the only way
 
 

@@ -1,4 +1,4 @@
-"""All filters of ours by name. Jinja's own come with the environment; where a name is in both, ours wins."""
+"""All built-in filters by name. Jinja's own come with the environment; where a name is in both, ours wins."""
 
 from __future__ import annotations
 

@@ -236,7 +236,7 @@ def from_yaml(environment: Any, value: Any) -> Any:
 
 
 def from_yaml_all(value: Any) -> Any:
-    """Parse a YAML string into a list of documents. None gives an empty list; other values are unchanged."""
+    """Parse a YAML string into a list of documents. None becomes an empty list; other values are unchanged."""
     if value is None:
         return []
     if not isinstance(value, (str, bytes)):

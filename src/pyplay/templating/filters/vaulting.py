@@ -19,7 +19,7 @@ _LABEL = "filter_default"
 def vault(value: Any, secret: Any, salt: Any = None, vault_id: str = _LABEL, wrap_object: Any = False) -> Any:  # noqa: FBT002
     """Return a text encrypted with the password `secret`, as Ansible Vault text.
 
-    A `salt` makes the result the same every time; `vault_id` labels it; `wrap_object` gives a vaulted value, which
+    A `salt` makes the result the same every time; `vault_id` labels it; `wrap_object` returns a vaulted value, which
     to_yaml can write as `!vault`, instead of text.
     """
     if not isinstance(value, (str, bytes)):

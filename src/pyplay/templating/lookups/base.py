@@ -65,7 +65,7 @@ class TemplarLike(Protocol):
         ...
 
     def render_native(self, text: str, **options: Any) -> Any:
-        """Render the text of a template file; an expression alone gives its value."""
+        """Render the text of a template file; a single expression returns its value."""
         ...
 
     def with_vars(self, extra: Mapping[str, Any]) -> TemplarLike:
@@ -91,8 +91,8 @@ class SettingsLike(Protocol):
 class LookupCall:
     """The context of one lookup call.
 
-    `variables` gives resolved values by name, lazily. `settings` is `source.settings.Settings`; `read_bytes` gives the
-    contents of a file, decrypted if it is a vault file; `inventory_hostnames` the names of the hosts of a pattern;
+    `variables` provides resolved values by name, lazily. `settings` is `source.settings.Settings`; `read_bytes` returns
+    the contents of a file, decrypted if it is a vault file; `inventory_hostnames` the names of the hosts of a pattern;
     `subdir` is where `first_found` looks: the directory of the task module's files.
     """
 

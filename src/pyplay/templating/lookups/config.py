@@ -1,4 +1,4 @@
-"""The lookup that gives settings, by Ansible's names for them."""
+"""The lookup that returns settings, by Ansible's names for them."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def config(
     """Return the values of settings by their names in Ansible's configuration (`DEFAULT_FORKS`) or here (`forks`).
 
     With `plugin_type` and `plugin_name`: of that plugin's option. `on_missing` handles an unknown name: error, warn or
-    skip. `show_origin` gives pairs of value and where it came from.
+    skip. `show_origin` returns (value, origin) pairs.
     """
     warn_unknown(unknown, "config", call)
     if on_missing not in ("error", "warn", "skip"):

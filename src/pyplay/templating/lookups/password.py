@@ -160,7 +160,7 @@ def make_password(wish: Wish) -> str:
 
 
 def _characters(chars: tuple[str, ...]) -> str:
-    """Return the characters of the sets named, each once; an unknown name stands for its own characters."""
+    """Return the characters of the sets named, each once; an unknown name is used as literal characters."""
     joined = "".join(str(getattr(string, name, name)) if name.isidentifier() else name for name in chars)
     unique = "".join(dict.fromkeys(joined.replace('"', "").replace("'", "")))
     if not unique:
@@ -169,7 +169,7 @@ def _characters(chars: tuple[str, ...]) -> str:
 
 
 def _parse(term: str) -> tuple[str, dict[str, Any]]:
-    """Return the path, which may hold blanks, and the `key=value` words after it."""
+    """Return the path, which may contain spaces, and the `key=value` words after it."""
     words = split_args(term)
     first = next(
         (index for index, word in enumerate(words) if word.partition("=")[0] in _OPTIONS and "=" in word), len(words)
@@ -206,7 +206,7 @@ def _with(base: Wish, options: Mapping[str, Any]) -> Wish:
 
 
 def _char_sets(value: Any) -> tuple[str, ...]:
-    """Return the names between commas; `,,` stands for the comma itself."""
+    """Return the names between commas; `,,` is a literal comma."""
     if is_listlike(value):
         return tuple(str(item) for item in value)
     line = str(value)

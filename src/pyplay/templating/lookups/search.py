@@ -1,8 +1,8 @@
 """Where files named in tasks are searched: roles, the task file's directory, the playbook.
 
 Source: https://docs.ansible.com/ansible/latest/playbook_guide/playbook_pathing.html, and observed: in every directory
-of the search path first its `files/` (or `templates/`, `vars/`), then itself; a `tasks/` directory stands for its role
-as well.
+of the search path first its `files/` (or `templates/`, `vars/`), then itself; for a `tasks/` directory, its role is
+searched too.
 """
 
 # ruff: noqa: PTH117, PTH118, PTH119, PTH120  # names as users wrote them

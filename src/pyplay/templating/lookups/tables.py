@@ -79,11 +79,11 @@ def _contents(name: str, encoding: str, call: LookupCall, lookup: str) -> str:
 
 
 def ini(terms: Any, call: LookupCall, /, **options: Any) -> list[Any]:
-    """Return the values of keys in `section` (global) of an ini `file` (ansible.ini), `default` for those not there.
+    """Return the values of keys in `section` (global) of an ini `file` (ansible.ini), or `default` for missing ones.
 
-    `type=properties` reads Java properties, which have no sections. `re` takes keys as regular expressions and gives
-    all that match. `case_sensitive`, `allow_no_value` (keys without `=`), `interpolation` (`%(key)s`) and `encoding`
-    are how it is read. Options may be written in the term: `'key section=x file=y.ini'`.
+    `type=properties` reads Java properties, which have no sections. `re` treats keys as regular expressions and returns
+    all matches. `case_sensitive`, `allow_no_value` (keys without `=`), `interpolation` (`%(key)s`) and `encoding` are
+    how it is read. Options may be written in the term: `'key section=x file=y.ini'`.
     """
     if "allow_none" in options:
         options["allow_no_value"] = options.pop("allow_none")

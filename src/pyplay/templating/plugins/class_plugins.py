@@ -75,7 +75,7 @@ class LoadedPlugin:
     world: PluginWorld
 
     def create(self, *args: Any, **kwargs: Any) -> Any:
-        """Return a new instance, with options of its own. Raises whatever its constructor raises."""
+        """Return a new instance with its own options. Raises whatever its constructor raises."""
         name, plugin = self.file.name, self.cls.__new__(self.cls)
         plugin.__dict__.update(  # constructors read these already
             _load_name=name,

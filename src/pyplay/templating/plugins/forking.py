@@ -54,7 +54,7 @@ class Parent:
         return unwrapped(self._courier.submit(self._exchange, (_ASK, method, args, kwargs)).result())
 
     def tell(self, method: str, /, *args: Any) -> None:
-        """Have the parent call a method of the served object when it next listens."""
+        """Ask the parent to call a method of the served object when it next listens."""
         if os.getpid() == self._process:
             self._send((_TELL, method, args, {}))
 
@@ -94,7 +94,7 @@ class Child:
         self.channel, self._process, self._output = channel, process, output
         self.printed = bytearray()
         self._reap = weakref.finalize(self, _reap, os.getpid(), process, channel, output)
-        self._reap.atexit = False  # it ends by itself then
+        self._reap.atexit = False  # it then exits on its own
 
     def outcome(self, served: Any, deadline: float | None = None) -> Outcome:
         """Run the child's calls on `served` until it answers. Raises ChildEndedError, TimeoutError."""
@@ -172,7 +172,7 @@ def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
     if process == 0:
         try:
             _detach(theirs, writing, session=session)
-        except BaseException:  # noqa: BLE001  # the child must not go on as its parent
+        except BaseException:  # noqa: BLE001  # the child must not continue in its parent's code
             os._exit(1)
         return Parent(Channel(theirs))
     theirs.close()
@@ -182,7 +182,7 @@ def fork(*, session: bool, collect_output: bool = False) -> Child | Parent:
 
 
 def _fork_between_locks() -> int:
-    """Fork at a moment when no other thread holds a lock that the child may need: nobody would release it there."""
+    """Fork at a moment when no other thread holds a lock that the child may need: it would never be released there."""
     ours = {frame.f_globals.get("__name__") for frame, _ in traceback.walk_stack(None) if _may_lock(frame)}
     end = time.monotonic() + _LONGEST_WAIT
     while time.monotonic() < end:
@@ -202,7 +202,7 @@ def _places_of_other_threads() -> list[tuple[FrameType, int]]:
 
 
 def _may_lock(frame: FrameType) -> bool:
-    """Whether `frame` is importing, or is a function of ours that uses a lock."""
+    """Whether `frame` is importing, or is a pyplay function that uses a lock."""
     return frame.f_code.co_filename.startswith("<frozen importlib") or (
         str(frame.f_globals.get("__name__")).startswith(_LOCKING_PACKAGES)
         and not _LOCK_NAMES.isdisjoint(frame.f_code.co_names)
@@ -210,7 +210,7 @@ def _may_lock(frame: FrameType) -> bool:
 
 
 def _detach(channel: socket.socket, output: int | None, *, session: bool) -> None:
-    """Let go of the parent's signals and streams: its connections must close when it closes them."""
+    """Release the parent's signals and streams: its connections must close when it closes them."""
     gc.freeze()
     atexit._clear()  # noqa: SLF001  # pyright: ignore[reportPrivateUsage]  # the handlers are the parent's
     signal.set_wakeup_fd(-1)

@@ -48,7 +48,10 @@ class PluginLoader(DataLoader):
 
 @dataclass(frozen=True)
 class PluginParser:
-    """A loaded inventory plugin as a parser. `make` gives a new object of its class, `definitions` are its options."""
+    """A loaded inventory plugin as a parser.
+
+    `make` returns a new object of its class, and `definitions` are its options.
+    """
 
     name: str
     make: Callable[[], Any]

@@ -1,4 +1,4 @@
-"""A plugin in a process of its own, which lives from call to call. Nothing that the plugin does reaches the caller."""
+"""A plugin in its own process, which lives from call to call. Nothing that the plugin does reaches the caller."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ class PluginProcess:
 
     @property
     def alive(self) -> bool:
-        """Whether it takes calls. A process that was forked from the caller needs a plugin process of its own."""
+        """Whether it takes calls. A process that was forked from the caller needs its own plugin process."""
         return self._alive and os.getpid() == self._owner
 
     def call(self, step: str, method: str, *args: Any, seconds: float = 0) -> Any:

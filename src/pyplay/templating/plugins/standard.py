@@ -28,7 +28,7 @@ def standard_environment(
 ) -> TemplateEnvironment:
     """Return the template environment of a run.
 
-    `filters`, `tests` and `lookups` are users' own (see `user_plugins`), mappings that may grow while the run goes on;
+    `filters`, `tests` and `lookups` are users' own (see `user_plugins`), mappings that may grow during the run;
     they override pyplay's, which override Jinja's. `elsewhere` finds, by kind, functions of short names that nothing
     else has. `guard_lookups` wraps all lookups. `services` are the other arguments of the class `kind`.
     """

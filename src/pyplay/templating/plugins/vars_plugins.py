@@ -40,7 +40,7 @@ _DECRYPTING = frozenset({"community.sops.sops"})
 
 
 class _Plugin:
-    """One plugin in a process of its own, which is started again if it has ended. Raises AuthorError."""
+    """One plugin in its own process, which is started again if it has ended. Raises AuthorError."""
 
     def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
         self.file, self._seconds = file, settings.plugin_timeout
@@ -141,7 +141,7 @@ class VarsPlugins:
     ) -> None:  # fmt: skip
         self._classes, self._display, self._settings = plugins.classes, plugins.world().display, settings
         self._vault, self._lock = vault, threading.RLock()
-        self._order = list(self._chosen(folders, on_warning))  # None stands for host_group_vars
+        self._order = list(self._chosen(folders, on_warning))  # None means host_group_vars
         self._answers: dict[tuple[str, str], _Answers] = {}
         self._sources: list[str] | None = None
         self._directories: list[str] = []

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def with_core_prefixes(names: Iterable[str]) -> list[str]:
-    """Return each name as it is, and with `ansible.builtin.` and `ansible.legacy.` before it."""
+    """Return each name bare, and with `ansible.builtin.` and `ansible.legacy.` before it."""
     return [prefix + name for name in names for prefix in ("", *CORE_PREFIXES) if not (prefix and "." in name)]
 
 

@@ -135,7 +135,7 @@ class AnsiblePromptInterrupt(AnsibleError):  # noqa: N818
 
 
 class AnsiblePromptNoninteractive(AnsibleError):  # noqa: N818
-    """There is nobody to prompt."""
+    """Prompts are not available."""
 
 
 class AnsibleFieldAttributeError(AnsibleParserError):

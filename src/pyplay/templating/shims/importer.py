@@ -1,6 +1,6 @@
 """Loads plugin files, answering their imports of `ansible.*` from the shims.
 
-A plugin's module gets builtins of its own whose `__import__` is ours. Python looks `import` up there, in the module's
+A plugin's module gets its own builtins, whose `__import__` is ours. Python looks `import` up there, in the module's
 top level and in its functions alike, so the shims are seen by plugins and by nothing else, whether or not ansible is
 installed beside us. Source: the language reference, "The import statement" and `__builtins__` of a code's globals.
 """
@@ -36,7 +36,7 @@ _UTILS = "ansible.module_utils."
 class Importer:
     """An isolated set of plugin modules.
 
-    `provided` gives, for the name of a module, a function that makes its contents. `module_utils` are directories with
+    `provided` maps a module name to a function that creates its contents. `module_utils` are directories with
     the user's own `ansible.module_utils`, before those that we ship to hosts; `collections` are the installed ones.
     """
 

@@ -1,6 +1,6 @@
 """Answers the `import ansible` of libraries that plugins use, so that an installed ansible-core is never loaded.
 
-Plugin files need none of this: they have an `__import__` of their own (see `importer`).
+Plugin files need none of this: they have their own `__import__` (see `importer`).
 """
 
 from __future__ import annotations

@@ -120,7 +120,7 @@ class DataLoader:
         return outside.access(self.path_dwim(path), os.X_OK)
 
     def get_real_file(self, file_path: str, decrypt: bool = True) -> str:  # noqa: FBT001, FBT002
-        """Return the path of a file that may be read as it is. Raises AnsibleError for a vault file."""
+        """Return the path of a file that can be read without decrypting it. Raises AnsibleError for a vault file."""
         path = self.path_dwim(file_path)
         _, shown = self._get_file_contents(path)
         if decrypt and not shown:
@@ -152,7 +152,7 @@ def _bare_environment() -> TemplateEnvironment:
 
 
 class PluginTemplar:
-    """`ansible.template.Templar`, as lookups know it: over a templar of ours."""
+    """`ansible.template.Templar`, as lookups use it, wrapping a pyplay templar."""
 
     def __new__(cls, *args: Any, **kwargs: Any) -> Any:
         """Return a templar of the kind that goes with its loader."""
@@ -213,7 +213,7 @@ class PluginTemplar:
         return copy
 
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool = True, **__: Any) -> Any:
-        """Render a value deeply; trusted text is a template. Without `fail_on_undefined` it may stay as it is."""
+        """Render a value deeply; trusted text is a template. Without `fail_on_undefined` it may stay unrendered."""
         if self._templar is None:
             return variable
         try:
@@ -292,7 +292,7 @@ class AnsiblePlugin:
 
 
 class LookupBase(AnsiblePlugin):
-    """The base class of user lookups. They define `run(terms, variables=None, **kwargs)`, which gives a list."""
+    """The base class of user lookups. They define `run(terms, variables=None, **kwargs)`, which returns a list."""
 
     accept_args_markers = False
     accept_lazy_markers = False

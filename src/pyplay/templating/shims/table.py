@@ -47,7 +47,7 @@ def _pick(module: Any, *names: str) -> Mapping[str, Any]:
 
 
 class FilterModule:
-    """All filters of ours, as the filter plugins of core offer them."""
+    """All built-in filters, as the filter plugins of core offer them."""
 
     def filters(self) -> dict[str, Any]:
         """Return the filters by name."""
@@ -55,7 +55,7 @@ class FilterModule:
 
 
 class TestModule:
-    """All tests of ours, as the test plugins of core offer them."""
+    """All built-in tests, as the test plugins of core offer them."""
 
     __test__ = False
 

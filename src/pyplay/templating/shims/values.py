@@ -53,7 +53,7 @@ def is_sequence(seq: object, include_strings: bool = False) -> bool:  # noqa: FB
 
 
 def count(seq: Any) -> dict[Any, int]:
-    """Count how often each item is there."""
+    """Count how often each item occurs."""
     counters: dict[Any, int] = {}
     for item in seq:
         counters[item] = counters.get(item, 0) + 1
@@ -176,7 +176,7 @@ def get_unique_id() -> str:
 
 
 def native_type_name(value: Any, /) -> str:
-    """Return the name of the type of a value or of a type, as it is without marks such as trust."""
+    """Return the name of the type of a value or of a type, ignoring marks such as trust."""
     value_type = value if isinstance(value, type) else type(value)
     for base in (str, dict, list, tuple, set, bytes, bool, int, float):
         if issubclass(value_type, base):

@@ -1,4 +1,4 @@
-"""What `ActionBase` needs from the worker that runs it."""
+"""The services that `ActionBase` needs from the worker that runs it."""
 
 from __future__ import annotations
 

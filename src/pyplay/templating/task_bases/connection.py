@@ -64,15 +64,15 @@ class ConnectionBase(AnsiblePlugin):
 
     @ensure_connect
     def exec_command(self, cmd: str, in_data: bytes | None = None, sudoable: bool = True) -> Any:
-        """Connect. Plugins go on to run `cmd`, and return its status, output and errors."""
+        """Connect. Plugins extend this to run `cmd`, and return its status, output and errors."""
 
     @ensure_connect
     def put_file(self, in_path: str, out_path: str) -> None:
-        """Connect. Plugins go on to copy a local file to the host."""
+        """Connect. Plugins extend this to copy a local file to the host."""
 
     @ensure_connect
     def fetch_file(self, in_path: str, out_path: str) -> None:
-        """Connect. Plugins go on to copy a file from the host."""
+        """Connect. Plugins extend this to copy a file from the host."""
 
     def close(self) -> None:
         """End the connection."""

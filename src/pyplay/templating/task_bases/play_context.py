@@ -10,7 +10,7 @@ from pyplay.startup.dataclass import dataclass
 
 @dataclass(kw_only=True, repr=False)
 class PlayContext:
-    """What plugins read of the connection and of the task. Changing it has no effect on pyplay."""
+    """The connection and task settings that plugins read. Changing it has no effect on pyplay."""
 
     connection: str | None = None
     remote_addr: str | None = None

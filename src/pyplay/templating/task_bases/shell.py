@@ -70,11 +70,11 @@ class ShellBase(AnsiblePlugin):
         return self.join(["chmod", mode, *paths])
 
     def chown(self, paths: Iterable[str], user: str) -> str:
-        """Return a command that gives `paths` to `user`."""
+        """Return a command that makes `user` the owner of `paths`."""
         return self.join(["chown", user, *paths])
 
     def chgrp(self, paths: Iterable[str], group: str) -> str:
-        """Return a command that gives `paths` to `group`."""
+        """Return a command that sets the group of `paths`."""
         return self.join(["chgrp", group, *paths])
 
     def set_user_facl(self, paths: Iterable[str], user: str, mode: str) -> str:

@@ -1,4 +1,4 @@
-"""All tests of ours by name, aliases included. Jinja's own come with the environment."""
+"""All built-in tests by name, aliases included. Jinja's own come with the environment."""
 
 from __future__ import annotations
 

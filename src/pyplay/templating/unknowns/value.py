@@ -20,8 +20,8 @@ class Unknown(StandIn):
     """A value that cannot be known before the run.
 
     Attributes:
-        reason: What it stands for, as a noun phrase: "the result of 'Read the version'".
-        decided_by: The task that would make it known if that were allowed to run in a plan.
+        reason: What it represents, as a noun phrase: "the result of 'Read the version'".
+        decided_by: The task that would make it known if plans were allowed to run that task.
         defined: Whether it surely exists. If not, even `is defined` is unknown.
         members: For the result of a task that surely runs, the keys that it surely has; else None.
         text: What is shown for it: a text with its known parts.
@@ -75,12 +75,12 @@ class UnknownUseError(TemplateError):
         super().__init__([Diagnostic("unknown-value", f"{unknown.reason} is known only after apply")])
 
     def placed(self, origin: Origin | None) -> Self:
-        """Return the error as it is: nobody made a mistake."""
+        """Return the error unchanged, since it is not the user's mistake."""
         del origin
         return self
 
     def led(self, lead: str) -> Self:
-        """Return the error as it is."""
+        """Return the error unchanged."""
         del lead
         return self
 

@@ -1,4 +1,4 @@
-"""What the engine tells workers about the uncertain parts of a plan, while it is made and while it is applied."""
+"""The engine's notes to workers on the uncertain parts of a plan, during planning and applying."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ ANY_VARIABLE = "*"
 class OpenRound(Round):
     """A round of an apply on a host whose plan is open-ended.
 
-    `unseen`: the plan could not see the task. `variables` may not be as planned; `ANY_VARIABLE` stands for all.
+    `unseen`: the plan could not see the task. `variables` may differ from the plan; `ANY_VARIABLE` means all.
     """
 
     unseen: bool = False

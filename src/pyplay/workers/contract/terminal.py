@@ -88,7 +88,7 @@ class ControllerTerminal:
     def pause(self, text: str, *, echo: bool, seconds: float | None) -> str | None:
         """Show `text` and return the line typed; None if that took longer than `seconds`, or without a terminal.
 
-        Ctrl+C, then C goes on at once; Ctrl+C, then A raises Aborted.
+        Ctrl+C, then C continues at once; Ctrl+C, then A raises Aborted.
         """
         if self.interactive:
             end = None if seconds is None else time.monotonic() + seconds

@@ -29,7 +29,7 @@ def _bare_method(name: str) -> str:
 
 
 def method_name(words: OptionWords) -> str:
-    """Return the become method as it is written."""
+    """Return the become method as written."""
     written = first(words.variable("ansible_become_method"), words.keyword(words.task.become_method))
     return str(first(written, words.options.become_method, words.settings.become_method) or "sudo")
 

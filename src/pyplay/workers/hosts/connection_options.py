@@ -221,7 +221,7 @@ class OptionReader:
         return programs
 
     def _named(self) -> Any:
-        """Return the connection as it is written."""
+        """Return the connection as written."""
         return first(self.words.variable("ansible_connection"), self.words.keyword(self._task.connection),
                      self._options.connection, self._settings.transport) or "ssh"  # fmt: skip
 

@@ -206,7 +206,7 @@ class ItemTurn(CallTurn):
         self._moved.set()
 
     def withdrawn(self) -> None:
-        """Have the next item wait until this one is sent again."""
+        """Make the next item wait until this one is sent again."""
         self._moved.clear()
 
     async def moved(self) -> None:

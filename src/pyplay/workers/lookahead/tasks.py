@@ -381,7 +381,7 @@ class TaskLookAhead:
         turn = TaskTurn(self._lane, task, ahead=False, on_sent=lambda head: self._launch(head, ahead))
         try:
             return await self._mode.task_run(self._context, task, self._host, turn).run()
-        except NotAhead:  # a part of it may have run, so it cannot be run anew
+        except NotAhead:  # a part of it may have run, so it cannot be run again
             result = outcome.failure("Task failed: the host did not start a queued call when it was due")
             return TaskResult(host=self._host, task_id=task.id, result=result, failed=True)
 

@@ -117,7 +117,7 @@ class _OpenTask(RecordedTask):
 
 
 class _HaltError(Exception):
-    """The host must not go on; `result` says why."""
+    """The host must stop; `result` says why."""
 
     def __init__(self, result: dict[str, Any]) -> None:
         self.result = result
@@ -220,7 +220,7 @@ class AppliedItem(RecordedItem):
                 [f"the option {name} differs from the plan" for name in differences(steps[0].arguments, actual)]
             )
         step = fitting[0]
-        if step.handler and len(fitting) > 1:  # it may run at several flushes, and nobody knows at which
+        if step.handler and len(fitting) > 1:  # it may run at several flushes, and the plan cannot tell which
             return None
         self._settled = step.settled or self._how.strict
         return step

@@ -1,4 +1,4 @@
-"""What a planned task adds to the forecasts."""
+"""Add the effects of a planned task to the forecasts."""
 
 from __future__ import annotations
 

@@ -21,7 +21,7 @@ FORESEEN = "_ansible_foreseen"
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ResultShape:
-    """The results of `task`. `survives`: the host goes on if it fails; `detached`: it leaves a job behind."""
+    """The results of `task`. `survives`: the host continues if it fails; `detached`: it leaves a job behind."""
 
     task: Task
     survives: bool

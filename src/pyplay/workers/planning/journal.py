@@ -62,7 +62,7 @@ class Journal:
         return self._locations
 
     def add(self, machine: str, effect: Effect) -> None:
-        """Let all workers know of `effect`."""
+        """Send `effect` to all workers."""
         self._append(self._key(machine), effect)
         self.refresh()
 

@@ -1,4 +1,4 @@
-"""What a plan knows of a task without asking its host."""
+"""Predict a task without contacting its host."""
 
 from __future__ import annotations
 
@@ -80,7 +80,7 @@ def paths_in(args: Mapping[str, Any]) -> list[str]:
 def disturbance(task: Task, args: Mapping[str, Any], forecast: Forecast) -> str:
     """Return an earlier task that may alter what `task` sees, for a task that reported no resources."""
     row = traits_of(task.resolved_action)
-    if not row.name:  # nobody knows what it looks at
+    if not row.name:  # what it reads is unknown
         return forecast.first
     kinds = [name for name in row.surveys if not name.startswith("/")]
     trees = [name for name in row.surveys if name.startswith("/")]

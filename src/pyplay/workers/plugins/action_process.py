@@ -1,6 +1,6 @@
-"""Moves one call of an action plugin into a process of its own, at the moment when it could affect other hosts.
+"""Moves one call of an action plugin into its own process, at the moment when it could affect other hosts.
 
-The plugin's thread forks. The child goes on with the plugin; the thread serves the child's calls to the host, and
+The plugin's thread forks. The child continues running the plugin; the thread serves the child's calls to the host, and
 then leaves the plugin by `Moved` without running any more of it.
 """
 
@@ -75,7 +75,7 @@ class ActionProcess:
         self._is_loading = True
         try:
             return self._code.fresh(marked, {ISOLATE: self._isolate, CHANGE: self._change, RESUME: self.resume})
-        except Moved:  # the importer's lock was held, so that was no time to fork
+        except Moved:  # the importer's lock was held, so forking was unsafe
             self._is_loading = self._is_left = False
             self._isolate()
             return self._code.fresh()
@@ -83,7 +83,7 @@ class ActionProcess:
             self._is_loading = False
 
     def resume(self) -> None:
-        """Raise Moved if the plugin must not go on in this process."""
+        """Raise Moved if the plugin must not continue in this process."""
         if self._is_left:
             raise Moved
 

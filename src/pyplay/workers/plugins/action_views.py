@@ -82,7 +82,7 @@ class TaskView(Task):
         return rendered if isinstance(rendered, str) else written
 
     def copy(self, *_: Any, **__: Any) -> TaskView:
-        """Return a copy with arguments and an environment of its own."""
+        """Return a copy with its own arguments and environment."""
         other = super().copy()
         other.args, other.environment = dict(self.args), as_data(self.environment)
         return other

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
     from pyplay.workers.plugins.plugin_code import PluginCode
 
-_RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "  # run0 and machinectl put a terminal of their own in between
+_RAW_TERMINAL = "test -t 0 && stty raw -echo -iexten; "  # run0 and machinectl insert their own terminal
 _PLAIN_USER = re.compile(r"[\w.@][\w.@+\\-]*\$?")
 _WANTS_TERMINAL = re.compile(rb"(?i)(must have|no|not) (a )?(tty|terminal)|(tty|terminal) is required|from a terminal")
 _CHECK_SECONDS = 5  # a plugin looks at output on the event loop, where other hosts wait for it
@@ -46,7 +46,7 @@ def with_become_plugin(
     general = {"user": become.user, "pass": become.password, "exe": become.exe, "flags": become.flags}
     values = {f"become_{name}": value for name, value in general.items()} | values  # for those it does not document
     user = str(values.get("become_user") or become.user)
-    if not _PLAIN_USER.fullmatch(user):  # plugins put it into a shell line as it is
+    if not _PLAIN_USER.fullmatch(user):  # plugins put it into a shell line unquoted
         message = f"{words.host}: become_user is not a valid user name: {user!r}"
         raise OptionsError.of("plugin-option", message, task.origin)
     configured = _ConfiguredBecome(plugin.file.path, values, plugin, threads, words.settings.plugin_timeout)

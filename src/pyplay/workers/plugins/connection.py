@@ -101,7 +101,7 @@ class _Program:
 
 
 class PluginConnection:
-    """Implements `CommandConnection` with one plugin object in a process of its own, which gets one call at a time."""
+    """Implements `CommandConnection` with one plugin object in its own process, which gets one call at a time."""
 
     far = True
 
@@ -163,7 +163,7 @@ class PluginConnection:
         raise BecomeError(become.method, become.user, reason)
 
     def reset_on_close(self) -> None:
-        """Have `close` call the plugin's `reset` first."""
+        """Make `close` call the plugin's `reset` first."""
         self._resets = True
 
     async def close(self) -> None:

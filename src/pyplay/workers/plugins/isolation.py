@@ -22,7 +22,7 @@ T = TypeVar("T")
 
 
 class Interrupted(BaseException):
-    """Raised in a plugin's thread when nobody waits for it any more."""
+    """Raised in a plugin's thread once its call has been abandoned."""
 
 
 class ThreadError(Exception):

@@ -104,6 +104,6 @@ def _task_of(*values: Any) -> Task:
 
 
 def _take(inputs: WorkerInputs, descriptors: Sequence[int]) -> RunWorker:
-    from pyplay.workers.processes.worker_setup import set_up  # noqa: PLC0415  # in the zygote alone
+    from pyplay.workers.processes.worker_setup import set_up  # noqa: PLC0415  # only in the zygote
 
     return set_up(inputs, descriptors[0])

@@ -1,4 +1,4 @@
-"""Collect warnings in a process that has no output of its own."""
+"""Collect warnings in a process that cannot print them."""
 
 from __future__ import annotations
 

@@ -89,6 +89,6 @@ def load() -> None:
 
 
 def _unpack(descriptors: Sequence[int]) -> RunWorker:
-    from pyplay.workers.processes.worker_setup import unpack  # noqa: PLC0415  # in the zygote alone
+    from pyplay.workers.processes.worker_setup import unpack  # noqa: PLC0415  # only in the zygote
 
     return unpack(*descriptors)

@@ -107,7 +107,7 @@ async def wait_for_job(
     if not status.get("finished"):
         msg = f"async task did not complete within the requested time - {background.seconds}s"
         return {"failed": True, "changed": False, "msg": msg, "async_result": status}
-    with suppress(TimeoutError):  # the job's result stands; only its status file stays
+    with suppress(TimeoutError):  # the job's result is still valid; only its status file stays
         async with asyncio.timeout(patience):
             await remote.module("async_status", {**args, "mode": "cleanup"}, check_mode=False)
     return status

@@ -96,7 +96,7 @@ class GuardedLookup:
 
     @property
     def definitions(self) -> Any:
-        """The options that it documents, or None if it is one of ours."""
+        """The options that it documents, or None if it is built in."""
         self._refuse_here()
         return getattr(self._run, "definitions", None)
 
@@ -121,7 +121,7 @@ class Evaluator:
             return await self.in_thread(function, *args)
 
     async def in_thread(self, function: Callable[..., T], *args: Any) -> T:
-        """Return `function(*args)`, run in a thread. When cancelled, the thread is left to end by itself."""
+        """Return `function(*args)`, run in a thread. When cancelled, the thread is left to finish."""
         if self._executor is None:
             from concurrent.futures import ThreadPoolExecutor  # noqa: PLC0415  # few runs ask for it
 

@@ -26,5 +26,5 @@ class Gate:
         """Inspect a call before any connection is made for it."""
 
     async def call(self, runner: RunnerClient, call: ModuleCall) -> CallResult:
-        """Send a call, and return its answer when the task may go on. Raises as `RunnerClient.run`."""
+        """Send a call, and return its answer when the task may continue. Raises as `RunnerClient.run`."""
         return await runner.run(call)

@@ -164,7 +164,7 @@ def delegate_of(templar: Templar, task: Task) -> str | None:
     """Return the name of the task's delegate. Raises PlaybookError if the value is not a host name."""
     raw = inherited_if_omitted(templar, task.delegate_to, task.outer.get("delegate_to", ()))
     value = resolve_keyword(templar, raw, "delegate_to")
-    if raw is None or value is OMIT:  # a template that gives null is an error, as in ansible-core
+    if raw is None or value is OMIT:  # a template that returns null is an error, as in ansible-core
         return None
     if not isinstance(value, str) or not value.strip() or not is_scope_name(value):
         raise PlaybookError.of("delegate", f"delegate_to is not a host name: {value!r}", origin_of(task.delegate_to))

@@ -51,7 +51,7 @@ class _Named(NamedTuple):
 
 
 class BuiltinNames:
-    """Knows the built-in modules alone."""
+    """Knows only the built-in modules."""
 
     def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> _Name:
         """Return the full name of a built-in module; others as they are."""

@@ -161,7 +161,7 @@ class TaskRun:
 
     async def _refused(self, error: AuthorError) -> dict[str, Any] | None:
         """Return the result of a task that its `when` skips without looking at an item, else None."""
-        del error  # why there are no items matters only to a plan
+        del error  # only a plan needs the reason that there are no items
         try:
             refused = await self._context.evaluator.run(first_false, self._base, self._task.when, "when")
         except AuthorError:

@@ -1,7 +1,7 @@
 """Deciding what the ledger seals.
 
 A run cannot know all its secrets: a password may come from a lookup, the environment or another task's result. So an
-argument stays unencrypted only if it is written in the task as it is, or if it merely names or describes the resource.
+argument stays unencrypted only if it is a literal in the task, or if it merely names or describes the resource.
 """
 
 from __future__ import annotations

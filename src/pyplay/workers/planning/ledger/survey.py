@@ -47,7 +47,7 @@ class Surveyed:
 
 
 def deciding_claim(entry: Entry, stack: str | None) -> Claim | None:
-    """Return the claim by which drift probes `entry`; None if `stack` does not ask for it, or nobody does."""
+    """Return the claim by which drift probes `entry`; None if it is unclaimed, or not claimed by `stack`."""
     direct = [claim for claim in entry.claims if not claim.implied and claim.module != DATA]
     return direct[-1] if any(stack in (None, claim.stack) for claim in direct) else None
 

@@ -53,7 +53,7 @@ def _failure(templar: Templar, check: Check, kind: str) -> dict[str, Any]:
 
 def _operands(templar: Templar, condition: Any) -> Iterator[str]:
     """Yield `name is value` for each variable, or part of one, that `condition` names."""
-    with suppress(TemplateSyntaxError):  # it stands in {{ }}
+    with suppress(TemplateSyntaxError):  # it is inside {{ }}
         for path in dict.fromkeys(_paths(parse_expression(templar.environment.jinja, str(condition)))):
             try:
                 yield f"{path} is {_described(templar.evaluate(path))}"

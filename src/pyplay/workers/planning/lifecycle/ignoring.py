@@ -43,7 +43,7 @@ def ignored_options(templar: Templar, task: Task, rules: Rules) -> list[str]:
 
 @cache
 def _options_of(builtin: str) -> Mapping[str, str]:
-    """Return the option that each name or alias of a built-in module stands for; nothing for other modules."""
+    """Map each option name and alias of a built-in module to its option; empty for other modules."""
     table = read_table(builtin_directory() / f"{builtin}.py") if builtin.isidentifier() else None
     own = action_table(builtin) if builtin else None
     tables = table, with_module_options(own) if own and "extends" in own else own
@@ -79,7 +79,8 @@ def call_without(
 ) -> tuple[str, dict[str, Any]]:
     """Return the module and the arguments that update `resource` in all but the `ignored` options.
 
-    An option is left out where that makes the module leave it alone. Others keep the value that was `applied` last.
+    An option is omitted if the module then leaves that attribute unchanged. Others keep the value that was `applied`
+    last.
     Raises ActionRefused if that is not known.
     """
     kept = copy.deepcopy(dict(args))

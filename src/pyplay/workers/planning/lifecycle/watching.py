@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 def triggered(templar: Templar, task: Task, play: Play, host: str, records: Records) -> Replacement | None:
     """Return the replacement that the steps planned so far trigger, or may. Raises AuthorError.
 
-    What is created for the first time triggers nothing; what is created in place of a recorded resource does.
+    Creating a resource triggers nothing, unless it takes the place of a recorded one.
     """
     names = _watches(templar, task, records.lineage(play), play.basedir)
     for watch in (each for each in names if each.attribute):

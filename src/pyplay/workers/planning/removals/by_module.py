@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 LONGEST_REASON = 500
 _CHANGED = Outcome(Status.LEFT, "it has changed since pyplay applied it")
 _FOLLOWING = frozenset({"live", "persistent", "modified"})
-"""Attributes that follow another one, and have no option of their own."""
+"""Attributes that follow another one, and have no separate option."""
 
 
 def failure(result: Mapping[str, Any]) -> Outcome:

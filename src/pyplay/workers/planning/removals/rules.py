@@ -37,7 +37,7 @@ def module_of(entry: Entry, claim: Claim) -> str:
 
 
 def rule_of(ledger: Ledger, declarations: Declarations, entry: Entry, claim: Claim) -> UndoRule:
-    """Return the undo rule for `entry`; a rule that can do nothing if nobody says how."""
+    """Return the undo rule for `entry`; an empty rule if none is declared."""
     name, kind = bare_name(module_of(entry, claim)), entry.key.kind
     declared = declarations.get(claim.action) or declarations.get(name)
     if name == DATA:

@@ -45,7 +45,7 @@ class RemovalVisit:
         self._ledger, self._removals, self._check, self._machine = ledger, removals, check, machine
         self._leaving = {each.key.id for each in removals}
         self._users: list[Removal] = []  # with `check`: the user removals simulated so far
-        self._state: Any = None  # what the host has predicted so far; it goes back to that host alone
+        self._state: Any = None  # what the host has predicted so far; it is sent back only to that host
 
     async def __call__(self, connect: Connect) -> list[Outcome]:
         """Return the outcomes in order. A real run ends where a resource has to be left, or fails."""
