@@ -28,7 +28,7 @@ from pyplay.templating.marks import DISK, is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.rendering import RenderState
 from pyplay.templating.secrets import SecretTexts
-from pyplay.templating.undefined import Unchosen, Undefined
+from pyplay.templating.undefined import MissingElse, Undefined
 from pyplay.templating.values import concat, finish
 
 if TYPE_CHECKING:
@@ -151,9 +151,9 @@ class JinjaEnvironment(SandboxedEnvironment):
         return result
 
     @staticmethod
-    def unchosen() -> Unchosen:
+    def unchosen() -> MissingElse:
         """Return the value of an `if` without `else` whose condition is false."""
-        return Unchosen("the condition of an `if` without `else` was false")
+        return MissingElse("the condition of an `if` without `else` was false")
 
     @staticmethod
     def checked(value: Any) -> Any:

@@ -105,7 +105,7 @@ class Undefined(jinja2.StrictUndefined):
         return "Undefined"
 
 
-class Unchosen(Undefined):
+class MissingElse(Undefined):
     """The value of `a if b` without else when `b` is false: empty and falsy.
 
     Jinja uses its lenient undefined value here, whatever class the environment has, and playbooks count on it (`{{ ","
@@ -138,13 +138,13 @@ class Unchosen(Undefined):
         return False
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, Unchosen)
+        return isinstance(other, MissingElse)
 
     def __ne__(self, other: object) -> bool:
-        return not isinstance(other, Unchosen)
+        return not isinstance(other, MissingElse)
 
     def __hash__(self) -> int:
-        return hash(Unchosen)
+        return hash(MissingElse)
 
 
 def failed(error: Exception) -> Undefined:

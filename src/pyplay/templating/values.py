@@ -20,7 +20,7 @@ from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Opened, Sealed
 from pyplay.templating.syntax import has_template
-from pyplay.templating.undefined import Unchosen, Undefined
+from pyplay.templating.undefined import MissingElse, Undefined
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -192,7 +192,7 @@ def text_of(value: Any) -> str:
     """Return `value` as part of a longer string; empty for None and `omit`. Raises UndefinedUse."""
     if type(value) is str:
         return value
-    if value is None or value is OMIT or type(value) is Unchosen:
+    if value is None or value is OMIT or type(value) is MissingElse:
         return ""
     return str(finish(value, {_FOR_TEXT: (None, None)}))
 

@@ -15,7 +15,7 @@ from pyplay.templating.context import VarsView
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Opened, Sealed
-from pyplay.templating.undefined import Unchosen, Undefined
+from pyplay.templating.undefined import MissingElse, Undefined
 from pyplay.variables.hostvars import HostVars
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ STANDS_FOR: list[tuple[Any, set[str]]] = [
     (LazyList(_render, [1]), set(dir(list))),
     (AtomList([1]), set(dir(list))),
     (Undefined(name="nope"), set()),
-    (Unchosen("no"), set()),
+    (MissingElse("no"), set()),
     (Sealed(SEALED, PyplayError([])), set()),
     (OMIT, set()),
     (VarsView.__new__(VarsView), MAPPING),

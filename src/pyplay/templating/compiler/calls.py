@@ -23,7 +23,7 @@ from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
 from pyplay.templating.marks import is_lazy, is_ours, what_it_reads
 from pyplay.templating.sealed import Sealed
-from pyplay.templating.undefined import Unchosen, Undefined, UndefinedUse, failed, is_failed
+from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, failed, is_failed
 from pyplay.templating.values import MET_UNDEFINED, plain, trust_kept, undefined_member
 
 if TYPE_CHECKING:
@@ -173,7 +173,7 @@ def _needing_attribute(function: Function) -> Function:
 def _checked(arg: Any) -> Any:
     """Return an argument whose members are not read: it must be defined, but its contents are left alone."""
     if isinstance(arg, jinja2.Undefined):
-        if isinstance(arg, Unchosen):
+        if isinstance(arg, MissingElse):
             return arg
         if isinstance(arg, Undefined):
             arg.fail()

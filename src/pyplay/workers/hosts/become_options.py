@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
     from pyplay.source.options import RunOptions
     from pyplay.source.settings import Settings
-    from pyplay.workers.hosts.option_words import OptionWords
+    from pyplay.workers.hosts.option_words import OptionSources
 
 
 def may_have_unknown_become(task: Task, options: RunOptions, settings: Settings) -> bool:
@@ -28,13 +28,13 @@ def _bare_method(name: str) -> str:
     return short_name(name).removeprefix("community.general.")
 
 
-def method_name(words: OptionWords) -> str:
+def method_name(words: OptionSources) -> str:
     """Return the become method as written."""
     written = first(words.variable("ansible_become_method"), words.keyword(words.task.become_method))
     return str(first(written, words.options.become_method, words.settings.become_method) or "sudo")
 
 
-def read_become(words: OptionWords, kind: str) -> BecomeOptions | None:
+def read_become(words: OptionSources, kind: str) -> BecomeOptions | None:
     """Return the become options for a connection of this `kind`, or None to run as the login user."""
     read, task, options, settings = words.variable, words.task, words.options, words.settings
     wanted = first(read("ansible_become"), words.keyword(task.become), options.become or None, settings.become)
@@ -71,21 +71,21 @@ def read_become(words: OptionWords, kind: str) -> BecomeOptions | None:
     )
 
 
-def _prompts(words: OptionWords, method: str) -> tuple[str, ...]:
+def _prompts(words: OptionSources, method: str) -> tuple[str, ...]:
     if method != "su":
         return ()
     value = words.variable("ansible_su_prompt_l10n")
     return words.settings.su_prompt_l10n if value is None else texts(value)
 
 
-def _timeout(words: OptionWords, kind: str) -> float | None:
+def _timeout(words: OptionSources, kind: str) -> float | None:
     """Return the become timeout for local connections. As in core, values below one second are ignored."""
     value = words.variable("ansible_local_become_success_timeout") if kind == "local" else None
     seconds = 0.0 if value is None else number(value, "ansible_local_become_success_timeout")
     return seconds if seconds >= 1 else None
 
 
-def _of_method(words: OptionWords, method: str, name: str) -> Any:
+def _of_method(words: OptionSources, method: str, name: str) -> Any:
     """Return the method's own setting `name` (sudo and su only), or else the general become setting."""
     own = getattr(words.settings, f"{method}_{name}", None) if method in ("sudo", "su") else None
     return own or getattr(words.settings, f"become_{name}")

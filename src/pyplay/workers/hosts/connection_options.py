@@ -26,7 +26,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.values import number, truth
 from pyplay.workers.hosts.become_options import method_name, read_become
 from pyplay.workers.hosts.engine_settings import EngineSettings
-from pyplay.workers.hosts.option_words import OptionWords, RoutePlugins, check_program, first, secret, text, texts
+from pyplay.workers.hosts.option_words import OptionSources, RoutePlugins, check_program, first, secret, text, texts
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -88,7 +88,7 @@ class OptionReader:
         plugins: Callable[[], RoutePlugins] | None = None,
     ) -> None:
         self._plugins = plugins
-        self.words = OptionWords(host, templar, task, options, settings, defined)
+        self.words = OptionSources(host, templar, task, options, settings, defined)
         self._host, self._task, self.delegated = host, task, delegated
         self._options, self._settings = options, settings
         self._engines = engines or EngineSettings()

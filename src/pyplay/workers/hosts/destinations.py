@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Hashable
 
     from pyplay.workers.hosts.connection_options import Destination, OptionReader
-    from pyplay.workers.hosts.option_words import OptionWords
+    from pyplay.workers.hosts.option_words import OptionSources
 
 _keywords = attrgetter(*(row.field for row in DESTINATION))
 _KEPT = 20_000
@@ -44,7 +44,7 @@ class Destinations:
         return destination
 
 
-def _key(words: OptionWords, *, delegated: bool) -> Hashable:
+def _key(words: OptionSources, *, delegated: bool) -> Hashable:
     """Return the cache key of a destination, or None if it depends on templates."""
     templar, names = words.templar, sorted(words.defined)
     keywords = _keywords(words.task)

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
     from pyplay.source.config.setting import Setting
     from pyplay.workers.hosts.engine_settings import EngineSettings
-    from pyplay.workers.hosts.option_words import OptionWords
+    from pyplay.workers.hosts.option_words import OptionSources
 
 OTHERS = ("ssh", "openssh", "local")
 
@@ -48,7 +48,7 @@ def engine_name(kind: str, host: str, origin: Origin | None) -> str:
 
 
 def read_engine(
-    words: OptionWords, kind: str, known: EngineSettings, *, shell: str, user: Any, timeout: float
+    words: OptionSources, kind: str, known: EngineSettings, *, shell: str, user: Any, timeout: float
 ) -> ConnectionOptions:
     """Return the options of a connection through the engine `kind`.
 

@@ -57,7 +57,7 @@ def defined_names(scope: Scope, overlay: Mapping[str, Any]) -> set[str]:
 
 
 @dataclass(frozen=True, slots=True)
-class OptionWords:
+class OptionSources:
     """The option sources of one task on one host. `defined` is the subset of NAMES that is set."""
 
     host: str
@@ -88,11 +88,11 @@ class OptionWords:
 class RoutePlugins(Protocol):
     """Adds become and connection plugins to a route; asked only for names that are not built in."""
 
-    def become(self, name: str, become: BecomeOptions, words: OptionWords) -> BecomeOptions:
+    def become(self, name: str, become: BecomeOptions, words: OptionSources) -> BecomeOptions:
         """Return `become` with the plugin `name`; as it is if there is none. Raises AuthorError."""
         ...
 
-    def connection(self, route: ConnectionOptions, words: OptionWords) -> ConnectionOptions:
+    def connection(self, route: ConnectionOptions, words: OptionSources) -> ConnectionOptions:
         """Return `route` with the plugin that its kind names; as it is if there is none. Raises AuthorError."""
         ...
 

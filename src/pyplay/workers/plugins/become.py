@@ -15,7 +15,7 @@ from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.plugins.containment import contained
 from pyplay.templating.plugins.process import PluginProcess
 from pyplay.templating.task_bases.shell import ShellBase
-from pyplay.workers.hosts.option_words import OptionWords, first, text
+from pyplay.workers.hosts.option_words import OptionSources, first, text
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
 from pyplay.workers.plugins.options import read_options
 
@@ -32,7 +32,7 @@ _COLORS = re.compile(rb"\x1b\[[0-9;]*m")
 
 
 def with_become_plugin(
-    become: BecomeOptions, plugin: PluginCode, words: OptionWords, threads: PluginThreads
+    become: BecomeOptions, plugin: PluginCode, words: OptionSources, threads: PluginThreads
 ) -> BecomeOptions:
     """Return `become` configured from the plugin's options. Raises OptionsError."""
     task, options = words.task, words.options

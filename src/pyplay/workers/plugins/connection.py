@@ -21,7 +21,7 @@ from pyplay.diagnostics.errors import BecomeError, HostUnreachable, PyplayError,
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.plugins.containment import PluginLostError
 from pyplay.templating.plugins.process import EXIT_SECONDS, PluginProcess
-from pyplay.workers.hosts.option_words import OptionWords, first
+from pyplay.workers.hosts.option_words import OptionSources, first
 from pyplay.workers.plugins.connection_guest import Guest, Prompts, marker, summary
 from pyplay.workers.plugins.host_files import private_file
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
@@ -37,7 +37,7 @@ _STATUS_BYTES = 16
 
 
 def with_connection_plugin(
-    route: ConnectionOptions, plugin: PluginCode, words: OptionWords, threads: PluginThreads
+    route: ConnectionOptions, plugin: PluginCode, words: OptionSources, threads: PluginThreads
 ) -> ConnectionOptions:
     """Return `route` through the plugin, with its options. Raises OptionsError."""
     task, options = words.task, words.options

@@ -18,14 +18,14 @@ from pyplay.workers.plugins.action_values import as_data
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.workers.hosts.option_words import OptionWords
+    from pyplay.workers.hosts.option_words import OptionSources
     from pyplay.workers.plugins.plugin_code import PluginCode
 
 _SHELL_SYNTAX = re.compile(r"""^-|[\s;&|$`<>()'"\\]""")
 _PLAIN_WORD = re.compile(r"[\w:][\w.:@%+-]*")
 
 
-def read_options(plugin: PluginCode, words: OptionWords, keywords: Mapping[str, Any]) -> dict[str, Any]:
+def read_options(plugin: PluginCode, words: OptionSources, keywords: Mapping[str, Any]) -> dict[str, Any]:
     """Return the values of all documented options. Raises OptionsError, and what rendering raises.
 
     `keywords` come from the task and the command line. They rank below variables and above settings.
@@ -52,7 +52,7 @@ def read_options(plugin: PluginCode, words: OptionWords, keywords: Mapping[str, 
     return values
 
 
-def _variable(words: OptionWords, name: str, option: str) -> Any:
+def _variable(words: OptionSources, name: str, option: str) -> Any:
     """Return the rendered variable `name` as if there were no facts, or None if it is not set."""
     raw = MISSING if name == "inventory_hostname" else _without_facts(words, name)
     if raw is MISSING:
@@ -70,7 +70,7 @@ def _variable(words: OptionWords, name: str, option: str) -> Any:
     return value
 
 
-def _without_facts(words: OptionWords, name: str) -> Any:
+def _without_facts(words: OptionSources, name: str) -> Any:
     """Return the raw value of a variable, or MISSING. A fact does not even hide the inventory's value."""
     scope: Any = words.templar.scope
     facts = scope.get("ansible_facts")

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pyplay.connection.base import BecomeOptions, ConnectionOptions
     from pyplay.source.collections import ResolvedPlugin
     from pyplay.templating.plugins.user_plugins import UserPlugins
-    from pyplay.workers.hosts.option_words import OptionWords
+    from pyplay.workers.hosts.option_words import OptionSources
     from pyplay.workers.task.context import TaskContext
     from pyplay.workers.task.remote import TaskRemote
 
@@ -83,19 +83,19 @@ class PluginRuntime:
                 has_libraries = trial("imports_are_harmless", seconds) and code.import_libraries()
         return code, marked(code.source, file.path, has_libraries=has_libraries)
 
-    def become(self, name: str, become: BecomeOptions, words: OptionWords) -> BecomeOptions:
+    def become(self, name: str, become: BecomeOptions, words: OptionSources) -> BecomeOptions:
         """Return `become` with the plugin `name`, or unchanged if there is none. Raises AuthorError."""
         plugin = self._find("become", name, words, "become_method")
         if plugin is None and (fault := refused("become", name, words.task.origin, installed=False)):
             raise OptionsError([fault])
         return become if plugin is None else with_become_plugin(become, plugin, words, self._threads)
 
-    def connection(self, route: ConnectionOptions, words: OptionWords) -> ConnectionOptions:
+    def connection(self, route: ConnectionOptions, words: OptionSources) -> ConnectionOptions:
         """Return `route` with the plugin that its kind names, or unchanged if there is none. Raises AuthorError."""
         plugin = self._find("connection", route.kind, words, "connection")
         return route if plugin is None else with_connection_plugin(route, plugin, words, self._threads)
 
-    def _find(self, kind: str, name: str, words: OptionWords, keyword: str) -> PluginCode | None:
+    def _find(self, kind: str, name: str, words: OptionSources, keyword: str) -> PluginCode | None:
         refuse_ahead()
         file = self._classes.find(kind, name, words.task.collections)
         if file is None:
@@ -151,7 +151,7 @@ def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
     return PluginFile("action", plugin.name, plugin.path)
 
 
-def _check_choice(file: PluginFile, words: OptionWords, keyword: str) -> None:
+def _check_choice(file: PluginFile, words: OptionSources, keyword: str) -> None:
     """Raise OptionsError if the template that names a plugin has read data that may come from a host."""
     name = f"ansible_{keyword}"
     raw = words.templar.scope.get(name) if name in words.defined else getattr(words.task, keyword)
