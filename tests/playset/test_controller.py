@@ -16,7 +16,7 @@ from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Outcome
 from pyplay.playset.rollout.transitions import recover, refresh
 from pyplay.playset.sync.controller import Controller, ManagedPlayset
-from pyplay.playset.sync.store import Store
+from pyplay.playset.sync.store import RolloutStore
 
 
 class Jobs:
@@ -36,7 +36,7 @@ class Jobs:
 
 
 def controller_of(project, jobs, names=("shop",)):
-    stores = {name: Store(project.ledger, name) for name in names}
+    stores = {name: RolloutStore(project.ledger, name) for name in names}
     managed = [
         ManagedPlayset(replace(project.playsets[0], name=name), store, store.read()) for name, store in stores.items()
     ]

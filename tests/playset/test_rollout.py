@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_state_machine_as_test
 
 from pyplay.playset.application import Application
-from pyplay.playset.definition.model import Amount, Playset, Retry, Step, Window
+from pyplay.playset.definition.model import Amount, Playset, Retry, RolloutStep, Window
 from pyplay.playset.definition.selector import parse_selector
 from pyplay.playset.documents import status_document
 from pyplay.playset.errors import PlaysetError
@@ -36,7 +36,8 @@ class World:
 
     def __init__(self, a=None, b=None, c=None, **keys):
         steps = tuple(
-            Step(parse_selector({"ring": ring}), **(each or {})) for ring, each in zip("abc", (a, b, c), strict=True)
+            RolloutStep(parse_selector({"ring": ring}), **(each or {}))
+            for ring, each in zip("abc", (a, b, c), strict=True)
         )
         self.playset = Playset(
             **{"name": "p", "rolling": True, "steps": steps, "health": {"tasks": []}, "progress_deadline": 30, **keys}

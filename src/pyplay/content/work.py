@@ -65,7 +65,7 @@ class Staged:
     served_as: str = ""
 
 
-class Store(Protocol):
+class ArchiveStore(Protocol):
     """Keeps archives from one run to the next: the mirror that is being built."""
 
     def archive(self, kind: Kind, address: Address, version: str, content_hash: str = "") -> Path | None:
@@ -86,7 +86,7 @@ class FetchContext:
     options: Options
     watcher: Watcher
     project: Path | None = None
-    store: Store | None = None
+    store: ArchiveStore | None = None
 
     def say(self, line: str) -> None:
         """Report a step."""

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Origin
     from pyplay.playbook.model import Play, Role
-    from pyplay.playbook.trail import Step
+    from pyplay.playbook.trail import TrailLink
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -30,7 +30,7 @@ class Context:
 
     play: Play
     file: str
-    trail: Step
+    trail: TrailLink
     addresses: AddressScope = field(default_factory=AddressScope)
     fields: Mapping[str, Any] = field(default_factory=dict[str, Any])
     role: Role | None = None

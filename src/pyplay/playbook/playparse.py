@@ -23,7 +23,7 @@ from pyplay.playbook.objects import (
     unknown_keyword,
 )
 from pyplay.playbook.search import find_playbook
-from pyplay.playbook.trail import Step
+from pyplay.playbook.trail import TrailLink
 from pyplay.playbook.vars_files import FileVars
 from pyplay.playbook.workspace import is_template, similar_file
 from pyplay.source import outside
@@ -62,7 +62,7 @@ class PlayParser:
 
     def parse_file(
         self, path: str, values: Mapping[str, Any] = NOTHING, variables: Mapping[str, Any] = NOTHING,
-        chain: Step | None = None, addresses: AddressScope | None = None,
+        chain: TrailLink | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook at `path`.
 
@@ -75,7 +75,7 @@ class PlayParser:
 
     def parse_plays(
         self, raw: Any, path: str, *, basedir: str | None = None, values: Mapping[str, Any] = NOTHING,
-        variables: Mapping[str, Any] = NOTHING, chain: Step | None = None, addresses: AddressScope | None = None,
+        variables: Mapping[str, Any] = NOTHING, chain: TrailLink | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook document `raw`.
 
@@ -103,7 +103,7 @@ class PlayParser:
             if key is not None and short_name(str(key)) == "include":
                 self._old_include(item, key)
             if key is not None:
-                plays += self._import(item, key, path, values, variables, chain or Step(path), addresses)
+                plays += self._import(item, key, path, values, variables, chain or TrailLink(path), addresses)
             else:
                 plays.append(self._play(item, path, basedir, values, variables, addresses=addresses))
         return plays
@@ -119,7 +119,7 @@ class PlayParser:
 
     def _import(  # noqa: PLR0917  # all of them are passed on
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
-        chain: Step, addresses: AddressScope,
+        chain: TrailLink, addresses: AddressScope,
     ) -> list[Play]:  # fmt: skip
         for other in raw:
             if other == key or other in keywords.ON_IMPORT_PLAYBOOK:
@@ -181,7 +181,7 @@ class PlayParser:
     ) -> Play:
         check_keys(self.space, raw, keywords.PLAY)
         bare = Play(id=self.space.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
-        start = Context(play=self._for_tags(bare, raw, variables), file=path, trail=Step(path))
+        start = Context(play=self._for_tags(bare, raw, variables), file=path, trail=TrailLink(path))
         own = read_keywords(self.space, raw, keywords.PLAY, start)
         for name in ("when", "tags"):
             if name in values:

@@ -15,18 +15,18 @@ DEEPEST = 400
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class TrailLink:
     """A file in the chain, where the one `before` it refers to it, and whether it is included at run time."""
 
     path: str
     origin: Origin | None = None
-    before: Step | None = None
+    before: TrailLink | None = None
     dynamic: bool = False
     depth: int = 0
 
-    def to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Step:
+    def to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> TrailLink:
         """Return the step to `path`, which this file names at `origin`."""
-        return Step(path, origin, self, dynamic, self.depth + dynamic)
+        return TrailLink(path, origin, self, dynamic, self.depth + dynamic)
 
     def round_to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Cycle | None:
         """Return the cycle that a reference to `path` at `origin` would close, or None.
@@ -34,7 +34,7 @@ class Step:
         Unless `dynamic` is set, the search stops at the nearest file that was included at run time.
         """
         paths, origins = [path], [origin]
-        step: Step | None = self
+        step: TrailLink | None = self
         while step is not None:
             if step.path:
                 paths.append(step.path)

@@ -30,25 +30,25 @@ if TYPE_CHECKING:
 _EMBEDDED = re.compile(r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\{\{(.*?)\}\}""")
 
 
-class Verdict(NamedTuple):
+class ConditionResult(NamedTuple):
     """Whether conditions hold, and the first one, raw, that does not."""
 
     holds: bool
     condition: Any = None
 
 
-def check(templar: Renderer, value: Any) -> Verdict:
+def check(templar: Renderer, value: Any) -> ConditionResult:
     """Whether `value`, one condition or several, holds. Evaluation stops at the first false one.
 
     Raises TemplateError for an invalid or non-boolean condition, and UndefinedError.
     """
     if value is None or value is True:
-        return Verdict(holds=True)
+        return ConditionResult(holds=True)
     conditions = cast("list[Any]", value) if isinstance(value, (list, tuple)) else [value]
     for condition in conditions:
         if not holds(templar, condition):
-            return Verdict(holds=False, condition=condition)
-    return Verdict(holds=True)
+            return ConditionResult(holds=False, condition=condition)
+    return ConditionResult(holds=True)
 
 
 def holds(templar: Renderer, condition: Any) -> bool:

@@ -111,7 +111,7 @@ class Templar:
         """Whether `value`, a condition or a list of them, holds. Raises as `resolve`, also for a non-boolean."""
         return conditional.check(self, value).holds
 
-    def check(self, value: Any) -> conditional.Verdict:
+    def check(self, value: Any) -> conditional.ConditionResult:
         """Evaluate like `condition`, and also return the first condition that was false."""
         return conditional.check(self, value)
 

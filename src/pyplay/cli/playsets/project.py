@@ -28,7 +28,7 @@ from pyplay.playset.snapshots import Snapshots
 from pyplay.playset.sync.children import Children
 from pyplay.playset.sync.commands import Setup
 from pyplay.playset.sync.jobs import ProcessJobs
-from pyplay.playset.sync.store import Store, lock_name
+from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
 from pyplay.report.names import Choice
 from pyplay.report.shown import printable
@@ -62,7 +62,7 @@ class Project:
         )
         self.playsets = self._read()
         self.ledger = open_ledger(self.session)
-        self.stores = {playset.name: Store(self.ledger, playset.name) for playset in self.playsets}
+        self.stores = {playset.name: RolloutStore(self.ledger, playset.name) for playset in self.playsets}
         self.directory = project_directory() / ".pyplay" / "playsets" / quote(self.ledger.workspace, safe="")
 
     def __enter__(self) -> Self:

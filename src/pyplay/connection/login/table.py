@@ -21,7 +21,7 @@ class Handling(StrEnum):
 
 
 @dataclass(frozen=True, slots=True)
-class Word:
+class SshKeyword:
     """One keyword as the man page spells it. `how`: how it is honoured, why it has no effect, why ssh is needed.
 
     `harmless` are the values for which `ssh` is not needed after all.
@@ -44,16 +44,16 @@ class Flag:
     how: str = ""
 
 
-def _honoured(how: str, *names: str) -> list[Word]:
-    return [Word(name, Handling.HONOURED, how) for name in names]
+def _honoured(how: str, *names: str) -> list[SshKeyword]:
+    return [SshKeyword(name, Handling.HONOURED, how) for name in names]
 
 
-def _idle(how: str, *names: str) -> list[Word]:
-    return [Word(name, Handling.IDLE, how) for name in names]
+def _idle(how: str, *names: str) -> list[SshKeyword]:
+    return [SshKeyword(name, Handling.IDLE, how) for name in names]
 
 
-def _ssh(how: str, *names: str, harmless: str = "") -> list[Word]:
-    return [Word(name, Handling.SSH, how, tuple(harmless.split())) for name in names]
+def _ssh(how: str, *names: str, harmless: str = "") -> list[SshKeyword]:
+    return [SshKeyword(name, Handling.SSH, how, tuple(harmless.split())) for name in names]
 
 
 _WORDS = (

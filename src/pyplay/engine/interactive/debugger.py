@@ -27,7 +27,7 @@ _ASSIGN = late_pattern(r"(task\.args|task_vars)\[\s*(['\"])(?P<key>.+?)\2\s*\]\s
 _HELP = "p EXPRESSION, task.args['KEY'] = VALUE, task_vars['KEY'] = VALUE, u(pdate_task), r(edo), c(ontinue), q(uit)"
 
 
-class Verdict(Enum):
+class DebuggerChoice(Enum):
     """The user's decision."""
 
     CONTINUE = "continue"
@@ -59,13 +59,13 @@ class Debugger:
         self._args: dict[str, Any] = dict(task.args)
         self._vars: dict[str, Any] = {}
 
-    def run(self) -> Verdict:
+    def run(self) -> DebuggerChoice:
         """Read commands until one ends the session; without a terminal, continue the run. Raises QuitRun."""
-        commands: dict[str, Callable[[], Verdict | None]] = {
-            "r": lambda: Verdict.REDO,
-            "redo": lambda: Verdict.REDO,
-            "c": lambda: Verdict.CONTINUE,
-            "continue": lambda: Verdict.CONTINUE,
+        commands: dict[str, Callable[[], DebuggerChoice | None]] = {
+            "r": lambda: DebuggerChoice.REDO,
+            "redo": lambda: DebuggerChoice.REDO,
+            "c": lambda: DebuggerChoice.CONTINUE,
+            "continue": lambda: DebuggerChoice.CONTINUE,
             "u": self._update,
             "update_task": self._update,
         }
@@ -74,10 +74,10 @@ class Debugger:
             question = f"[{self._result.host}] TASK: {name} (debug)> "
             if not self._terminal.interactive:
                 self._terminal.show(question)
-                return Verdict.CONTINUE
+                return DebuggerChoice.CONTINUE
             line = self._terminal.ask(question, echo=True)
             if line is None:
-                return Verdict.CONTINUE
+                return DebuggerChoice.CONTINUE
             verdict = commands.get(line.strip(), lambda line=line: self._other(line.strip()))()
             if verdict is not None:
                 self._finish()

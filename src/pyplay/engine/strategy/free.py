@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic, Severity
-from pyplay.engine.interactive.debugger import Verdict
+from pyplay.engine.interactive.debugger import DebuggerChoice
 from pyplay.engine.strategy.walk import Walk
 from pyplay.playbook.model import TaskKind
 
@@ -124,7 +124,7 @@ class Free(Walk):
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process a host's result and let the host continue."""
         verdict = self.inspect(task, result)
-        if verdict is Verdict.REDO:
+        if verdict is DebuggerChoice.REDO:
             return
         self.results.take(task, result, shown=verdict is not None)
         self._landed(task, result.host)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.engine.interactive.debugger import Verdict
+from pyplay.engine.interactive.debugger import DebuggerChoice
 from pyplay.engine.strategy.walk import Walk
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
@@ -81,7 +81,7 @@ class Linear(Walk):
     def on_result(self, task: Task, result: TaskResult) -> None:
         """Process a host's result. Under run_once it applies to all hosts, even if it is a failure."""
         verdict = self.inspect(task, result)
-        if verdict is Verdict.REDO:
+        if verdict is DebuggerChoice.REDO:
             return
         result = self.results.take(task, result, self._sharers, shown=verdict is not None)
         if self._sharers and (result.failed or result.unreachable) and not result.ignored:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from pyplay.engine import meta
 from pyplay.engine.flight import Flight
 from pyplay.engine.includes import Includes
-from pyplay.engine.interactive.debugger import Debugger, Verdict, invoked
+from pyplay.engine.interactive.debugger import Debugger, DebuggerChoice, invoked
 from pyplay.engine.lookahead import UpcomingTasks
 from pyplay.engine.results import Results
 from pyplay.engine.state import Phase
@@ -59,7 +59,7 @@ class Walk:
         """Handle the death of the worker that was running `task` on `host`."""
         self.results.lost(task, lost, host)
 
-    def inspect(self, task: Task, result: TaskResult) -> Verdict | None:
+    def inspect(self, task: Task, result: TaskResult) -> DebuggerChoice | None:
         """If the debugger applies, show `result` and enter the debugger, which may dispatch the task again.
 
         Returns the user's decision, or None if the debugger does not apply.
@@ -73,7 +73,7 @@ class Walk:
         self.context.reporter.host_ended(result, action=result.action or task.resolved_action)
         stop = Debugger(self.batch, task, result)
         verdict = stop.run()
-        if verdict is Verdict.REDO:
+        if verdict is DebuggerChoice.REDO:
             self.flight.send(stop.task, (result.host,))
         return verdict
 

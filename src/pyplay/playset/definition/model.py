@@ -69,7 +69,7 @@ class Amount:
 
 
 @dataclass(frozen=True, slots=True)
-class Step:
+class RolloutStep:
     """One step of a rollout."""
 
     match: Selector = field(default_factory=Selector)
@@ -130,7 +130,7 @@ class Playset:
     generators: Sequence[Mapping[str, Any]] = ()
     template: Mapping[str, Any] = field(default_factory=dict[str, Any])
     rolling: bool = False
-    steps: tuple[Step, ...] = (Step(),)
+    steps: tuple[RolloutStep, ...] = (RolloutStep(),)
     reverse_deletion: bool = False
     health: Mapping[str, Any] | None = None
     interval: float = 10

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from zoneinfo import ZoneInfo
 
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.playset.definition.model import DAY, Amount, Playset, Policy, Retry, Step, Window
+from pyplay.playset.definition.model import DAY, Amount, Playset, Policy, Retry, RolloutStep, Window
 from pyplay.playset.definition.schema import FILE
 from pyplay.playset.definition.selector import parse_selector
 from pyplay.playset.errors import PlaysetError
@@ -93,7 +93,7 @@ def _strategy(written: Any) -> dict[str, Any]:
     if not is_map(written):
         return {}
     steps = tuple(
-        Step(
+        RolloutStep(
             **_converted(step, match=parse_selector, max_update=_amount, soak=seconds, pause=bool, allow_empty=bool),
             origin=origin_of(step),
         )

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
     from pyplay.playset.rollout.state import Member, Outcome, Rollout
-    from pyplay.playset.sync.store import Store
+    from pyplay.playset.sync.store import RolloutStore
 
 _POLL = 0.5  # seconds between checks of the ledger for operator orders
 _MAX_THREADS = 1024
@@ -48,7 +48,7 @@ class ManagedPlayset:
     """A controlled playset: its last `seen` and `announced` state, its `running` jobs, and its next wake-up time."""
 
     playset: Playset
-    store: Store
+    store: RolloutStore
     seen: Rollout
     announced: Verdict | None = None
     running: set[str] = field(default_factory=set[str])

@@ -35,7 +35,7 @@ def has_resources(ledger: Ledger, stack: str) -> bool:
     return any(claim.stack == stack for entry in entries for claim in entry.claims)
 
 
-class Store:
+class RolloutStore:
     """The rollout of the playset `name`. Several processes may change it at once. Every method raises AuthorError."""
 
     def __init__(self, ledger: Ledger, name: str) -> None:
@@ -90,7 +90,7 @@ class Store:
             return replace(rollout.without(name), released=rollout.released)
 
         if body := self._ledger.document(APPLICATION, name).body:
-            Store(self._ledger, body["playset"]).change(give_up)
+            RolloutStore(self._ledger, body["playset"]).change(give_up)
         self.change(lambda rollout: rollout.without(name))
 
     def _write(self, old: Rollout, new: Rollout) -> None:
