@@ -8,7 +8,7 @@ DEMO = .demo
 PYTEST = $(BIN)/python -m pytest
 OF_LAB = -o cache_dir=.pytest_cache/lab
 UNIT_TESTS = $(addprefix tests/,diagnostics engine inventory playbook report source templating variables workers/task \
-	workers/processes/test_handover.py workers/processes/test_pool.py)
+	workers/processes/test_send_inputs.py workers/processes/test_pool.py)
 TIER = and not slow
 AGAIN = --last-failed --last-failed-no-failures none
 # Container images often set this. Tests start pyplay thousands of times, and each start would compile it anew.

@@ -17,7 +17,7 @@ from tls_site import Answer, TlsSite, certificate, serving
 
 from pyplay.content.faults import ContentError, NotFoundError
 from pyplay.content.network.credentials import Credentials, read_credentials
-from pyplay.content.network.patience import ATTEMPTS, LONGEST_WAIT
+from pyplay.content.network.retries import ATTEMPTS, LONGEST_WAIT
 from pyplay.content.network.urls import checked_url, host_key, shown
 from pyplay.content.network.web import MAX_JSON, HttpWeb
 

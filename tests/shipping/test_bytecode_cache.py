@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.shipping.bytecode_cache import kept
+from pyplay.shipping.bytecode_cache import cached
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -37,18 +37,18 @@ def _writing(monkeypatch: pytest.MonkeyPatch) -> None:
 
 def test_it_is_made_once_for_each_key(tmp_path: Path) -> None:
     make = Maker()
-    assert kept(tmp_path / "a.py", "one", make) == (b"made", 1)
-    assert kept(tmp_path / "a.py", "one", make) == (b"made", 1)
-    assert kept(tmp_path / "b.py", "one", make) == (b"made", 2)
-    assert kept(tmp_path / "a.py", "two", make) == (b"made", 3)
-    assert kept(tmp_path / "a.py", "two", make) == (b"made", 3)
+    assert cached(tmp_path / "a.py", "one", make) == (b"made", 1)
+    assert cached(tmp_path / "a.py", "one", make) == (b"made", 1)
+    assert cached(tmp_path / "b.py", "one", make) == (b"made", 2)
+    assert cached(tmp_path / "a.py", "two", make) == (b"made", 3)
+    assert cached(tmp_path / "a.py", "two", make) == (b"made", 3)
     names = sorted(path.name for path in (tmp_path / "__pycache__").iterdir())
     assert names == [f"{name}.{sys.implementation.cache_tag}.opt-pyplay.pyc" for name in "ab"]
 
 
 def test_what_is_broken_anywhere_is_made_anew(tmp_path: Path) -> None:
     make = Maker()
-    kept(tmp_path / "a.py", "one", make)
+    cached(tmp_path / "a.py", "one", make)
     place = next((tmp_path / "__pycache__").iterdir())
     good = place.read_bytes()
     broken = [good[:length] for length in range(len(good))]
@@ -58,24 +58,24 @@ def test_what_is_broken_anywhere_is_made_anew(tmp_path: Path) -> None:
     ]  # blocks that never came to the disk
     for times, data in enumerate(broken, start=2):
         place.write_bytes(data)
-        assert kept(tmp_path / "a.py", "one", make) == (b"made", times), data
-        assert kept(tmp_path / "a.py", "one", make) == (b"made", times), data
+        assert cached(tmp_path / "a.py", "one", make) == (b"made", times), data
+        assert cached(tmp_path / "a.py", "one", make) == (b"made", times), data
 
 
 def test_nothing_is_kept_where_python_keeps_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     make = Maker()
     (tmp_path / "file").touch()
-    assert kept(tmp_path / "file" / "a.py", "one", make) is None  # no directory can be made there
+    assert cached(tmp_path / "file" / "a.py", "one", make) is None  # no directory can be made there
     monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python's own -B
-    assert kept(tmp_path / "a.py", "one", make) is None
+    assert cached(tmp_path / "a.py", "one", make) is None
     with monkeypatch.context() as without:
         without.setattr(sys.implementation, "cache_tag", None)
-        assert kept(tmp_path / "a.py", "one", make) is None
+        assert cached(tmp_path / "a.py", "one", make) is None
     assert (make.times, [path.name for path in tmp_path.iterdir()]) == (0, ["file"])
     monkeypatch.setattr(sys, "dont_write_bytecode", False)
-    kept(tmp_path / "a.py", "one", make)
+    cached(tmp_path / "a.py", "one", make)
     monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python's own -B
-    assert kept(tmp_path / "a.py", "one", make) == (b"made", 1)
+    assert cached(tmp_path / "a.py", "one", make) == (b"made", 1)
 
 
 def _link(place: Path) -> None:
@@ -98,12 +98,12 @@ def _given_away(place: Path) -> None:
 def test_what_others_decide_about_counts_as_nothing(tmp_path: Path, change: Callable[[Path], object]) -> None:
     make = Maker()
     (tmp_path / "a.py").touch()
-    kept(tmp_path / "a.py", "one", make)
+    cached(tmp_path / "a.py", "one", make)
     place = next((tmp_path / "__pycache__").iterdir())
     assert stat.S_IMODE(place.stat().st_mode) & 0o022 == 0
     change(place)
-    assert kept(tmp_path / "a.py", "one", make) == (b"made", 2)
-    assert kept(tmp_path / "a.py", "one", make) == (b"made", 2)
+    assert cached(tmp_path / "a.py", "one", make) == (b"made", 2)
+    assert cached(tmp_path / "a.py", "one", make) == (b"made", 2)
 
 
 def test_what_the_owner_of_the_source_kept_counts(tmp_path: Path) -> None:
@@ -111,7 +111,7 @@ def test_what_the_owner_of_the_source_kept_counts(tmp_path: Path) -> None:
         pytest.skip("only root gives files away")
     make = Maker()
     (tmp_path / "a.py").touch()
-    kept(tmp_path / "a.py", "one", make)
+    cached(tmp_path / "a.py", "one", make)
     for path in (tmp_path / "a.py", next((tmp_path / "__pycache__").iterdir())):
         os.chown(path, 12345, -1)
-    assert kept(tmp_path / "a.py", "one", make) == (b"made", 1)
+    assert cached(tmp_path / "a.py", "one", make) == (b"made", 1)

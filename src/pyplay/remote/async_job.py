@@ -12,9 +12,9 @@ import sys
 import tempfile
 import time
 
-from pyplay.remote.guard import kill_group, remove_tree
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.module_utils.boot import boot_id
+from pyplay.remote.watchdog import kill_group, remove_tree
 
 GRACE = 30  # seconds between SIGTERM and SIGKILL
 DIRECTORY = "~/.ansible_async"

@@ -7,7 +7,7 @@ header (may be empty) and raw bytes; sizes are checked before anything is alloca
 Calls run concurrently, at most `limit` of them, and answer in the order in which they end. A call ends when its child
 exits, not when its pipes do: a daemon that it started may hold them. Without a frame for `heartbeat` seconds, or at the
 end of standard input, the Runner ends the calls that still run (SIGTERM to their process groups, `grace` seconds later
-SIGKILL; modules marked `finish` run to their end) and itself. `guard` does this if the Runner is killed.
+SIGKILL; modules marked `finish` run to their end) and itself. `watchdog` does this if the Runner is killed.
 
 Python 3.6 and up, standard library only, few imports: this file is compiled on every host of a run.
 """
@@ -22,9 +22,9 @@ import time
 import zlib
 
 from pyplay.remote.child import become_module, make_streams, prepare
-from pyplay.remote.guard import Guard, kill_group, kill_one, remove_tree
 from pyplay.remote.module_utils import json_text
 from pyplay.remote.shared_child import SharedChild, become_shared_child
+from pyplay.remote.watchdog import Watchdog, kill_group, kill_one, remove_tree
 
 SETUP, CALL, CANCEL, PING, CHUNK, NEED, RESULT, LINE, ACK, OUT, ERR, STREAM, RENEW, BARRED = range(1, 15)
 CHANNEL_KINDS = {ord("N"): NEED, ord("S"): STREAM, ord("L"): LINE}
@@ -210,7 +210,7 @@ class Runner:
         self.heard = time.monotonic()
         self.ending = False
         self.asked = False
-        self.guard = Guard()
+        self.watchdog = Watchdog()
         self.wake = os.pipe()
         self.watched = [sys.executable, os.__file__]
         self.stamps = stamps(self.watched)
@@ -227,7 +227,7 @@ class Runner:
         for number in (_signal.SIGTERM, _signal.SIGHUP):
             _signal.signal(number, self.on_signal)
         _signal.signal(_signal.SIGINT, _signal.SIG_IGN)
-        self.guard.start()
+        self.watchdog.start()
         self.watch(self.wake[0], self.on_child)
         self.watch(0, self.on_input)
         while self.calls or not self.ending:
@@ -259,7 +259,7 @@ class Runner:
 
     def descriptors(self):
         """Return every Runner descriptor that a child must not keep."""
-        numbers = [self.guard.descriptor, self.wake[0], self.wake[1]]
+        numbers = [self.watchdog.descriptor, self.wake[0], self.wake[1]]
         idle = [self.shared_child] if self.shared_child is not None and self.shared_child.call is None else []
         for call in list(self.calls.values()) + idle:
             numbers += [pipe.number for pipe in call.pipes if pipe.open]
@@ -501,7 +501,7 @@ class Runner:
         call.parsed_args = None
         if call.header.get("job"):
             call.folder = None  # the job's from now on
-        call.slot = self.guard.note(pid, call.folder)
+        call.slot = self.watchdog.note(pid, call.folder)
         self.calls[call.number] = call
         for kind, meaning in ((1, OUT), (2, ERR), (3, LINE)):
             if kind in pipes:
@@ -523,7 +523,7 @@ class Runner:
             self.dismiss()
             return False
         call.body = b""
-        call.slot = self.guard.note(shared_child.pid, None)
+        call.slot = self.watchdog.note(shared_child.pid, None)
         self.calls[call.number] = call
         self.listen(call)
         return True
@@ -543,7 +543,7 @@ class Runner:
             pipe.drain()
         out, err = call.pipes[0].taken() + text, call.pipes[1].taken()
         del self.calls[call.number]
-        self.guard.clear(call.slot)
+        self.watchdog.clear(call.slot)
         call.slot = None
         self.send(frame(RESULT, call.number, {"rc": 0, "out": len(out), "used": call.used}, out + err))
         if shared_child is not None:
@@ -619,7 +619,7 @@ class Runner:
     def release(self, call):
         """Release a call's resources."""
         self.stop_feed(call)
-        self.guard.clear(call.slot)
+        self.watchdog.clear(call.slot)
         if call.folder:
             remove_tree(call.folder)
 

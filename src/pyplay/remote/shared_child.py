@@ -17,8 +17,8 @@ import os
 import sys
 
 from pyplay.remote.child import API, CHANNEL, blobs_of, enter, exit_status, leave, report, run_python
-from pyplay.remote.guard import kill_one
 from pyplay.remote.module_utils import json_text
+from pyplay.remote.watchdog import kill_one
 
 CALLS = 500
 TEXT = 1 << 16

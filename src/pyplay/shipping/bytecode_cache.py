@@ -24,7 +24,7 @@ _SUM = 4
 """The size of the checksum that detects a file truncated by a crash, which `marshal` could misread."""
 
 
-def kept(source: str | PathLike[str], key: str, make: Callable[[], Any]) -> Any:
+def cached(source: str | PathLike[str], key: str, make: Callable[[], Any]) -> Any:
     """Return the result of `make`, cached per `key` of the file `source`. It must be data that `marshal` supports.
 
     The key must cover everything that the result depends on: the file's content and how it is processed. Returns None

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from pyplay.shipping.bytecode import code_of
-from pyplay.shipping.bytecode_cache import kept
+from pyplay.shipping.bytecode_cache import cached
 from pyplay.shipping.prepared import FORMAT, LEVEL, lean
 
 INIT = "/__init__.py"
@@ -19,7 +19,7 @@ PARTS = (
     "module_utils/__init__.py",
     "module_utils/json_text.py",
     "module_utils/boot.py",
-    "guard.py",
+    "watchdog.py",
     "child.py",
     "shared_child.py",
     "async_job.py",
@@ -40,7 +40,7 @@ def runner_payload(*, compiled: bool = False) -> bytes:
     sources = {f"pyplay/remote/{path}": (folder / path).read_bytes() for path in PARTS}
     first = start.read_bytes()
     digest = sha256(b"\0".join((first, *sources.values()))).hexdigest()
-    both = kept(start, f"{FORMAT} {digest}", lambda: (_source_of(first, sources), _code_of(first, sources)))
+    both = cached(start, f"{FORMAT} {digest}", lambda: (_source_of(first, sources), _code_of(first, sources)))
     return both[compiled] if both else _source_of(first, sources)
 
 

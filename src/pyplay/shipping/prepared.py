@@ -9,7 +9,7 @@ import zlib
 from typing import Any
 
 from pyplay.shipping.bytecode import code_of
-from pyplay.shipping.bytecode_cache import kept
+from pyplay.shipping.bytecode_cache import cached
 from pyplay.shipping.imports import Import, scan_imports
 from pyplay.shipping.module_text import LITERAL, find_options
 from pyplay.startup.dataclass import dataclass
@@ -62,6 +62,6 @@ def prepared(file: str, source: bytes, digest: str, path: str, package: str) -> 
             _STARTS_PROGRAMS.search(text) is not None,
         )
 
-    imported = kept(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
+    imported = cached(file, f"{FORMAT} {digest} {path} {package}", make) or make(with_code=False)
     packed, code, imports, options, programs = imported
     return Prepared(packed, code, [Import(*each) for each in imports], options, programs)

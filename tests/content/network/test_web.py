@@ -7,7 +7,7 @@ import pytest
 from galaxy_site import Galaxy
 
 from pyplay.content.faults import ContentError, NotFoundError
-from pyplay.content.network.patience import ATTEMPTS
+from pyplay.content.network.retries import ATTEMPTS
 from pyplay.content.network.web import HttpWeb
 
 if TYPE_CHECKING:

@@ -12,7 +12,7 @@ from pyplay.playbook.model import TaskKind
 from pyplay.workers.processes.forecast import actions_of, will_connect, will_talk
 
 
-def make_handover(**changes: Any) -> Any:
+def make_inputs(**changes: Any) -> Any:
     given = {"hosts": "all", "gather": False, "action": "file", "kind": TaskKind.TASK, "task": None, "options": None}
     given |= {"host_vars": {}, "all_vars": {}} | changes
     inventory = Inventory()
@@ -51,7 +51,7 @@ def make_handover(**changes: Any) -> Any:
     ],
 )
 def test_outlook(changes: dict[str, Any], expected: bool) -> None:  # noqa: FBT001  # a table
-    assert will_connect(make_handover(**changes)) is expected
+    assert will_connect(make_inputs(**changes)) is expected
 
 
 @pytest.mark.parametrize(
@@ -67,9 +67,9 @@ def test_outlook(changes: dict[str, Any], expected: bool) -> None:  # noqa: FBT0
     ],
 )
 def test_whether_anything_is_sent(changes: dict[str, Any], expected: bool) -> None:  # noqa: FBT001  # a table
-    assert will_talk(make_handover(**changes)) is expected
+    assert will_talk(make_inputs(**changes)) is expected
 
 
 def test_the_actions_are_those_of_tasks_and_gathering() -> None:
-    assert actions_of(make_handover()) == {"ansible.builtin.file"}
-    assert actions_of(make_handover(action="debug", gather=True)) == {"ansible.builtin.debug", "gather_facts"}
+    assert actions_of(make_inputs()) == {"ansible.builtin.file"}
+    assert actions_of(make_inputs(action="debug", gather=True)) == {"ansible.builtin.debug", "gather_facts"}

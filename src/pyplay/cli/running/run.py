@@ -10,8 +10,8 @@ from pyplay.startup.dataclass import replace
 from pyplay.variables.codec import Codec
 from pyplay.variables.log import LogWriter
 from pyplay.workers.processes.foretelling_pool import ForetellingPool
-from pyplay.workers.processes.handover import hand_over
 from pyplay.workers.processes.inputs import WorkerInputs
+from pyplay.workers.processes.send_inputs import send_inputs
 from pyplay.workers.processes.shared_tasks import SharedTasks
 from pyplay.workers.processes.zygote import collect_seldom
 
@@ -69,7 +69,7 @@ def run_playbooks(
     if early is not None and session.plugins.ran:  # values may use plugin classes that the early zygote lacks
         early.close()
         early = None
-    zygote = hand_over(inputs, log.fd, early)
+    zygote = send_inputs(inputs, log.fd, early)
     collect_seldom()
     try:
         pool.start(zygote)

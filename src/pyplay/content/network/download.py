@@ -17,7 +17,7 @@ from email.utils import parsedate_to_datetime
 from typing import TYPE_CHECKING, Any
 
 from pyplay.content.faults import ContentError
-from pyplay.content.network.patience import SlowError
+from pyplay.content.network.retries import SlowError
 from pyplay.content.network.urls import shown
 
 if TYPE_CHECKING:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.content.faults import ContentError
 from pyplay.content.network.download import Download, chunks
-from pyplay.content.network.patience import RetryPolicy
+from pyplay.content.network.retries import RetryPolicy
 from pyplay.content.network.transport import Transport
 from pyplay.content.network.urls import shown
 from pyplay.diagnostics.render import escape
@@ -60,12 +60,12 @@ class HttpWeb:
         self.timeout, self.verify = timeout, verify
         self._json_type, self._credentials, self._clock = json_type, credentials, clock
         self._transport = Transport(timeout, verify=verify, https_only=https_only)
-        self._patience = RetryPolicy(sleep, now)
+        self._retries = RetryPolicy(sleep, now)
 
     def json(self, url: str, *, headers: Mapping[str, str] | None = None) -> tuple[Any, str]:
         """Return the JSON document at `url`, and its URL after redirects. Raises NotFoundError for 404."""
         words = {"Accept": "application/json", **(headers or {})}
-        body, where, kind = self._patience.ask(url, lambda: self._body(url, words, MAX_JSON, self._authorization))
+        body, where, kind = self._retries.ask(url, lambda: self._body(url, words, MAX_JSON, self._authorization))
         if self._json_type and kind != "application/json":
             message = f"{shown(url)} has the content type {escape(kind)[:100]}, not application/json"
             raise ContentError.of("bad-answer", message, help="configure the server to send .json as application/json")
@@ -73,7 +73,7 @@ class HttpWeb:
 
     def content(self, url: str, max_bytes: int) -> bytes:
         """Fetch `url` without credentials. More than `max_bytes` is an error."""
-        return self._patience.ask(url, lambda: self._body(url, {}, max_bytes, _nobody))[0]
+        return self._retries.ask(url, lambda: self._body(url, {}, max_bytes, _nobody))[0]
 
     def download(
         self, url: str, target: Path, *, headers: Mapping[str, str] | None = None,
@@ -84,7 +84,7 @@ class HttpWeb:
         An interrupted download, even from an earlier run, is resumed if the server supports that.
         """
         whole = Download(url, target, max_bytes=MAX_ARCHIVE, progress=progress or _silent)
-        self._patience.ask(url, lambda: self._part(whole, url, headers or {}), lambda: whole.size)
+        self._retries.ask(url, lambda: self._part(whole, url, headers or {}), lambda: whole.size)
         return whole.finish()
 
     def _part(self, whole: Download, url: str, headers: Mapping[str, str]) -> None:

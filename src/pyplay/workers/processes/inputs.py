@@ -1,4 +1,4 @@
-"""The inputs that workers get from the controller when they start. `handover` decides how they are passed."""
+"""The inputs that workers get from the controller when they start. `send_inputs` decides how they are passed."""
 
 from __future__ import annotations
 

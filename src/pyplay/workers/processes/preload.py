@@ -25,7 +25,7 @@ SHARED = (
     "pyplay.variables.store",
     "pyplay.workers.lookahead.messages",
     "pyplay.workers.lookahead.rules",
-    "pyplay.workers.processes.handover",
+    "pyplay.workers.processes.send_inputs",
     "pyplay.workers.processes.inputs",
     "pyplay.workers.processes.shared_tasks",
     "pyplay.workers.contract.messages",
@@ -45,7 +45,7 @@ PLANNING = (
 
 
 def early_zygote() -> Zygote:
-    """Return a zygote that imports the worker code and then waits for its inputs (see `handover`)."""
+    """Return a zygote that imports the worker code and then waits for its inputs (see `send_inputs`)."""
     load_shared()
     return Zygote(load, _unpack)
 

@@ -1,6 +1,6 @@
 """The zygote: an idle copy of the controller, made once, that forks workers and their replacements.
 
-It imports the worker code, receives the inputs (`handover`), and then forks workers. It has no event loop and no
+It imports the worker code, receives the inputs (`send_inputs`), and then forks workers. It has no event loop and no
 thread, so forking it is safe at any time, and its objects are frozen out of the garbage collector, so workers share
 their memory. It holds nothing of any worker: a worker's socket comes with the request (SCM_RIGHTS) and is closed here
 after the fork, so no worker inherits a sibling's. The zygote and each worker exit at end-of-file on their sockets.

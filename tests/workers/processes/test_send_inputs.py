@@ -16,9 +16,9 @@ from pyplay.inventory.model import Inventory
 from pyplay.source.options import RunOptions
 from pyplay.source.settings import load_settings
 from pyplay.source.text import origin_of
-from pyplay.workers.processes.handover import MOST_BYTES, hand_over, packed
 from pyplay.workers.processes.inputs import WorkerInputs
 from pyplay.workers.processes.preload import early_zygote
+from pyplay.workers.processes.send_inputs import MOST_BYTES, packed, send_inputs
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -127,7 +127,7 @@ def test_values_of_a_plugin_that_ran_are_inherited(project: Path) -> None:
     assert (code, "it is strange" in out) == (0, True), out + err
 
 
-def handover(**changes: Any) -> WorkerInputs:
+def inputs_with(**changes: Any) -> WorkerInputs:
     given: dict[str, Any] = {
         "options": RunOptions(), "settings": load_settings({}, "/"), "directories": ["/"], "extra_vars": {}, "vault": None,
         "secrets": ("hush",), "inventory": Inventory(), "plays": {}, "roles": {}, "tasks": {},
@@ -138,9 +138,9 @@ def handover(**changes: Any) -> WorkerInputs:
 def test_little_goes_to_the_zygote_that_is_there_much_to_a_new_one() -> None:
     for extra_vars, kept in ({"x": "y"}, True), ({"x": "y" * MOST_BYTES}, False), ({"x": lambda: 0}, False):
         early = early_zygote()
-        given = handover(extra_vars=extra_vars)
+        given = inputs_with(extra_vars=extra_vars)
         log = os.open(os.devnull, os.O_RDWR)
-        zygote = hand_over(given, log, early)
+        zygote = send_inputs(given, log, early)
         os.close(log)
         worker = zygote.fork()
         worker.socket.close()  # it has nothing to do, and ends
@@ -151,7 +151,7 @@ def test_little_goes_to_the_zygote_that_is_there_much_to_a_new_one() -> None:
 
 
 def test_what_is_packed_is_whole() -> None:
-    data = packed(handover(extra_vars={"x": [1, "z"]}))
+    data = packed(inputs_with(extra_vars={"x": [1, "z"]}))
     assert data is not None
     found = pickle.loads(data)  # our own
     assert (found.extra_vars, found.secrets, found.directories) == ({"x": [1, "z"]}, ("hush",), ["/"])
@@ -164,7 +164,7 @@ def test_tasks_travel_with_their_roles_and_without_blocks(tmp_path: Path) -> Non
     (tmp_path / "site.yml").write_text("- hosts: all\n  roles: [r]\n")
     loader = plain_loader(load_settings({}, str(tmp_path)))
     loader.load_playbook(tmp_path / "site.yml")
-    data = packed(handover(plays=loader.plays, roles=loader.roles, tasks=loader.tasks))
+    data = packed(inputs_with(plays=loader.plays, roles=loader.roles, tasks=loader.tasks))
     assert data is not None
     found = pickle.loads(data)  # our own
     assert found.tasks.keys() == loader.tasks.keys()

@@ -47,7 +47,7 @@ def remove_tree(path):
         return
 
 
-class Guard:
+class Watchdog:
     """The table, seen from the Runner."""
 
     def __init__(self):

@@ -33,7 +33,7 @@ _SENT = tuple(name for name in Task.__slots__ if name not in ("arg_origins", "ad
 _sent_values = attrgetter(*_SENT)
 
 
-def hand_over(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
+def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
     """Return the zygote whose workers have `inputs`, and the variables' log at the file descriptor `log`.
 
     The `early` zygote is used if the inputs are small enough, and closed otherwise.
