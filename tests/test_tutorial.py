@@ -1,4 +1,4 @@
-"""The tutorial does what it says: its files are written, and its commands run, in the order in which they stand."""
+"""The tutorial does what it says: its files are written, and its commands run, in the order in which they appear."""
 
 from __future__ import annotations
 

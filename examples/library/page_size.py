@@ -1,4 +1,4 @@
-"""Tell how large a file is: a user's module in Python, in its shortest form."""
+"""Report a file's size: a user's module in Python, in its shortest form."""
 
 import os
 

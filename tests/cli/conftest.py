@@ -43,7 +43,7 @@ class CommandLine:
         return self._run([sys.executable, "-m", "pyplay", *words], stdin, environ)
 
     def called(self, name: str, *words: str, stdin: str | None = "", **environ: str) -> Done:
-        """Run `pyplay` through a link called `name` in the directory `bin`, which stands first on the PATH."""
+        """Run `pyplay` through a link called `name` in the directory `bin`, which is first on the PATH."""
         make_links(self.root / "bin", Path(sys.executable).with_name("pyplay"), force=False)
         path = f"{self.root}/bin:{self.environ['PATH']}"
         return self._run([str(self.root / "bin" / name), *words], stdin, {"PATH": path, **environ})

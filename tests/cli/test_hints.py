@@ -1,4 +1,4 @@
-"""What mends a failure in the same way for every host and value is told once in a run."""
+"""What fixes a failure in the same way for every host and value is reported once in a run."""
 
 from __future__ import annotations
 

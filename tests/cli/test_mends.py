@@ -30,7 +30,7 @@ _STEPS = 3
 
 @pytest.fixture
 def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Check:
-    """Return what tells the faults of a playbook as --syntax-check does."""
+    """Return a function that reports the errors of a playbook as --syntax-check does."""
     monkeypatch.chdir(tmp_path)
     (tmp_path / "more.yml").write_text("")
     (tmp_path / "site.j2").write_text("")

@@ -1,4 +1,4 @@
-"""Every option of ansible-core's programs is one of ours, or stands in a list with the reason."""
+"""Every option of ansible-core's programs is one of ours, or is in a list with the reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is refused at the start or as a task's failure, with core's exit codes; what a bug of ours leaves."""
+"""What is refused at the start or as a task's failure, with core's exit codes; what a bug in pyplay leaves."""
 
 from __future__ import annotations
 

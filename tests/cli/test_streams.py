@@ -1,4 +1,4 @@
-"""Standard streams that are closed, full or gone: the run goes on, or ends with a word and no traceback."""
+"""Standard streams that are closed, full or gone: the run continues, or ends with a word and no traceback."""
 
 from __future__ import annotations
 

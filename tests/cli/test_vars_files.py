@@ -1,4 +1,4 @@
-"""vars_files and what is told without a host: which hosts a play is for, its batches, names, imports, tags."""
+"""vars_files and what is reported without a host: which hosts a play is for, its batches, names, imports, tags."""
 
 from __future__ import annotations
 

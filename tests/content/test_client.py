@@ -1,4 +1,4 @@
-"""The client of servers over TLS: what it refuses, how it goes on, what it tells to whom."""
+"""The client of servers over TLS: what it refuses, how it continues, what it tells to whom."""
 
 from __future__ import annotations
 

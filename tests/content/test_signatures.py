@@ -20,7 +20,7 @@ pytestmark = pytest.mark.skipif(shutil.which("gpg") is None, reason="there is no
 
 @pytest.fixture(scope="module")
 def home() -> Iterator[Path]:
-    """A home of gpg with a key, in a short path (its agent's socket stands there), and a signed collection."""
+    """A home of gpg with a key, in a short path (its agent's socket is there), and a signed collection."""
     with tempfile.TemporaryDirectory(prefix="gpg") as name:
         root = Path(name)
 

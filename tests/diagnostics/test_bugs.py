@@ -1,4 +1,4 @@
-"""Last words: bugs name their report, refusals of the system are no bugs, and saying it never fails itself."""
+"""Last words: bugs name their report, refusals of the system are not bugs, and saying it never fails itself."""
 
 from __future__ import annotations
 

@@ -146,7 +146,7 @@ def run(command: list[str], directory: Path, files: dict[str, str], **environmen
 
 @pytest.fixture(scope="module")
 def text_of(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], str]:
-    """Return a function that tells what a command writes for all rows, run once."""
+    """Return a function that returns what a command writes for all rows, run once."""
 
     @functools.cache
     def text_of(which: str) -> str:

@@ -292,7 +292,7 @@ class ScriptedTerminal:
 
 @dataclass
 class ScriptedLoader:
-    """Gives the blocks that a test keeps for a file, made anew for each include."""
+    """Gives the blocks that a test keeps for a file, made again for each include."""
 
     build: PlayBuilder
     files: dict[str, Callable[[], list[Block]]] = field(default_factory=dict)

@@ -1,4 +1,4 @@
-"""`validate_argspec`: which specification a play is checked against, and what is told where there is none."""
+"""`validate_argspec`: which specification a play is checked against, and what is reported where there is none."""
 
 from __future__ import annotations
 

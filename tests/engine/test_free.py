@@ -1,4 +1,4 @@
-"""free and host_pinned: hosts go on without waiting for each other."""
+"""free and host_pinned: hosts continue without waiting for each other."""
 
 from __future__ import annotations
 

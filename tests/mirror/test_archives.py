@@ -1,4 +1,4 @@
-"""Archives of providers: names as they stand in the file, what is damaged, what clients or we refuse."""
+"""Archives of providers: names as they are in the file, what is damaged, what clients or we refuse."""
 
 from __future__ import annotations
 

@@ -155,7 +155,7 @@ def test_hashes_of_the_mirror(program: Path, tmp_path: Path, mirror: Mirror, has
 
 @ALL
 def test_old_ones_know_one_scheme_alone(program: Path, tmp_path: Path, mirror: Mirror) -> None:
-    """hashicorp/terraform 27984: a list of `zh:` alone is no use to 0.13. A mirror of ours lists both."""
+    """hashicorp/terraform 27984: a list of `zh:` alone is no use to 0.13. A pyplay mirror lists both."""
     both = Layout(mirror[1]).packages(DEMO, "1.0.0")[LINUX].hashes
     assert [each[:3] for each in both] == ["h1:", "zh:"]
     change(mirror[1], "1.0.0", "hashes", [both[1]])

@@ -1,4 +1,4 @@
-"""What dnf is told, and how long it is waited for; small programs play dnf and rpm."""
+"""The arguments that dnf gets, and how long it is waited for; small programs play dnf and rpm."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ END
 
 
 class Clock:
-    """A clock that goes on only while one sleeps."""
+    """A clock that advances only while one sleeps."""
 
     def __init__(self) -> None:
         self.now = 0.0

@@ -69,7 +69,7 @@ def differences(mine: dict[str, Any], theirs: dict[str, Any], where: str = "") -
     return found
 
 
-# free_form is no option but the task's text; executable, strip_empty_ends and auto_install_module_deps are taken
+# free_form is not an option but the task's text; executable, strip_empty_ends and auto_install_module_deps are taken
 # undocumented; git runs without dest where it does not clone, though dest is documented as required
 EXPECTED: dict[str, list[str]] = {
     "command": ["free_form is missing", "executable is not documented"],

@@ -1,4 +1,4 @@
-"""uri against a real server: what is asked, and what is told of the answer."""
+"""uri against a real server: what is asked, and what is reported of the answer."""
 
 from __future__ import annotations
 

@@ -188,7 +188,7 @@ def _shape_of(key: str, value: Any, case: Case) -> Any:
 
 
 def kinder(actual: Any, expected: Any, name: str) -> Any:
-    """Return our result without what it may tell beyond ansible-core's.
+    """Return our result without what it may report beyond ansible-core's.
 
     That is more of a failure, more of what check mode would do (all, where ansible-core only skips, or fails for want of
     what earlier tasks would have made), a diff where it has none, and the attributes that change behind the diff of a
@@ -240,12 +240,12 @@ def load(path: Path, renamed: dict[str, str], case: Case) -> dict[str, Any]:
     for word, other in renamed.items():
         text = re.sub(
             rf"(?:(?<![\w.])|(?<=\\[nt])){re.escape(word)}(?![\w])", other, text
-        )  # \n and \t of JSON are no words
+        )  # \n and \t of JSON are not words
     return shape(json.loads(MADE.sub("MADE", text)), case)
 
 
 def tree(directory: Path, own: str) -> dict[str, tuple[int, bytes]]:
-    """Return names, modes and contents below `directory`; names made at random are not told."""
+    """Return names, modes and contents below `directory`; names made at random are not reported."""
     found: dict[str, tuple[int, bytes]] = {}
     for path in sorted(directory.rglob("*")):
         name = MADE.sub("MADE", str(path.relative_to(directory)))

@@ -28,7 +28,7 @@ class Outcome:
 
 
 def parse(code: int, stdout: str) -> Outcome:
-    """Return the outcome that `stdout` of an ansible-playbook compatible command tells."""
+    """Return the outcome that `stdout` of an ansible-playbook compatible command reports."""
     outcome = Outcome(code)
     lines = iter(stdout.splitlines())
     for line in lines:

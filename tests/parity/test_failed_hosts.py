@@ -1,4 +1,4 @@
-"""Which hosts templates see, and who goes on, after failures: as in ansible-core."""
+"""Which hosts templates see, and who continues, after failures: as in ansible-core."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Failed hosts under strategies without lock-step: who is seen, who goes on, and what warns, as in ansible-core.
+"""Failed hosts under strategies without lock-step: who is seen, who continues, and what warns, as in ansible-core.
 
 The other hosts wait until the run's log shows the last result of the failing one. Only then has the controller taken
 that result, so what they see does not depend on who is faster.

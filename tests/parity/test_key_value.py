@@ -29,7 +29,7 @@ print(json.dumps([parsed(*case) for case in json.load(sys.stdin)]))
 
 
 def _meaning(parsed: Any) -> tuple[dict[str, str], list[str]]:
-    """Return the options, and the other words without the blanks between them."""
+    """Return the options, and the other words without the spaces between them."""
     options = dict(parsed)
     return options, options.pop("_raw_params", "").split()
 

@@ -1,6 +1,6 @@
 """Each module by itself through ansible-core and through pyplay: results, diffs, and the files they leave are the same.
 
-The cases are files of `modules/`; `module_cases` tells what stands in them. Three variables of the environment:
+The cases are files of `modules/`; `module_cases` describes their format. Three variables of the environment:
 PYPLAY_ORACLE names the directory of ansible-playbook, PYPLAY_ORACLE_COLLECTIONS the one that holds the collection
 ansible.posix for it, PYPLAY_PARITY_HOSTS two lab hosts, which are h1,h2 otherwise.
 """
@@ -122,7 +122,7 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
 
 
 def words(directory: Path, host: str) -> dict[str, str]:
-    """Return what is told of the place of a run, and the word that stands for it in comparisons."""
+    """Return what is reported of the place of a run, and the word that stands for it in comparisons."""
     return {str(directory): "@", host: "HOST", f"198.18.0.1{host[1:]}": "ADDRESS"}
 
 

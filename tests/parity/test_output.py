@@ -42,7 +42,7 @@ LOOP = """
     - ping:
       loop: [1, two, {a: b}]
 """
-OWN_EXCERPT = re.compile(r" *(-->|\||\d+ \||=) ?")  # what stands below the line of a failure
+OWN_EXCERPT = re.compile(r" *(-->|\||\d+ \||=) ?")  # what is below the line of a failure
 TIMES = re.compile(r"\d{4}-\d\d-\d\d [\d:.]+|\d:\d\d:\d\d\.\d+")
 
 
@@ -82,7 +82,7 @@ def lines(command: list[str], directory: Path, settings: dict[str, str], options
 
 
 def told(text: str, *, oneline: bool) -> list[str]:
-    """Return the lines that are compared: no excerpts of failing tasks, no times; of `oneline` no blanks, no debug."""
+    """Return the lines that are compared: no excerpts of failing tasks, no times; of `oneline` no spaces, no debug."""
     kept: list[str] = []
     excerpt = False
     for line in text.splitlines():

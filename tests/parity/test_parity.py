@@ -64,7 +64,7 @@ def without(value: Any, keys: set[str]) -> Any:
 
 
 def as_much_as(expected: list[Any], actual: list[Any]) -> list[Any]:
-    """Return the tasks of a run in check mode without what our results tell beyond ansible-core's."""
+    """Return the tasks of a run in check mode without what our results report beyond ansible-core's."""
     return [
         (
             name,

@@ -75,7 +75,7 @@ FILES: dict[str, Any] = {
 
 
 def warned(command: str, directory: Path) -> set[tuple[str, str]]:
-    """Return the reserved names that a run warns of, with where they stand."""
+    """Return the reserved names that a run warns of, with their locations."""
     write(directory, {**FILES, "home/.keep": ""})
     environment = {"PATH": os.environ["PATH"], "HOME": str(directory / "home"), "ANSIBLE_NOCOLOR": "1"}
     environment |= {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3", "LC_ALL": "C.UTF-8"}

@@ -1,4 +1,4 @@
-"""Roles that use themselves: by another file of tasks it is no cycle, as in ansible-core."""
+"""Roles that use themselves: by another file of tasks it is not a cycle, as in ansible-core."""
 
 from __future__ import annotations
 

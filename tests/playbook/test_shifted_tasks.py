@@ -1,4 +1,4 @@
-"""The help for a whole task that stands too far left or right names its first line and the right indentation."""
+"""The help for a whole task that is too far left or right names its first line and the right indentation."""
 
 from __future__ import annotations
 

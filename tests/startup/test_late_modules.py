@@ -20,7 +20,7 @@ def heavy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     name = "heavy_of_late_modules"
     (tmp_path / f"{name}.py").write_text("ANSWER = 42\n")
     monkeypatch.syspath_prepend(tmp_path)
-    monkeypatch.setitem(sys.modules, name, sys)  # so that what stands there now, nothing, is put back at the end
+    monkeypatch.setitem(sys.modules, name, sys)  # so that the entry is removed again at the end
     monkeypatch.delitem(sys.modules, name)
     return name
 
@@ -91,7 +91,7 @@ def test_a_package_has_its_late_module(tmp_path: Path, monkeypatch: pytest.Monke
     (tmp_path / package / "__init__.py").write_text(f"import {module}\n")
     (tmp_path / package / "heavy.py").write_text("ANSWER = 42\n")
     monkeypatch.syspath_prepend(tmp_path)
-    for name in (package, module):  # so that what stands there now, nothing, is put back at the end
+    for name in (package, module):  # so that the entry is removed again at the end
         monkeypatch.setitem(sys.modules, name, sys)
         monkeypatch.delitem(sys.modules, name)
     with late_modules(module):

@@ -1,7 +1,7 @@
 """What modules that change something are tried with: a tree, small programs in the place of the system's, options.
 
 In a row `@` is a directory of the test's own, in which `TREE` stands. Programs find it as `$TOP`, and keep what they
-are told in it, so that a check that wrote is seen.
+receive in it, so that a check that wrote is seen.
 """
 
 from __future__ import annotations

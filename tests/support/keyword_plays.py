@@ -1,4 +1,4 @@
-"""Plays that differ in one keyword: with it, and without it. What they show is told in short lines.
+"""Plays that differ in one keyword: with it, and without it. What they show is reported in short lines.
 
 An entry of the table gives for one keyword: `value`; `tasks`, the tasks that show what it does; `with` and `without`,
 the lines that are expected. The keyword is put on the object that it is tried on: the play, a role that holds the

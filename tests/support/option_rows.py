@@ -42,7 +42,7 @@ class Base:
 
 @dataclass(frozen=True, slots=True)
 class Varied:
-    """A base and an option: what is `shown` stands in the outcome with the value, and not in that without it.
+    """A base and an option: what is `shown` is in the outcome with the value, and not in that without it.
 
     After `not: ` it is the other way round.
     """

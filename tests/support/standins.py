@@ -1,4 +1,4 @@
-"""Programs that stand in for engines that are not there: they look at their words and run what comes after them here."""
+"""Programs that stand in for engines that are missing: they look at their words and run what comes after them here."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Typos made in good playbooks, and the mends that messages propose, applied to the text as a user would."""
+"""Typos made in good playbooks, and the fixes that messages propose, applied to the text as a user would."""
 
 from __future__ import annotations
 

@@ -95,7 +95,7 @@ class Handler(BaseHTTPRequestHandler):
 
 
 class Server(ThreadingHTTPServer):
-    """Serves on loopback; clients that go away are no error."""
+    """Serves on loopback; clients that go away are not an error."""
 
     daemon_threads = True
 

@@ -28,7 +28,7 @@ COLLECTIONS = next(CLOUD.glob("lib/python3*/site-packages/ansible_collections"),
 
 
 def missing() -> str:
-    """Tell what is not there of what the test needs."""
+    """Return the missing requirement of the test."""
     if "PYPLAY_CLOUD" not in os.environ:
         return "PYPLAY_CLOUD names no virtual environment"
     if not (CLOUD / "bin" / "moto_server").exists():

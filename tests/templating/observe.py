@@ -4,7 +4,7 @@ Run by hand, with PYPLAY_ORACLE naming the directory of ansible-core's programs:
 
     python tests/templating/observe.py tests/templating/filters/cases/paths.json …
 
-A case file holds `vars` and `cases`, a list of `[expression]` or `[expression, outcome]`. Every outcome is written anew:
+A case file holds `vars` and `cases`, a list of `[expression]` or `[expression, outcome]`. Every outcome is written again:
 `{"value": …}` is what `expression | to_json` gave, `{"error": true}` that it failed.
 """
 
@@ -53,7 +53,7 @@ def _outcome(result: dict[str, Any]) -> dict[str, Any]:
 
 
 def refresh(path: Path) -> None:
-    """Write the outcomes of the case file at `path` anew."""
+    """Write the outcomes of the case file at `path` again."""
     table = json.loads(path.read_text())
     expressions = [case[0] for case in table["cases"]]
     outcomes = observe(table.get("vars", {}), expressions, path.parent)

@@ -13,7 +13,7 @@ import pytest
 HERE = Path(__file__).parent
 CASES = sorted(HERE.glob("*/cases/*.json"))
 UNSTABLE = ("password_hash", "vault('pw'", "hostname')|length")
-"""What core gives anew every time, or what differs from machine to machine."""
+"""What core gives again every time, or what differs from machine to machine."""
 
 
 UNORDERED = ("union", "intersect", "difference", "symmetric_difference")

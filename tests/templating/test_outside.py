@@ -1,4 +1,4 @@
-"""What templates look at beside their variables is told before."""
+"""What templates look at beside their variables is reported before."""
 
 from __future__ import annotations
 

@@ -175,7 +175,7 @@ def make_task(text: str) -> Task:
 
 
 def task_of(entry: dict[str, Any]) -> Task:
-    """Return the task of a parsed entry: its first key that is no keyword is the action."""
+    """Return the task of a parsed entry: its first key that is not a keyword is the action."""
     fields = set(Task.__dataclass_fields__)
     given: dict[str, Any] = {}
     action, args = "", {}

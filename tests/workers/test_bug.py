@@ -1,4 +1,4 @@
-"""A bug of ours in a worker: the task's message names the report, the screen stays clean."""
+"""A bug in pyplay in a worker: the task's message names the report, the screen stays clean."""
 
 from __future__ import annotations
 

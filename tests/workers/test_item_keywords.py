@@ -1,4 +1,4 @@
-"""Keywords that are read anew for each item, modules that a template names, templated names of facts."""
+"""Keywords that are read again for each item, modules that a template names, templated names of facts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is told about tasks before anything runs: playbook text in, rendered diagnostics out."""
+"""What is reported about tasks before anything runs: playbook text in, rendered diagnostics out."""
 
 from __future__ import annotations
 

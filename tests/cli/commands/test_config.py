@@ -60,7 +60,7 @@ def test_a_first_configuration_changes_nothing(pyplay: CommandLine, tmp_path: Pa
     done = pyplay("config", "init", "-t", "all", *words)
     pyplay.write({"ansible.cfg": done.out})
     if not words:
-        configparser.RawConfigParser(strict=True).read_string(done.out)  # no name stands twice
+        configparser.RawConfigParser(strict=True).read_string(done.out)  # no name appears twice
     written, plain = (
         load_settings({"HOME": "/h", **more}, str(tmp_path)) for more in ({}, {"ANSIBLE_CONFIG": "/dev/null"})
     )

@@ -40,7 +40,7 @@ def program(name: str) -> str:
     ("community.general.oneline", "a | CHANGED"), ("ansible.posix.json", '"stats"'), ("ansible.posix.debug", "MSG:"),
 ])  # fmt: skip
 def test_stdout_callbacks(pyplay, name: str, text: str) -> None:
-    """Each is wrapped as ansible-runner does it, so that it runs even where a reporter of ours has its name."""
+    """Each is wrapped as ansible-runner does it, so that it runs even where a pyplay reporter has its name."""
     pyplay.write({"more/wrapper.py": f"""
         from ansible.plugins.loader import callback_loader
         class CallbackModule(callback_loader.get("{name}", class_only=True)):

@@ -1,4 +1,4 @@
-"""The log of what is shown: its form, its levels, and that nothing secret stands in it."""
+"""The log of what is shown: its form, its levels, and that nothing secret is in it."""
 
 from __future__ import annotations
 

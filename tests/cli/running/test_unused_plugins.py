@@ -1,4 +1,4 @@
-"""Plugins that pyplay does not run are told before any host is touched, where a run would use them."""
+"""Plugins that pyplay does not run are reported before any host is touched, where a run would use them."""
 
 from __future__ import annotations
 

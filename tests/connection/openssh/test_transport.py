@@ -162,7 +162,7 @@ def test_what_asyncssh_cannot_do_goes_through_ssh(tmp_path: Path, changes: dict[
 
 
 def reason_to_go_through_ssh(tmp_path: Path, **changes: Any) -> str:
-    """Return what is told of a host that takes no key, and that ssh cannot get into either."""
+    """Return what is reported of a host that takes no key, and that ssh cannot get into either."""
     heard: list[Diagnostic] = []
 
     async def go() -> None:

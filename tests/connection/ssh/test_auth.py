@@ -59,7 +59,7 @@ def log_in(
     host_class: type[EmbeddedHost] = EmbeddedHost,
     **changes: Any,
 ) -> None:
-    """Log in to a host that takes the key, or not; `refused`: how the refusal is told."""
+    """Log in to a host that takes the key, or not; `refused`: how the refusal is reported."""
 
     async def go() -> None:
         async with embedded(tmp_path, host_class=host_class, keys=keys) as (fleet, connector):

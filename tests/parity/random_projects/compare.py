@@ -85,7 +85,7 @@ class Told:
 
 
 def read(code: int, stdout: str, stderr: str = "") -> Told:
-    """Return what `stdout` of an ansible-playbook compatible command tells."""
+    """Return what `stdout` of an ansible-playbook compatible command reports."""
     told = Told(code, errors="\n".join([*re.findall(r"^\[ERROR\].*", stdout, re.MULTILINE), stderr]))
     if (
         "Traceback (most recent call last)" in stdout + stderr
@@ -143,7 +143,7 @@ def _result(match: re.Match[str], lines: Any, told: Told) -> Line:
 
 
 def _data_in(rest: str) -> tuple[str, Any] | None:
-    """Return what stands before the JSON at the end of a line, and the JSON."""
+    """Return what is before the JSON at the end of a line, and the JSON."""
     start = rest.find("=> {")
     while start >= 0:
         try:

@@ -1,6 +1,6 @@
 """Recognises the differences that docs/coming-from-ansible.md lists; each goes by words of its row there.
 
-Differences of display are taken out, and the comparison goes on. One that changes the course of the run must be the
+Differences of display are taken out, and the comparison continues. One that changes the course of the run must be the
 earliest difference of all hosts; what follows it cannot be compared.
 """
 
@@ -266,7 +266,7 @@ def _with_dashes(run: Told, _project: Project) -> Told:
 
 
 def _without_racing_banners(run: Told, project: Project) -> Told:
-    """Under free, `included:` lines stand below whichever banner was printed last, and names are of any host."""
+    """Under free, `included:` lines are below whichever banner was printed last, and names are of any host."""
     if project.ordered:
         return run
     lines = [

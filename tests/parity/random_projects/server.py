@@ -36,7 +36,7 @@ CORE_PLUGINS = {
 
 
 def _load_core() -> Callable[[list[str]], None]:
-    """Load ansible-core, with the plugins that it would load anew for each task."""
+    """Load ansible-core, with the plugins that it would load again for each task."""
     command = import_module("ansible.cli.playbook").PlaybookCLI
     loaders = import_module("ansible.plugins.loader")
     loaders.init_plugin_loader()

@@ -142,7 +142,7 @@ def test_all_facts_of_a_whole_host(tmp_path: Path, path: Path) -> None:
     """Every fact, none more and none less, but those of the process that asks.
 
     `facts` are what ansible-core gives for the same tree, its programs answering with the same outputs; where it gives
-    another value, that stands in `core` (selinux apart, for which it wants libselinux).
+    another value, that is in `core` (selinux apart, for which it wants libselinux).
     """
     host = yaml.safe_load(path.read_text())
     warnings: list[str] = []

@@ -22,7 +22,7 @@ KNOWN = Path(__file__).parents[1] / "ansible_settings.json"
 OWN_DEFAULTS = {"DEFAULT_FORKS", "DEFAULT_BECOME_FLAGS"}
 """Settings whose default differs: on purpose, or because the plugin that reads them knows it."""
 
-NOT_COMPARED = {"CONFIG_FILE", "DEFAULT_LOCAL_TMP"}  # the former is no setting, the latter new in every run
+NOT_COMPARED = {"CONFIG_FILE", "DEFAULT_LOCAL_TMP"}  # the former is not a setting, the latter new in every run
 
 KINDS = {
     "boolean": Kind.BOOL,

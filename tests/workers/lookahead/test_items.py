@@ -1,4 +1,4 @@
-"""Items of a loop that are sent ahead: nobody can tell, but for the time it takes."""
+"""Items of a loop that are sent ahead: only the timing differs."""
 
 from __future__ import annotations
 

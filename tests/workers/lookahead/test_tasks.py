@@ -1,4 +1,4 @@
-"""Tasks that are sent ahead of their turn: nobody can tell, but for the time it takes."""
+"""Tasks that are sent ahead of their turn: only the timing differs."""
 
 from __future__ import annotations
 

@@ -24,7 +24,7 @@ from pyplay.workers.processes.worker import run_worker
 from pyplay.workers.processes.zygote import Zygote
 
 sys.path.insert(0, str(Path(__file__).parents[1]))
-from bench import Bench, make_task, setup_of, started  # helpers stand beside the tests
+from bench import Bench, make_task, setup_of, started  # helpers are beside the tests
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

@@ -81,7 +81,7 @@ class Guest:
         return True
 
     def take(self, encoded: bytes) -> None:
-        """Catch up with the controller, and report the event. Raises AuthorError if the plugin cannot go on."""
+        """Catch up with the controller, and report the event. Raises AuthorError if the plugin cannot continue."""
         news: News = self._known.codec.decode(encoded)
         for text in news.secrets:
             self._session.secrets.add(text)

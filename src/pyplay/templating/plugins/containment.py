@@ -49,9 +49,7 @@ def contained(file: PluginFile, step: str, seconds: float) -> Generator[None]:
     except BaseException as error:
         if os.getpid() != process:
             os._exit(exit_status(error))
-        if isinstance(error, AuthorError) and not isinstance(
-            error, AnsibleError
-        ):  # it already has a location
+        if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):  # it already has a location
             raise
         message = f"the {file.kind} plugin '{file.name}' failed in {step}: {describe(error)}"
         raise PluginError.of("plugin-failed", message, file.origin_of(error)) from None

@@ -137,7 +137,7 @@ class _Examiner:
     def __init__(self, args: Mapping[str, Any], terms: Terms) -> None:
         self._args, self._terms = args, terms
         self._table: dict[str, Any] = {}
-        self._builtin = ""  # the name of the module, if it is one of ours
+        self._builtin = ""  # the name of the module, if it is built in
         self._secret_options: tuple[str, ...] = ()
         self._wish: Wish | None = None
 
