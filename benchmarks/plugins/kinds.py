@@ -51,7 +51,7 @@ NEEDS_ACCOUNT_OR_DEVICE = re.compile(
     r"aws|azure|cisco|cloudscale|cloudstack|dellemc|google|hetzner|hrobot|infoblox|microsoft|openstack|vmware|vultr"
     r"|community\.dns|linode|loganalytics|online|scaleway|ovirt|opennebula|xen_orchestra|proxmox_qemu"
 )
-TASK_KEYWORDS = "the plugin removes the task's arguments from its record, and ansible-core sends them all the same"
+TASK_KEYWORDS = "ansible-core sends the task's arguments although the plugin removes them; `connection` is a short name"
 REMARKS = {
     "community.general.shutdown": "the default message names pyplay",
     "community.general.splunk": TASK_KEYWORDS,
