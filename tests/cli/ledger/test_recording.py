@@ -143,3 +143,11 @@ def test_a_module_of_others_is_called_again_in_the_environment_of_its_task(pypla
     assert "planted" not in pyplay("ledger", "pull").out + pyplay("ledger", "show", "*").out
     assert "Done: 1 removed." in pyplay("destroy", "site.yml", "--auto-approve").out
     assert ((pyplay.root / "cloud/north-a").exists(), (pyplay.root / "planted/north-a").exists()) == (True, False)
+
+
+def test_hosts_that_edit_one_file_of_a_delegate_lose_no_line(pyplay: Any) -> None:
+    slowly = {"path": "pool", "line": "{{ inventory_hostname }}", "validate": "sh -c 'sleep 0.1' %s"}
+    play = {"hosts": "all", "gather_facts": False, "tasks": [{"lineinfile": slowly, "delegate_to": "localhost"}]}
+    pyplay.write({"site.yml": json.dumps([play]), "pool": ""})
+    assert "Applied: 3 created." in pyplay("apply", "site.yml", "-ia,b,c", "--auto-approve").out
+    assert sorted((pyplay.root / "pool").read_text().split()) == ["a", "b", "c"]

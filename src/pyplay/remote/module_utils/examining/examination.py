@@ -68,9 +68,12 @@ class Pass:
 def examine(run, module):
     """Return the result of `run(module)` with its resources, or a contradiction if it would differ from the plan."""
     real = Pass(run, module)
-    if "approved" not in module.terms:
-        return real.result()
+    try:
+        if "approved" not in module.terms:
+            return real.result()
 
-    from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
+        from pyplay.remote.module_utils.examining.approval import guard  # noqa: PLC0415  # only an apply needs it
 
-    return guard(real, lambda pins, diff=False: Pass(run, module, rehearsal=True, diff=diff).result(pins))
+        return guard(real, lambda pins, diff=False: Pass(run, module, rehearsal=True, diff=diff).result(pins))
+    finally:
+        real.survey.unlock()

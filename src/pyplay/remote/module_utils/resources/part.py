@@ -1,6 +1,8 @@
 """Parts of text files. The identity is `PATH#SELECTOR`; other kinds that live in a file build on this."""
 
+import fcntl
 import os
+import time
 
 from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.resources.path import (
@@ -15,6 +17,7 @@ from pyplay.remote.module_utils.resources.survey import UnobservableError, diges
 from pyplay.remote.module_utils.resources.target import Target
 
 _BETWEEN = " ... "
+_PATIENCE = 10  # seconds; any user can hold a lock on a directory for ever
 
 
 def identity_of(path, selector):
@@ -83,14 +86,41 @@ def observe(identity):
     return observe_with(select_text, identity)
 
 
+def _takes_lock(descriptor):
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        return False
+    return True
+
+
 class PartSurvey(PathSurvey):
     """The base for modules that edit one file. They note its new content as `content`."""
 
     kind = "part"
     select = staticmethod(select_text)
+    _lock = None
+
+    def lock(self, directory):
+        """Wait for other calls that edit a file in `directory`: hosts that share a delegate would lose lines."""
+        if self.module.check_mode or self._lock is not None:
+            return
+        end = time.monotonic() + _PATIENCE
+        try:
+            self._lock = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
+            while not _takes_lock(self._lock) and time.monotonic() < end:
+                time.sleep(0.01)
+        except OSError:  # the directory is missing or unreadable, or its file system has no locks
+            pass
+
+    def unlock(self):
+        """Let the next call edit."""
+        if self._lock is not None:
+            os.close(self._lock)
 
     def part(self, real, selector, shown=None):
         """Return a part of the file at a real path; `shown` stands for that path in the identity."""
+        self.lock(os.path.dirname(real))
         identity, wanted = identity_of(real, selector), {} if self.present else None
         reads = [real] + self.paths.links
         edit = []

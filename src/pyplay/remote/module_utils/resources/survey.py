@@ -38,6 +38,9 @@ class Survey:
     def pin(self, values):
         """Pin the module to the approved moving `values`, which are attributes by identity."""
 
+    def unlock(self):
+        """Release the locks that `targets` took."""
+
     def unpin(self):
         """Remove what `pin` left outside of the module's arguments."""
 
