@@ -75,7 +75,7 @@ def test_undo_and_destroy_of_every_kind(lab: Any) -> None:
     lab.write(inventory, (lab.directory / inventory).read_text().replace(f"{HOST} ", "www ", 1))
     lab.write("site.yml", play + "  roles: [new]\n")
     said = pyplay("plan", "site.yml", "--prune")
-    assert "renamed? www" in said
+    assert "[machine-renamed]: www" in said
     assert "Orphans" not in said
     lab.write("site.yml", play + f"  roles: [new]\n  moved: [{{from: 'host:{HOST}', to: 'host:www'}}]\n")
     assert "Orphans" not in (said := pyplay("apply", "site.yml", "--prune", "--auto-approve")), said
