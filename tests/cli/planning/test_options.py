@@ -54,3 +54,9 @@ def test_a_vault_password_can_be_the_key_of_the_ledger(pyplay: Any) -> None:
     pyplay("site.yml", *HOSTS, PYPLAY_LEDGER="always", PYPLAY_KEY="1" * 64)
     pyplay("destroy", *HOSTS, "site.yml", "--auto-approve", PYPLAY_KEY="2" * 64)
     assert (pyplay.root / "a").read_text() == "theirs"
+
+
+def test_the_help_lists_the_commands_of_a_group_on_one_line(pyplay: Any) -> None:
+    assert "Plan and apply: plan, show, apply, graph" in [
+        " ".join(line.split()) for line in pyplay("--help").out.splitlines()
+    ]

@@ -39,8 +39,8 @@ _COMMANDS = "\n".join(f"  {title + ':':<24}{', '.join(names)}" for title, names 
 @click.command(
     cls=o.Command,
     context_settings={"help_option_names": ["-h", "--help"]},
-    epilog=f"\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\nRun `pyplay help` "
-    "for more.",
+    epilog=f"\b\nCommands (to run a playbook with one of these names, write ./NAME):\n{_COMMANDS}\n\n"
+    "Run `pyplay help` for more.",
 )
 @o.shared(o.INVENTORY, TAGS, o.RUN, PLAYBOOK, o.CONNECTION, o.BECOME, o.VAULT, TELL, o.COMMON)
 @version_option
