@@ -1,27 +1,20 @@
-"""What the ledger costs.
+"""Opening a large ledger, and reading one host.
 
-    python benchmarks/ledger.py rows [HOSTS]             opening a large ledger, and reading one host
-    python benchmarks/ledger.py run PAIRS -i INVENTORY   W1 with and without `ledger = always`, when nothing changes
-    python benchmarks/ledger.py drift -i INVENTORY       drift against the run that made W1's files
+    python benchmarks/ledger.py [HOSTS]
 
-W1 works below /tmp on the hosts. CPU times are the controller's.
+`overhead.py` measures what the ledger adds to a run.
 """
 
 from __future__ import annotations
 
-import os
 import resource
 import statistics
-import subprocess
 import sys
 import tempfile
 import time
 import timeit
-from contextlib import closing, contextmanager
+from contextlib import closing
 from functools import partial
-from itertools import cycle, islice
-from pathlib import Path
-from typing import TYPE_CHECKING
 
 from pyplay.ledger.base import Batch
 from pyplay.ledger.key import LedgerKey
@@ -29,10 +22,6 @@ from pyplay.ledger.model import Claim, Entry, Key
 from pyplay.ledger.store.connect import connect
 from pyplay.source import sealing
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Sequence
-
-W1 = str(Path(__file__).resolve().parent / "workloads/w1/site.yml")
 ROWS = 300
 COPY = "INSERT INTO pyplay_entries SELECT workspace, ?, kind, name, version, body, receipts FROM first"
 
@@ -75,48 +64,5 @@ def rows(hosts: int = 10_000) -> None:
     )
 
 
-@contextmanager
-def project(words: Sequence[str]) -> Generator[Callable[..., tuple[float, float]]]:
-    """Yield a function that runs pyplay with `words` on a new ledger, and returns its wall and CPU seconds."""
-
-    def timed(ledger: str, *command: str) -> tuple[float, float]:
-        environ = {"PYPLAY_LEDGER": ledger, "PYPLAY_LEDGER_URL": f"{top}/ledger.db", "PYPLAY_KEY": "benchmark" * 4}
-        argv = [sys.executable, "-m", "pyplay", *command, *words, "-e", f"work={top}-hosts/{{{{inventory_hostname}}}}"]
-        wall, cpu = time.monotonic(), sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
-        subprocess.run(argv, env=os.environ | environ, capture_output=True, check=True)
-        return time.monotonic() - wall, sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2]) - cpu
-
-    with tempfile.TemporaryDirectory(dir="/tmp") as top:
-        yield timed
-
-
-def run(pairs: int, words: Sequence[str]) -> None:
-    """Print the median ratios of runs with and without the ledger; their order alternates."""
-    with project(words) as timed:
-        timed("always", W1)
-        orders = islice(cycle((("never", "always"), ("always", "never"))), pairs)
-        times = [{ledger: timed(ledger, W1) for ledger in order} for order in orders]
-    for column, name in enumerate(("wall", "CPU")):
-        ratios = sorted(pair["always"][column] / pair["never"][column] for pair in times)
-        plain = statistics.median(pair["never"][column] for pair in times)
-        spread = f"{ratios[0]:.2f} to {ratios[-1]:.2f}"
-        sys.stdout.write(f"{name}: {statistics.median(ratios):.3f} times ({spread}) {plain:.2f} s\n")
-
-
-def drift(words: Sequence[str]) -> None:
-    """Print the times of a first run, and of the search for drift after it."""
-    with project(words) as timed:
-        for name, command in (("run", W1), ("drift", "drift")):
-            sys.stdout.write("{}: {:.1f} s wall, {:.1f} s CPU\n".format(name, *timed("always", command)))
-
-
 if __name__ == "__main__":
-    match sys.argv[1:]:
-        case ["rows", *hosts]:
-            rows(*map(int, hosts))
-        case ["run", pairs, *words]:
-            run(int(pairs), words)
-        case ["drift", *words]:
-            drift(words)
-        case _:
-            sys.exit(__doc__)
+    rows(*map(int, sys.argv[1:]))

@@ -25,7 +25,7 @@ LOOK = 0.05  # seconds between samples of the hosts' memory
 SETTLE = 0.4  # seconds until sshd has waited for its children
 
 
-def measure(call: Call, hosts: Hosts, *, big: bool = False) -> tuple[dict[str, float], str]:
+def measure(call: Call, hosts: Hosts, *, big: bool = False, settle: float = SETTLE) -> tuple[dict[str, float], str]:
     """Run a call; return its figures and its output, with `big` the hosts' memory too.
 
     Raises SystemExit if it fails.
@@ -47,7 +47,7 @@ def measure(call: Call, hosts: Hosts, *, big: bool = False) -> tuple[dict[str, f
         measured = json.loads(Path(figures.name).read_text())
         if big:
             measured["hosts_peak_mb"] = largest[0]
-    time.sleep(SETTLE)
+    time.sleep(settle)
     measured["hosts_cpu"] = hosts.cpu() - before
     return measured, done.stdout + done.stderr
 
