@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Any
 
@@ -70,6 +71,8 @@ def run_playbooks(
         early.close()
         early = None
     zygote = send_inputs(inputs, log.fd, early)
+    gc.freeze()  # with `unfreeze`, this makes the loaded objects old, so that no collection goes through them now
+    gc.unfreeze()
     collect_seldom()
     try:
         pool.start(zygote)

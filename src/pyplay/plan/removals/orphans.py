@@ -12,7 +12,6 @@ from pyplay.plan.model import HostPlan, Plan, Step, Verdict
 from pyplay.plan.removals.fates import Wanted
 from pyplay.plan.removals.order import users_of
 from pyplay.plan.removals.protection import RULE
-from pyplay.plan.reports import key_of
 from pyplay.playbook.action_table import TABLE, traits_of
 from pyplay.playbook.addresses import SEPARATOR
 from pyplay.resources.model import Change, ResourceId
@@ -63,30 +62,38 @@ class ScopeView:
 
     def __init__(self, coverage: PlanCoverage, scope: str, hosts: Iterable[str], entries: Collection[Entry]) -> None:
         self._coverage, self._entries = coverage, entries
-        self.wanted = Wanted()
         self.undecided: set[str] = set()
-        self._made: set[tuple[ResourceId, str, str, str]] = set()
-        self._ruled: set[ResourceId] = set()
         self._open: dict[str, list[Step]] = {}
-        for host in hosts:
-            for step in coverage.plan.hosts[host].steps:
-                self._add(host, step, scope)
-        for entry in entries if coverage.replacing else ():
-            if any(lasting(claim.address) in coverage.replacing for claim in entry.claims):
-                self.wanted.used.pop(entry.key.id, None)
+        steps = [(host, step) for host in hosts for step in coverage.plan.hosts[host].steps]
+        self._here = [step for host, step in steps if (step.scope or host) == scope]
+        self._managed = [
+            (host, step, resource)
+            for host, step in steps
+            for call in step.calls
+            for resource in call.resources
+            if (resource.endpoint or step.scope or host) == scope and resource.change is not Change.READ
+        ]
+        self._made = {(resource.id, host, step.address, step.key) for host, step, resource in self._managed}
+        self._ruled = {resource.id for _, step, resource in self._managed if RULE in step.lifecycle}
 
-    def _add(self, host: str, step: Step, scope: str) -> None:
-        if (step.scope or host) == scope:
-            self.wanted.used.update(dict.fromkeys(_used_by(step), step.name))
-        for resource in step.resources:
-            if resource.change is Change.READ or key_of(host, step, resource).scope != scope:
-                continue
-            self.wanted.resources[resource.id] = resource
-            self._made.add((resource.id, host, step.address, step.key))
-            if RULE in step.lifecycle:
-                self._ruled.add(resource.id)
+    def has_ended_claims(self) -> bool:
+        """Whether any claim in the scope `ends`."""
+        return any(self.ends(entry, claim) for entry in self._entries for claim in entry.claims)
+
+    @cached_property
+    def wanted(self) -> Wanted:
+        """What the steps manage and rely on."""
+        wanted, replacing = Wanted(), self._coverage.replacing
+        for step in self._here:
+            wanted.used.update(dict.fromkeys(_used_by(step), step.name))
+        for _, step, resource in self._managed:
+            wanted.resources[resource.id] = resource
             if traits_of(step.action).whole_file and read_boolean((step.arguments or {}).get("force")) is not False:
-                self.wanted.whole.add(resource.id.identity)
+                wanted.whole.add(resource.id.identity)
+        for entry in self._entries if replacing else ():
+            if any(lasting(claim.address) in replacing for claim in entry.claims):
+                wanted.used.pop(entry.key.id, None)
+        return wanted
 
     def ends(self, entry: Entry, claim: Claim) -> bool:
         """Whether no task makes `claim` any more. An implied claim may still be kept by the resources that imply it."""

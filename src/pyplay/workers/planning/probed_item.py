@@ -31,6 +31,7 @@ from pyplay.workers.task.keywords import flag
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
 
+    from pyplay.playbook.model import Task
     from pyplay.resources.model import Resource
     from pyplay.templating.templar import Templar
     from pyplay.workers.planning.journal import Journal
@@ -81,8 +82,7 @@ class ProbedItem(RecordedItem):
         task = self._task
         always_checks, _, background = super()._modes(templar)
         insists = not flag(templar, task.check_mode, "check_mode", default=True) and background is None
-        looks = traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
-        runs = insists and looks and not self._forecast.first
+        runs = insists and _looks(task) and not self._forecast.first
         self._only_looks = always_checks or runs
         return not runs, flag(templar, task.diff, "diff", default=True) and not self._outcome.private, None
 
@@ -188,6 +188,10 @@ class ProbedItem(RecordedItem):
         built = controller.marked(OPAQUE) if sources and traits_of(self._task.resolved_action).name == "copy" else ""
         cause = built or first_cause(map(controller.writes, sources))
         return Unknown(f"a file on the controller after '{cause}'") if cause else None
+
+
+def _looks(task: Task) -> bool:
+    return traits.is_read(task) or (traits.never_changed(task) and traits.is_harmless(task, task.args))
 
 
 def _location(templar: Templar) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import datetime as dt
 from functools import cache, partial
+from operator import attrgetter
 from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
 ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
 
 _SCALARS = frozenset({str, int, float, bool, type(None)})
+_result_readers = attrgetter(*RESULT_READERS)
 
 
 def stored(value: Any) -> Any:
@@ -84,7 +86,7 @@ def may_destroy(args: Mapping[str, Any]) -> bool:
 
 def uses_result(task: Task) -> bool:
     """Whether anything reads the result of `task`, beyond `changed` and `failed`."""
-    return any(getattr(task, field) for field in RESULT_READERS)
+    return any(_result_readers(task))
 
 
 def _occasion(templar: Templar, task: Task, host: str, item: int | None) -> Occasion:

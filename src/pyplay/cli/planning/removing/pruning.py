@@ -94,10 +94,9 @@ def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries = ledger.entries(scope)
         view = ScopeView(coverage, scope, users.get(scope, ()), entries.values())
-        decided = decide(
-            entries.values(), view.ends, view.wanted, remover.rule, with_data=bool(session.words.with_data)
-        )
-        removals += decided
+        if view.has_ended_claims():
+            with_data = bool(session.words.with_data)
+            removals += decide(entries.values(), view.ends, view.wanted, remover.rule, with_data=with_data)
         undecided |= view.undecided
     removals = remover.unless_shared(removals, plan, basis.machines)
     if not prunes:
