@@ -1,15 +1,16 @@
 """What plans, applies and the ledger add to W1, on the hosts of a private sshd.
 
-    python benchmarks/overhead.py plan HOSTS [PAIRS]     a plan, against `--check --diff`
-    python benchmarks/overhead.py apply HOSTS [PAIRS]    the apply of a saved plan, against a run
-    python benchmarks/overhead.py ledger HOSTS [PAIRS]   a run with `ledger = always`, against one without
-    python benchmarks/overhead.py drift HOSTS            drift, against the run that made W1's files
+    python benchmarks/overhead.py plan HOSTS     a plan, against `--check --diff`
+    python benchmarks/overhead.py apply HOSTS    the apply of a saved plan, against a run
+    python benchmarks/overhead.py ledger HOSTS   a run with `ledger = always`, against one without
+    python benchmarks/overhead.py drift HOSTS    drift, against the run that made W1's files
 
 A first run makes the files and fills the ledger, so that the pairs change nothing. The order within a pair alternates.
 """
 
 from __future__ import annotations
 
+import argparse
 import os
 import statistics
 import sys
@@ -18,6 +19,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+import generate
 from catalogue import DIRECTORY, answered, says
 from contestants import Call
 from measure import measure
@@ -26,25 +28,25 @@ from sshd import Hosts, sshd
 if TYPE_CHECKING:
     from collections.abc import Generator
 
-W1 = str(DIRECTORY / "w1" / "site.yml")
 FIGURES = {"wall": "wall time", "cpu": "CPU time on the controller", "hosts_cpu": "CPU time on the hosts"}
 BASELINES = {"plan": "diff", "apply": "run", "ledger": "run"}
 
 
 class Project:
-    """W1 on `hosts`, with its key, its ledger and its saved plan in `directory`."""
+    """W1, `times` over, on `hosts`, with its key, its ledger and its saved plan in `directory`."""
 
-    def __init__(self, hosts: Hosts, directory: Path) -> None:
+    def __init__(self, hosts: Hosts, directory: Path, times: int) -> None:
+        w1 = str(generate.repeated(directory, DIRECTORY / "w1", times))
         count, saved = len(hosts.addresses), str(directory / "w1.plan")
         where = ["-f", str(max(5, count)), "-i", str(hosts.inventory)]
         self._hosts = hosts
         self._files = {"PYPLAY_KEY_FILE": str(directory / "key"), "PYPLAY_LEDGER_URL": str(directory / "ledger.db")}
         self._commands = {
-            "run": ([*where, W1], answered(count)),
-            "ledger": ([*where, W1], answered(count)),
-            "diff": (["--check", "--diff", *where, W1], answered(count)),
-            "plan": (["plan", *where, W1], says(f"{count * 30} unchanged")),
-            "save": (["plan", "-o", saved, *where, W1], says("Saved")),
+            "run": ([*where, w1], answered(count)),
+            "ledger": ([*where, w1], answered(count)),
+            "diff": (["--check", "--diff", *where, w1], answered(count)),
+            "plan": (["plan", *where, w1], says(f"{count * times * 30} unchanged")),
+            "save": (["plan", "-o", saved, *where, w1], says("Saved")),
             "apply": (["apply", saved], answered(count)),
             "drift": (["drift", *where], says(f"{count} host")),
         }
@@ -60,43 +62,50 @@ class Project:
 
 
 @contextmanager
-def project(count: int) -> Generator[Project]:
+def project(count: int, times: int) -> Generator[Project]:
     """Yield a project on `count` empty hosts."""
     os.environ.pop("PYPLAY_KEY", None)  # a secret in the environment would add masking to both sides
     with (
         tempfile.TemporaryDirectory(prefix="pyplay-bench-") as name,
         sshd(Path(name), count, "/usr/bin/python3") as hosts,
     ):
-        yield Project(hosts, Path(name))
+        yield Project(hosts, Path(name), times)
 
 
-def compare(name: str, count: int, pairs: int = 9) -> None:
+def compare(w1: Project, name: str, pairs: int) -> None:
     """Print the median ratios of the command `name` to its baseline."""
     baseline = BASELINES[name]
-    with project(count) as w1:
-        for step in ("ledger", "save") if name == "apply" else ("ledger",):
-            w1.measure(step)
-        orders = [(name, baseline) if number % 2 else (baseline, name) for number in range(pairs)]
-        measured = [{each: w1.measure(each) for each in order} for order in orders]
+    for step in ("ledger", "save") if name == "apply" else ("ledger",):
+        w1.measure(step)
+    orders = [(name, baseline) if number % 2 else (baseline, name) for number in range(pairs)]
+    measured = [{each: w1.measure(each) for each in order} for order in orders]
     for figure, title in FIGURES.items():
         ratios = sorted(pair[name][figure] / pair[baseline][figure] for pair in measured)
         seconds = statistics.median(pair[baseline][figure] for pair in measured)
         print(f"{title}: {statistics.median(ratios):.3f} times {seconds:.2f} s ({ratios[0]:.2f} to {ratios[-1]:.2f})")
 
 
-def drift(count: int) -> None:
-    """Print the times of a first run, and of the search for drift after it."""
-    with project(count) as w1:
-        run, search = w1.measure("ledger"), w1.measure("drift")
+def drift(w1: Project) -> None:
+    """Print the time of a search for drift, as a ratio to the first run."""
+    run, search = w1.measure("ledger"), w1.measure("drift")
     for figure, title in FIGURES.items():
         print(f"{title}: {search[figure] / run[figure]:.2f} times {run[figure]:.1f} s")
 
 
+def main() -> None:
+    """Measure what the command line names."""
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("command", choices=(*BASELINES, "drift"))
+    parser.add_argument("hosts", type=int)
+    parser.add_argument("--pairs", type=int, default=9)
+    parser.add_argument("--times", type=int, default=1, help="repeat W1's 30 tasks")
+    options = parser.parse_args()
+    with project(options.hosts, options.times) as w1:
+        if options.command == "drift":
+            drift(w1)
+        else:
+            compare(w1, options.command, options.pairs)
+
+
 if __name__ == "__main__":
-    match sys.argv[1:]:
-        case ["drift", count]:
-            drift(int(count))
-        case [name, *numbers] if name in BASELINES and len(numbers) in (1, 2):
-            compare(name, *map(int, numbers))
-        case _:
-            sys.exit(__doc__)
+    main()
