@@ -35,7 +35,7 @@ _TOTALS = {
     "create": "to create", "update": "to update", "unsettled": "to create or update", "replace": "to replace",
     "remove": "to remove", "may_change": "may change", "undecided": "undecided",
 }  # fmt: skip
-_CAUSES = {"drift": " (reverts drift)", "wanted": " (wanted change)", "both": " (reverts drift and applies a change)"}
+_CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
 _NAMED_HOSTS = 6
 _INDENT = " " * 8
 
@@ -83,7 +83,7 @@ class PlanText:
         for folded, run in groupby(filter(self._is_shown, steps), lambda step: step["verdict"] == "contingent"):
             if folded and not self._output.verbosity:
                 names = ", ".join(dict.fromkeys(step["task"] for step in run))
-                yield self._line("contingent", f"if an earlier task fails: {names}")
+                yield self._line("contingent", f"if something above fails: {names}")
                 continue
             for step in run:
                 yield from self._step(step, reason)
