@@ -221,7 +221,7 @@ def test_an_apply_that_waits_for_the_yes_asks_and_warns_once_and_ignores_edits(p
     streams = {"stdin": theirs, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
     with subprocess.Popen(argv, cwd=pyplay.root, env=pyplay.environ, **streams) as process:
         shown = b""
-        for question, answer in ((b"Who: ", b"me\n"), (b"does: ", b"yes\n")):
+        for question, answer in ((b"Who: ", b"me\n"), (b"confirm: ", b"yes\n")):
             while not shown.endswith(question):
                 shown += (more := process.stdout.read1())
                 assert more, shown
