@@ -18,7 +18,7 @@ JINJA_TESTS = frozenset({"defined", "mapping", "none", "string", "undefined"})
 _TOKEN = late_pattern(
     r"""(?a)\| *([\w.]+)|is (?:not )?([\w.]+)|([\w.]+|'[^'\\]*'|"[^"\\]*"|\[\]|\{\})|[=!<>]=|[^ \n]"""
 )
-_TEMPLATE = late_pattern(r"(?s)\{\{ (.*?) \}\}")
+_TEMPLATE = late_pattern(r"(?s)\{\{ ((?:(?!\{\{ ).)*?) \}\}")
 
 # Each token becomes one letter: v(alue), f(ilter), t(est), n(ot), l(ogic), o(perator), or ? for any other.
 _LETTERS = {
