@@ -49,7 +49,7 @@ class Recording:
 
 
 class _RecordedRun(Follower):
-    """Begins and ends `recording` while the workers start and stop, so that the run does not wait for the disk."""
+    """Begins `recording` while the workers start, so that the run does not wait for the disk."""
 
     def __init__(self, recording: Recording) -> None:
         super().__init__(recording.bookkeeper.witness)
@@ -60,7 +60,6 @@ class _RecordedRun(Follower):
         self._recording.begin()
         with self._recording.bookkeeper.following(observer) as both:
             yield both
-        self._recording.end()
 
 
 def run_recorded(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
@@ -69,5 +68,6 @@ def run_recorded(session: Session, playbooks: Sequence[Loaded], early: Zygote | 
         settle_intents(session, ledger)
         known, recording = known_machines(ledger), Recording(session, ledger, stack_of(session), "run")
         code = run_playbooks(session, playbooks, early, follower=_RecordedRun(recording))
+        recording.end()
         review_machines(session, known, recording.bookkeeper.machines)
         return code
