@@ -75,9 +75,9 @@ class PluginProcess:
         if not self._caught_up():
             raise self._lost(f"exited before {step}")
         try:
+            self._is_busy = True
             with suppress(ConnectionError):  # the end of its channel is read next
                 child.channel.send((method, args), deadline=deadline)
-            self._is_busy = True
             (value, records), error = child.outcome(self.served, deadline)
             self._is_busy = False
         except ChildEndedError as ending:
