@@ -207,7 +207,8 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     ),
     "an unreachable delegate": lambda at: "unreachable" in at.core.status and "the delegate cannot" in at.ours.message,
     "that an earlier task would create": lambda at: (
-        at.core_says("is absent|not found") and "would have" in at.our_run.errors + at.ours.message
+        at.core_says("is absent|not found")
+        and bool(re.search("would have|earlier tasks may create", at.our_run.errors + at.ours.message))
     ),
     "`add_host` with the `free`": lambda at: at.core_ended and "bypasses the host loop" in at.core_run.errors,
     "`meta: refresh_inventory` under `free`": lambda at: (
