@@ -35,12 +35,16 @@ def watched(resource: Resource, module: str, args: Mapping[str, Any], *, edits: 
         unasked.add("content")
     if kind == "part" and resource.id.identity.partition("#")[2].startswith("edit:"):
         unasked.add("content")  # the whole file's digest: only a probe shows whether the edit is still there
-    pinned = args.get("state") == "latest" or "version" in args or any("=" in str(each) for each in args.values())
-    if not pinned:
+    names = {*resource.after, *resource.unknown}
+    if "version" in names and not _is_pinned(args):
         unasked.add("version")
     if args.get("update_password") == "on_create":
         unasked.add("password")
-    return tuple(sorted({*resource.after, *resource.unknown} - unasked))
+    return tuple(sorted(names - unasked))
+
+
+def _is_pinned(args: Mapping[str, Any]) -> bool:
+    return args.get("state") == "latest" or "version" in args or any("=" in str(each) for each in args.values())
 
 
 def drifted(entry: Entry, actual: Mapping[str, Any] | None) -> list[str]:

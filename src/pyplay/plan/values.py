@@ -18,6 +18,8 @@ class Pending:
 
 def is_known(value: Any) -> bool:
     """Whether nothing in `value` is pending."""
+    if isinstance(value, (str, int)):
+        return True
     if is_map(value):
         return all(map(is_known, value.values()))
     if is_list(value):
@@ -40,5 +42,7 @@ def agrees(planned: Any, actual: Any) -> bool:
 
 def differences(planned: Any, actual: Any) -> list[str]:
     """Return the keys under which the mapping `actual` does not agree with the mapping `planned`."""
+    if planned == actual:
+        return []
     absent = object()
     return [key for key in {**planned, **actual} if not agrees(planned.get(key, absent), actual.get(key, absent))]

@@ -31,7 +31,7 @@ def command(**params: Any) -> int:
 
     A saved plan is applied without asking, and accepts only apply, connection, password, forks and output options.
     """
-    from pyplay.cli.planning import flow, making  # noqa: PLC0415  # --help needs none of it
+    from pyplay.cli.planning import flow  # noqa: PLC0415  # --help needs none of it
     from pyplay.cli.planning.file_options import options_beside_file  # noqa: PLC0415
     from pyplay.cli.planning.ledger.applying import EarlyLocks  # noqa: PLC0415
     from pyplay.plan.archive import is_plan_file  # noqa: PLC0415
@@ -43,6 +43,8 @@ def command(**params: Any) -> int:
             raise OptionsError.of("plan-option", "a saved plan cannot be combined with other plans or playbooks")
         options = options_beside_file(click.get_current_context(), OWN)
         return flow.carry_out(flow.restore(paths[0]), options, early=early)
+    from pyplay.cli.planning import making  # noqa: PLC0415  # a saved plan needs none of it
+
     flow.check_can_ask(params)
     with EarlyLocks() as held:
         proposal, planning = flow.propose(params, early, held)

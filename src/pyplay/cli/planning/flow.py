@@ -10,7 +10,8 @@ import sys
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.about import VERSION
-from pyplay.cli.planning import applying, making
+from pyplay.cli.planning import applying
+from pyplay.cli.planning.loading import load
 from pyplay.cli.planning.snapshots import replaying, take_snapshot
 from pyplay.cli.running.session import Session
 from pyplay.diagnostics.errors import AuthorError, OptionsError
@@ -34,12 +35,14 @@ def propose(
     params: Mapping[str, Any], early: Zygote | None = None, held: EarlyLocks | None = None
 ) -> tuple[Proposal, Session]:
     """Plan the playbooks of `params`; return the proposal and the session that made it. Raises AuthorError."""
+    from pyplay.cli.planning import making  # noqa: PLC0415  # the apply of a saved plan needs none of it
+
     recorder = Recorder()
     with recorder.installed():
         session = making.planning_session(params)
         recorder.use_vault(session.vault)
         with session.screen.keeping_faults():
-            playbooks = making.load(session)
+            playbooks = load(session)
             if held is not None:
                 held.take(session)
             plan = making.make_plan(session, playbooks, early)
@@ -108,4 +111,4 @@ def carry_out(
                 allow_newer=bool(session.words.allow_newer),
                 no_refresh=bool(session.words.no_refresh),
             )
-            return applying.apply_plan(session, making.load(session), proposal.plan, options, early, locks=locks)
+            return applying.apply_plan(session, load(session), proposal.plan, options, early, locks=locks)

@@ -10,10 +10,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.names import INTERRUPTED
 from pyplay.cli.planning.ledger.planning import plan_with_ledger
-from pyplay.cli.running.checks import with_later_faults
+from pyplay.cli.planning.loading import load
 from pyplay.cli.running.run import run_playbooks
 from pyplay.cli.running.session import Session
-from pyplay.diagnostics.errors import PlaybookError
 from pyplay.engine.planning.owed import OwedHandlers
 from pyplay.engine.planning.planner import Planner
 from pyplay.plan.builder import PlanBuilder
@@ -39,17 +38,6 @@ if TYPE_CHECKING:
 def planning_session(params: Mapping[str, Any]) -> Session:
     """Return the session of a plan. It reports only warnings: nothing happens that a callback should record."""
     return Session({**params, "planning": True}, choose_reporters=lambda _: Choice("null"))
-
-
-def load(session: Session) -> list[Loaded]:
-    """Return the session's playbooks. Raises AuthorError with every error that can be found without a host."""
-    try:
-        playbooks = session.load_plays()
-    except PlaybookError as error:
-        raise with_later_faults(session, error, run=True) from error
-    session.check_hosts()
-    session.check_limit()
-    return list(playbooks)
 
 
 def preview(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[dict[str, Any], Session]:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import copy
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, cast
 
@@ -172,10 +171,10 @@ class AppliedItem(RecordedItem):
         if step.replacement or step.lifecycle:
             step = await self._make_way(step)
         if step.answer is not None and is_known(step.answer):
-            return copy.deepcopy(dict(step.answer))
+            return stored(step.answer)  # a copy
         if self._how.no_refresh and step.verdict is Verdict.NONE and step.settled and not step.detached:
             self._calls, self._route = list(step.calls), step.route
-            return copy.deepcopy(dict(step.result or {"changed": False}))
+            return stored(step.result or {"changed": False})
         if step.verdict is Verdict.NONE and self._settled and not step.calls:
             return await self._unchanged(call)
         self._held_to = step

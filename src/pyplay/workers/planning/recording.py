@@ -141,7 +141,7 @@ class RecordedItem(ItemRun):
         task, machine = self._task, self._machine()
         fields.setdefault("arguments", stored(self._arguments))
         fields.setdefault("calls", tuple(self._calls))
-        if self._witness is not None and "secret" not in fields:
+        if self._witness is not None and "secret" not in fields and any(call.resources for call in fields["calls"]):
             sensitive = [task.address, task.label, self._key(), self._route]
             fields["secret"] = self._witness.holds_secret(sensitive, self._base.environment.secrets)
         return Step(

@@ -1,0 +1,23 @@
+"""Load the playbooks of a plan or an apply."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from pyplay.cli.running.checks import with_later_faults
+from pyplay.diagnostics.errors import PlaybookError
+
+if TYPE_CHECKING:
+    from pyplay.cli.running.session import Session
+    from pyplay.engine.run import Loaded
+
+
+def load(session: Session) -> list[Loaded]:
+    """Return the session's playbooks. Raises AuthorError with every error that can be found without a host."""
+    try:
+        playbooks = session.load_plays()
+    except PlaybookError as error:
+        raise with_later_faults(session, error, run=True) from error
+    session.check_hosts()
+    session.check_limit()
+    return list(playbooks)
