@@ -181,7 +181,7 @@ def same_words(core: list[str], mine: list[str]) -> bool:
         match = re.search(pattern, "\n".join(core))
         if match and re.search(ours.format(**{k: re.escape(v) for k, v in match.groupdict().items()}), our_message):
             return True
-    return core[0] == "core" and mine[0] == "core" and "pyplay gives plugins no" not in our_message
+    return core[0] == "core" and mine[0] == "core" and "not available to plugins" not in our_message
 
 
 def report(rows: list[dict[str, Any]]) -> None:

@@ -166,7 +166,7 @@ def test_frozen_refuses_other_bytes_under_the_same_version(project: Project) -> 
 def test_changed_files_are_found(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
-    assert "as it was packed" in project("verify")
+    assert "intact" in project("verify")
     (project.root / COLLECTIONS / "acme/app/README.md").write_text("x")
     (project.root / COLLECTIONS / "acme/app/more.py").write_text("x")
     said = project("verify", "acme.app", code=1)
@@ -227,7 +227,7 @@ def test_ansible_galaxy_installs_the_same_from_the_site(project: Project) -> Non
     for name in ("app", "base"):
         theirs = project.root / "theirs/ansible_collections/acme" / name
         assert tree_hash(theirs) == tree_hash(project.root / COLLECTIONS / "acme" / name)
-        assert "as it was packed" in project("verify", "-p", "theirs", f"acme.{name}")
+        assert "intact" in project("verify", "-p", "theirs", f"acme.{name}")
     ours = project.root / ".ansible/roles/acme.web"
     leave_out = "meta/.galaxy_install_info"
     theirs = project.root / "their_roles/acme.web"

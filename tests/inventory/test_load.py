@@ -136,7 +136,7 @@ def test_cycles_over_sources_are_named(load: Any) -> None:
     assert "groups contain each other: b → a → b" in warning.message
     assert warning.origin.line == 3
     steps = [(note.split(" at ")[0], note.rsplit("/", 1)[1]) for note in warning.notes[:2]]
-    assert steps == [("b names a", "b.yml:3:5"), ("a names b", "a.yml:1:16")]
+    assert steps == [("b refers to a", "b.yml:3:5"), ("a refers to b", "a.yml:1:16")]
 
 
 def test_one_name_for_group_and_host_is_a_warning(load: Any) -> None:

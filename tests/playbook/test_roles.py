@@ -91,7 +91,7 @@ def test_roles_that_depend_on_each_other_are_shown_as_the_cycle(project: Project
     (fault,) = caught.value.diagnostics
     root = project.root / "roles"
     assert [note.replace(f"{root}/", "") for note in fault.notes] == [
-        "a names b at a/meta/main.yml:1:16", "b names c at b/meta/main.yml:1:16", "c names a at c/meta/main.yml:1:16",
+        "a refers to b at a/meta/main.yml:1:16", "b refers to c at b/meta/main.yml:1:16", "c refers to a at c/meta/main.yml:1:16",
     ]  # fmt: skip
 
 

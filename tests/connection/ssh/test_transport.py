@@ -209,7 +209,7 @@ def test_a_server_that_hangs_up_before_it_greets_is_asked_again(tmp_path: Path, 
         drive(go())
         assert knocks == 4  # two times in vain, for the key, for the login
         return
-    with pytest.raises(HostUnreachable, match=r"the server hung up before it greeted, several times .MaxStartups"):
+    with pytest.raises(HostUnreachable, match=r"closed the connection several times before its greeting .MaxStartups"):
         drive(go())
     assert knocks == 4
 

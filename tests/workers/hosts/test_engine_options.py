@@ -226,7 +226,7 @@ def test_a_container_that_is_gone_is_unreachable(bench: Bench, tmp_path: Path, m
     for task in ("ping:", "raw: echo"):
         found = bench.run(task)
         assert found.unreachable
-        assert found.result["msg"].endswith("there: Error: No such container: h1")
+        assert found.result["msg"].endswith("the host: Error: No such container: h1")
 
 
 def test_a_container_that_stops_between_tasks_is_unreachable_from_then_on(
