@@ -1,7 +1,10 @@
-"""PlayIterator: one frozen HostState per host of a batch, and the cursor that keeps hosts in lock-step.
+"""PlayIterator: where each host of a batch is in the play, as one frozen HostState per host.
 
-Peeking never changes anything; committing does. Hosts that took the same path share one state object, so a peek at the
-whole batch costs one step per distinct state, not per host.
+The cursor marks the task that the batch is at, and keeps the hosts in lock-step. `peek` returns a host's next task and
+next state, but does not move the host; `commit` does that.
+
+Hosts that took the same path share one state object, so a peek at the whole batch costs one step per distinct state,
+not per host.
 """
 
 from __future__ import annotations
@@ -18,8 +21,9 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Block, Role, Task
 
 
-_KEPT = 50_000  # limit on cached steps and changes; strategies without rounds do not clear them
-_KEPT_BY_ROUNDS = 256  # limit on cached steps: precomputed ones are used within a few rounds
+# Limits on the caches of steps and changes. `next_round` clears them early, but some strategies never call it.
+_KEPT = 50_000  # for each cache, under any strategy
+_KEPT_BY_ROUNDS = 256  # for steps, in `next_round`: a step computed in advance is used within a few rounds
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +39,7 @@ class Lockstep:
 
 
 class PlayIterator:
-    """Walks hosts through `blocks`. `handlers` is the play's list of handlers, which flushes walk."""
+    """Walks hosts through `blocks`. `handlers` holds the play's handlers; a host walks through them on a flush."""
 
     def __init__(self, blocks: Iterable[Block], hosts: Iterable[str], handlers: Block) -> None:
         self.start = states.begin(blocks)
@@ -150,7 +154,7 @@ class PlayIterator:
         self._change(hosts, "abort", states.abort)
 
     def insert(self, block: Block, routes: Mapping[str, tuple[int, ...]]) -> None:
-        """Make each host run the items of `block` in its route before its next task."""
+        """Make each host run items of `block` before its next task. `routes` gives the items' indexes by host."""
         for host, route in routes.items():
             self._change((host,), (block, route), lambda state, route=route: states.insert(state, block, route))
 

@@ -1,9 +1,9 @@
 """Plays, blocks, tasks and roles as values, untemplated, with inheritance already resolved.
 
 The parser fills these from the keyword table (`keywords.py`). A keyword that a task inherits (become, connection,
-environment …) is resolved when the task is made: task over blocks, inner to outer, over role over play. So a task
-carries everything that it needs, and no chain of parents is searched at run time. None means "not set anywhere": the
-option, setting or documented default decides.
+environment …) is resolved when the task is made. The nearest value wins: the task's, then its blocks' from the
+innermost outward, then the role's, then the play's. So a task carries everything that it needs, and no chain of parents
+is searched at run time. None means "not set anywhere": the option, setting or documented default decides.
 
 Values are raw: `Trusted` strings may be templates. Source: the Ansible documentation, "Playbook keywords".
 """
@@ -47,7 +47,7 @@ class LoopControl:
 
 
 class DependsOn:
-    """One `depends_on` as it was written. The tasks of a block share the block's object, which makes them a group."""
+    """One `depends_on` as it was written. The tasks of a block share one instance, which marks them as a group."""
 
     __slots__ = ("names",)
 
@@ -62,10 +62,13 @@ class Role:
     `name` is as written, without the collection; `fqcn` is fully qualified and is used in output.
 
     Two uses with the same name and parameters share `identity`; the second one is skipped on hosts that completed the
-    first, unless `allow_duplicates`. `entry_vars` are the `vars` of the entry in `roles` or `dependencies` that names
-    it: its own tasks have them among their `block_vars`, the roles it depends on see them below their own variables.
-    `parents` are the roles that depend on or include this one, nearest first. The lists are filled after the role is
-    created, because their items refer back to it.
+    first, unless `allow_duplicates`.
+
+    `entry_vars` are the `vars` written beside the role's name in `roles` or `dependencies`. The role's tasks get them
+    through `block_vars`. The roles that it depends on see them too, but their own variables take precedence.
+
+    `parents` are the roles that depend on or include this one, nearest first. `dependencies`, `handlers` and `tasks`
+    are filled after the role is created, because their items refer back to it.
     """
 
     id: int
@@ -97,7 +100,7 @@ class Task:
     written, `resolved_action` its full name (`ansible.builtin.copy`). `when`, `tags`, `environment` are inherited,
     outermost first. `block_vars` are the `vars` of the enclosing blocks and static imports, outermost first;
     `include_params` those of the dynamic includes that brought the task here (precedence level 21), outermost first.
-    `outer` maps attributes to the enclosing values that apply if a template renders to `omit`.
+    If a keyword renders to `omit`, the value that it would have inherited applies: `outer` keeps those, by attribute.
     """
 
     id: int
@@ -112,7 +115,7 @@ class Task:
     args: Mapping[str, Any] = field(default_factory=dict[str, Any])
     arg_origins: Mapping[str, Origin] = field(default_factory=dict[str, "Origin"])
     role: Role | None = None
-    implicit: bool = False  # inserted by the compiler (flush points, end of role), never printed
+    implicit: bool = False  # inserted by the compiler to flush handlers or end a role; never printed
     depends_on: tuple[DependsOn, ...] = ()  # outermost first
     # variables
     vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
@@ -165,7 +168,8 @@ class Task:
     )  # for `omit`, nearest first
     # includes
     apply: Mapping[str, Any] | None = None  # `apply` of include_tasks / include_role, raw keywords
-    search_dirs: tuple[str, ...] = ()  # where relative files are searched, nearest first (without files|templates|vars)
+    # Where relative paths are searched, nearest first. The subdirectory (files, templates, vars) is not appended yet.
+    search_dirs: tuple[str, ...] = ()
 
     @property
     def label(self) -> str:
@@ -236,4 +240,5 @@ class Play:
     tags: tuple[Any, ...] = ()
     keywords: Mapping[str, Any] = field(default_factory=dict[str, Any])  # the play's own inheritable keywords, raw
     validate_argspec: Any = None
-    flush_points: list[Task] = field(default_factory=list[Task])  # implicit: after pre_tasks, tasks and post_tasks
+    # The implicit tasks that flush handlers after pre_tasks, tasks and post_tasks.
+    flush_points: list[Task] = field(default_factory=list[Task])

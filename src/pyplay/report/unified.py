@@ -12,7 +12,10 @@ if TYPE_CHECKING:
     Change = tuple[str, int, int, int, int]
 
 MOST = 3_000_000
-"""The limit on matching line pairs examined (half a second). Million-line texts that barely differ stay below it."""
+"""How many pairs of equal lines a diff may examine: about half a second of work.
+
+Texts of a million lines stay below this limit if they barely differ.
+"""
 
 
 class _TooMuch(Exception):  # noqa: N818  # a bound, not a fault
@@ -20,7 +23,7 @@ class _TooMuch(Exception):  # noqa: N818  # a bound, not a fault
 
 
 class _Matcher(SequenceMatcher[str]):
-    """Examines at most `most` pairs of equal lines, which determine its running time. Raises _TooMuch."""
+    """A matcher that raises _TooMuch after `most` pairs of equal lines. Its running time depends on their number."""
 
     def __init__(self, before: Sequence[str], after: Sequence[str], most: int) -> None:
         super().__init__(None, before, after)
@@ -71,7 +74,7 @@ def unified_diff(
 
 
 def _range(start: int, end: int) -> str:
-    """Return the lines from `start` (from 0) to before `end` as hunks name them."""
+    """Format the lines `[start:end]`, counted from 0, as a range for a hunk header."""
     length = end - start
     return f"{start + 1}" if length == 1 else f"{start + 1 if length else start},{length}"
 

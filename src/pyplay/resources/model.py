@@ -12,7 +12,10 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 FILE_CONTENT = "file_content"
-"""The attribute of a file part that holds the whole file's digest. That file is the first of its `writes`."""
+"""For a resource that is part of a file, such as a line: the attribute that holds the digest of the whole file.
+
+The file's path is the first entry of the resource's `writes`.
+"""
 DIGESTS = frozenset({"content", FILE_CONTENT, "password"})
 """The attributes that are SHA-1 digests. They are never shown: a digest lets a short secret be guessed."""
 
@@ -24,7 +27,7 @@ class Change(StrEnum):
     READ = "read"
     CREATE = "create"
     UPDATE = "update"
-    REPLACE = "replace"  # the old one goes first
+    REPLACE = "replace"  # remove the old one, then create the new one
     CREATE_THEN_REMOVE = "create_then_remove"
     REMOVE = "remove"
 
@@ -46,22 +49,23 @@ class Resource:
     Attributes:
         id: Which resource it is.
         change: What happens to it.
-        endpoint: Its scope, if that is a cloud account, cluster or database; empty for the machine of the call.
+        endpoint: The cloud account, cluster or database that it is in; empty if it is on the machine that ran the call.
         before: Its attributes before the call, None if it did not exist. `content` is a digest.
         after: Its attributes after the call as far as they are known, None if it does not exist then.
         unknown: The attributes that are known only after apply.
         moving: The attributes whose wanted value changes with time: the version of `latest`, the head of a branch.
         derived: The attributes of a predicted change that follow from the host's state, not from the arguments alone.
         needs: Its dependencies: its parent directory, its owner, the file that it is a part of.
-        missing: Those of `needs` that did not exist when it was probed.
+        missing: Those of `needs` that did not exist when a plan examined it in check mode.
         reads: The real paths whose state decides the change. A trailing `/` means the whole tree.
         writes: The real paths that the change alters, written the same way.
         opaque: Whether the change has further, unknown effects, such as those of a package's scripts.
-        edit: For a part that was changed, the digests of its whole file before and after.
-        secret: The attributes that the ledger seals.
-        cause: Why a plan changes it: `drift`, `wanted` or `both`; empty if the ledger cannot tell.
-        implied: Whether it only comes along, as a parent directory or a dependency does. It is reported when it
-            changes, and not by later calls.
+        edit: If it is part of a file and was changed: the digests of the whole file before and after.
+        secret: The attributes that the ledger encrypts ("seals").
+        cause: Why a plan changes it: the host has changed (`drift`), the playbook has (`wanted`), or `both`.
+            Empty if the ledger cannot tell.
+        implied: Whether the task affects it without naming it, like a parent directory or a dependency. Only the call
+            that changes it reports it; later calls do not.
         kept: The data needed to undo the change (`resources.kept`). It is secret, and never compared with a plan.
     """
 

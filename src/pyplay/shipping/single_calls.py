@@ -70,7 +70,7 @@ class SingleCallClient(RunnerClient):
 
 
 class _Exchange:
-    """A `Process` that collects its input, and runs when that is complete."""
+    """A `Process` that buffers its input. The first read of its output runs the command with that input."""
 
     def __init__(self, execute: Callable[[bytes], Awaitable[bytes]]) -> None:
         self._execute = execute
@@ -103,7 +103,7 @@ class _Exchange:
 
 
 class _SingleSession(RunnerSession):
-    """A session for one call. All contents go with the call, and there is no heartbeat."""
+    """A session for one call. All file contents are sent with the call, and there is no heartbeat."""
 
     def __init__(
         self,
@@ -116,7 +116,7 @@ class _SingleSession(RunnerSession):
     ) -> None:
         super().__init__(_Exchange(execute), interpreter, host, address, become=become, compiled=False, rest=b"")
         self._timer.cancel()
-        self._tasks[0].cancel()  # nothing arrives before the call
+        self._tasks[0].cancel()  # stop listening: nothing arrives before the call, and `send` listens again
         self._write(encode_frame(Kind.SETUP, 0, {"heartbeat": _WEEK}))
 
     async def send(self, request: ModuleCall, place: LanePlace | None = None) -> CallResult:
@@ -143,5 +143,5 @@ def _program() -> bytes:
 
 
 def _last_words(done: Completed) -> str:
-    """Return the end of the errors. The output is left out: it may hold a result, in a form that is not masked."""
+    """Return the end of stderr. Stdout is left out, because it may hold a result whose secrets would not be masked."""
     return done.errors[-_SHOWN:].decode("utf-8", "replace").strip()

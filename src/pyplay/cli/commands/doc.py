@@ -28,7 +28,7 @@ FILE_KINDS = (
     *("become", "cache", "callback", "cliconf", "connection", "httpapi", "inventory", "netconf", "role", "shell"),
     *("strategy", "vars", "action"),
 )
-"""Plugin kinds described from user and collection files; the built-in ones have documentation pages."""
+"""Kinds whose descriptions come from files of users and collections. For built-ins, `doc` points to other docs."""
 SNIPPETS = ("module", "lookup", "inventory")
 JINJA_PAGE = "https://jinja.palletsprojects.com/en/stable/templates/"
 SHOW = (
@@ -125,7 +125,7 @@ def _own(kind: str) -> Mapping[str, DocEntry]:
 
 
 def _runs(kind: str, name: str) -> bool:
-    """Whether a plugin of a user or a collection is one that pyplay runs."""
+    """Whether pyplay can run this plugin, which comes from a user or a collection."""
     from pyplay.source.plugin_refusals import refusal  # noqa: PLC0415  # --help needs none of it
 
     return kind != "strategy" and not refusal(kind, name)
@@ -224,7 +224,7 @@ def _functions(kind: str) -> Mapping[str, Any]:
 
 
 def _modules() -> list[str]:
-    """Return the short names of the modules, actions and statements that describe themselves."""
+    """Return the short names of the documented built-ins: modules, actions and statements (includes, imports, meta)."""
     from pyplay.actions.registry import ACTIONS  # noqa: PLC0415  # --help needs none of it
     from pyplay.playbook.action_table import DATA, SHORT_NAMES  # noqa: PLC0415  # as above
     from pyplay.playbook.statements import STATEMENTS  # noqa: PLC0415  # as above
@@ -235,7 +235,7 @@ def _modules() -> list[str]:
 
 
 def _module(name: str) -> DocEntry:
-    from pathlib import Path  # noqa: PLC0415  # as above
+    from pathlib import Path  # noqa: PLC0415  # --help needs none of it
 
     import pyplay.actions  # noqa: PLC0415  # as above
     from pyplay.actions.spec import options_in  # noqa: PLC0415  # as above

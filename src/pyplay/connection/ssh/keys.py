@@ -1,4 +1,4 @@
-"""Private keys and agents: read and connected once per worker, offered to many hosts."""
+"""Private keys and SSH agents. A worker reads each key and connects to each agent once, for all its hosts."""
 
 from __future__ import annotations
 
@@ -32,8 +32,8 @@ class KeyFile:
     public: bytes | None = None
     fault: str = ""
     token: bool = False  # it needs a security key, and the library for those is not installed
-    locked: bool = False  # it has a passphrase, which is not given
-    sealed: bool = False  # it has a passphrase, which is set, but bcrypt is not installed to decrypt it
+    locked: bool = False  # it is encrypted, and no passphrase was given
+    sealed: bool = False  # it is encrypted and a passphrase was given, but bcrypt is not installed to decrypt it
 
     def take(self, key: asyncssh.SSHKey) -> None:
         """Remember what kind of key it is."""
@@ -63,8 +63,9 @@ class KeyStore:
     async def offer(self, target: SshTarget, options: ConnectionOptions) -> Offered:
         """Return the keys for a host. Without configured identities, the default ones are used.
 
-        An agent's key for a named file comes first, then the file, then the agent's others (too many of them make a
-        server hang up), unless only the named ones may be used. Raises NeedsSsh for a named security key.
+        Configured identities come first: each from its file, or from the agent if the file cannot be used. The agent's
+        other keys come after them, because a server hangs up after too many keys; `identities_only` leaves them out.
+        Raises NeedsSsh if a configured identity needs a security key or bcrypt, and the agent does not hold it.
         """
         offered = Offered()
         if options.private_key:
@@ -124,7 +125,7 @@ class KeyStore:
             known = self._files[path, None]
             if known is not file or path in self._refused:
                 return known
-            if _read_key(path, "-").sealed:  # whatever the passphrase
+            if _read_key(path, "-").sealed:  # any passphrase reveals whether bcrypt is missing
                 raise NeedsSsh(f"{path} has a passphrase, but the bcrypt library is not installed")
             for times in range(ATTEMPTS):
                 typed = await self._ask(path, times)
@@ -169,7 +170,7 @@ class KeyStore:
 
 
 def _offer_text(offered: Offered, text: str, passphrase: str | None) -> None:
-    """Offer the key that a variable holds itself."""
+    """Offer a key that was given as text in a variable, not as a file."""
     try:
         offered.keys.append(asyncssh.import_private_key(text.strip() + "\n", passphrase))
         offered.tried.append("ansible_private_key")

@@ -1,7 +1,7 @@
-"""Compiling templates: Jinja's compiler with native values and with templates in constants.
+"""Jinja's compiler, changed to return native values and to render templates inside string constants.
 
-A template that is a single expression returns its value, not a string. Constants stay unfolded, because filters that
-run at compile time would always return the same random password.
+A template that is a single expression returns its value, not a string. Constant expressions are not evaluated at
+compile time, because a filter that makes a random password would then always return the same one.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ _LOADERS = (nodes.Include, nodes.Import, nodes.FromImport, nodes.Extends)
 EMBEDDED = "__render_constant__"
 """Name of the function that renders a constant string which is a template; no variable can have it."""
 SELF = "<self>"
-"""Name of the value that `self` has in lifecycle rules; elsewhere `self` is Jinja's word for the template."""
+"""The variable that `self` reads in lifecycle rules. Elsewhere it is unset, and `self` is the template, as in Jinja."""
 
 
 class NativeCodeGenerator(CodeGenerator):
@@ -35,9 +35,10 @@ class NativeCodeGenerator(CodeGenerator):
     """Whether this is a template without statements: nothing in it is assigned, so each name is looked up once."""
 
     def visit_Template(self, node: nodes.Template, frame: Frame | None = None) -> None:  # noqa: N802  # Jinja's name
-        """Generate a template's module, kept short if it has no statements, since Python's compiler dominates.
+        """Generate the Python module for a template.
 
-        Jinja's usual preamble is replaced by the namespace that `ScopedTemplate` provides.
+        Most of the time goes into compiling that module, so a template without statements gets a shorter one. It omits
+        Jinja's usual preamble, because `ScopedTemplate` provides those names.
         """
         root = Frame(EvalContext(self.environment, self.name))
         if not _only_puts_out(node) or self.environment.extensions or not self._knows(node):
@@ -65,7 +66,7 @@ class NativeCodeGenerator(CodeGenerator):
             self.writeline(f"debug_info = {lines!r}")
 
     def visit_Name(self, node: nodes.Name, frame: Frame) -> None:  # noqa: N802  # Jinja's name
-        """Write a name, which in a plain template has been looked up."""
+        """Write a variable's name. In a template without statements, its value was already looked up at the start."""
         if self._plain:
             self.write(frame.symbols.ref(node.name))
         elif node.name == "self" and node.ctx == "load":
@@ -112,7 +113,7 @@ class NativeCodeGenerator(CodeGenerator):
             self.write(")")
 
     def visit_Getitem(self, node: nodes.Getitem, frame: Frame) -> None:  # noqa: N802  # Jinja's name
-        """Write a subscript; slices go through the environment, too, which Jinja writes as Python's own."""
+        """Write a subscript. Jinja would write a slice as plain Python; here it goes through the environment, too."""
         if not isinstance(node.arg, nodes.Slice):
             super().visit_Getitem(node, frame)
             return
@@ -127,7 +128,7 @@ class NativeCodeGenerator(CodeGenerator):
         self.write(")")
 
     def visit_CondExpr(self, node: nodes.CondExpr, frame: Frame) -> None:  # noqa: N802  # Jinja's name
-        """Write `a if b`, which without an else is our own kind of Jinja's lenient undefined value."""
+        """Write `a if b else c`. A missing `else` gives `MissingElse`, our version of Jinja's lenient undefined."""
         frame = frame.soft()
         self.write("(")
         self.visit(node.expr1, frame)
@@ -154,7 +155,7 @@ def may_load(tree: nodes.Template) -> bool:
 def embed(tree: nodes.Template, text: str, *, everywhere: bool) -> nodes.Template:
     """Rewrite `tree`, parsed from `text`, so that string constants that are templates get rendered.
 
-    As in core, this applies to lookup arguments, and `everywhere` in conditionals.
+    As in ansible-core, only the arguments of lookups are rewritten, except in conditionals: those pass `everywhere`.
     """
     if not everywhere and "lookup" not in text and "q" not in text:
         return tree

@@ -28,7 +28,7 @@ class TaskVars(LazyMap):
     """`task_vars`: a dict of all variables, not rendered. Each is copied when it is first read."""
 
     __slots__ = ("pyplay_view",)
-    pyplay_view: VarsView  # what options of plugins are read from
+    pyplay_view: VarsView  # plugin options are looked up in this view
 
     @classmethod
     def of(cls, templar: Templar, check: Callable[[Any], None]) -> TaskVars:
@@ -67,7 +67,7 @@ class TaskVars(LazyMap):
 
 
 def passed_on(variables: Mapping[str, Any] | None) -> Mapping[str, Any]:
-    """Return those of a plugin's variables that may differ from the task's own."""
+    """Return the variables that a plugin may have changed: those it read or set, or all of a plain mapping."""
     return variables.touched() if isinstance(variables, TaskVars) else variables or {}
 
 
@@ -83,7 +83,7 @@ def opened(value: Any, templar: Templar) -> Any:
 
 
 def as_data(value: Any) -> Any:
-    """Return a copy of `value` without plugin classes, which other processes lack. Raises UnstorableError."""
+    """Copy `value` as plain data, since other processes do not have the plugin's classes. Raises UnstorableError."""
     return _exact(finish(value))
 
 

@@ -1,4 +1,7 @@
-"""The distribution, with the interface of `distro`: from os-release, and Debian's own file for the point release."""
+"""A stand-in for the `distro` package, which identifies the distribution.
+
+It reads os-release, and /etc/debian_version for Debian's point release.
+"""
 
 import os
 import re
@@ -43,7 +46,7 @@ def os_release_attr(attribute):
 
 
 def lsb_release_info():
-    """Return nothing: the program lsb_release is not asked."""
+    """Return an empty dict: the program lsb_release is never run."""
     return {}
 
 
@@ -72,7 +75,7 @@ def name(pretty=False):
 
 
 def version(pretty=False, best=False):
-    """Return the version, the longest that is known with `best`, with the code name where `pretty`."""
+    """Return the version. `best` picks the most detailed one that is known; `pretty` adds the code name."""
     info = os_release_info()
     versions = [info.get("version_id", ""), distro_release_info().get("version_id", "")]
     if info.get("id") == "debian":
@@ -112,7 +115,7 @@ def build_number(best=False):
 
 
 def like():
-    """Return the distributions that this one is like, as words."""
+    """Return the related distributions (ID_LIKE), separated by spaces."""
     return os_release_info().get("id_like", "")
 
 
