@@ -176,7 +176,7 @@ def _cut_short(at: Parting) -> bool:
 LOOP, INCLUDE = "loop|with_.*", "include_(tasks|role)"
 COURSE: dict[str, Callable[[Parting], bool]] = {
     "`subset` and `superset`": lambda at: at.core_says("subset.{1,3}failed: unhashable"),
-    "`to_yaml` of what `groupby` gives": lambda at: at.core_says("to_yaml.*cannot represent an object"),
+    "`to_yaml` of a `groupby` result": lambda at: at.core_says("to_yaml.*cannot represent an object"),
     "a list `+` an undefined value": lambda at: at.core_says("concatenate list .not .{1,3}UndefinedMarker"),
     "`hostvars` in a variable": lambda at: (
         at.core_says("hostvars.{1,3}is undefined")
@@ -187,7 +187,7 @@ COURSE: dict[str, Callable[[Parting], bool]] = {
     "a loop that cannot be evaluated": lambda at: (
         at.we_skip and at.has(LOOP) and "item=" not in at.core.item + at.ours.item and "No items" not in at.ours.message
     ),
-    "over a string that holds": lambda at: (
+    "over a string that contains": lambda at: (
         at.core_says("must resolve to a .*str") and "looks like a list" in at.our_run.errors
     ),
     "`ignore_errors` as a template": lambda at: (
