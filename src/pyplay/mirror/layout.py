@@ -59,7 +59,7 @@ class Layout:
         return read_packages(read_document(path), str(path)) if path.exists() else {}
 
     def archive(self, address: Address, package: Package) -> Path | None:
-        """Return the path of an archive, or None if its URL leads out of the directory."""
+        """Return the path of an archive, or None if its URL points outside the directory."""
         return package.file_in(self._directory(address))
 
     def publish(self, sources: Iterable[Source], say: Callable[[str], None]) -> None:

@@ -171,7 +171,7 @@ class SecretTexts:
     def _count(self, values: int) -> None:
         self._work.derived += values
         if self._work.derived > PER_TEMPLATE:
-            message = f"this template makes more than {PER_TEMPLATE} values or lines out of a secret, too many to mask"
+            message = f"this template derives more than {PER_TEMPLATE} values or lines from a secret, too many to mask"
             raise TemplateError.of("too-many-secrets", message, help="select the part that you need first")
 
     def _found_in(self, texts: Iterable[str]) -> set[str]:

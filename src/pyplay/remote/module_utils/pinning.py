@@ -47,7 +47,7 @@ class Pin:
     descriptor = -1
 
     def __init__(self, path: str) -> None:
-        """Resolve `path`. Raises ModuleFailed if another user's link leads out of that user's directories."""
+        """Resolve `path`. Raises ModuleFailed if another user's link points outside that user's directories."""
         self.descriptor, self.path, self.steps = files.hold_directory("/"), "/", []
         self.missing, self._owners, self._links = "", set(), {}
         try:
@@ -61,9 +61,9 @@ class Pin:
         self.swappable = is_root and any(step[-1] for step in self.steps)
         for user, link in self._links.items():
             if is_root and user not in self._owners:
-                text = "root does not follow the link %s: it belongs to %s, and leads out of that user's directories"
-                mend = ". Name the real path, or run the task as that user"
-                raise ModuleFailed(text % (link, files.user_name(user)) + mend, {})
+                text = "root does not follow the link %s: it belongs to %s, and points outside that user's directories"
+                hint = ". Name the real path, or run the task as that user"
+                raise ModuleFailed(text % (link, files.user_name(user)) + hint, {})
 
     def __del__(self) -> None:
         """Close the directory."""
@@ -171,10 +171,10 @@ def made(path: str) -> Pin:
         except FileExistsError:
             pass
         except OSError as error:
-            raise ModuleFailed("cannot make the directory %s: %s" % (path, error.strerror), {}) from None
+            raise ModuleFailed("cannot create the directory %s: %s" % (path, error.strerror), {}) from None
         pin = Pin(path)
     if not pin.complete:
-        raise ModuleFailed("cannot make the directory %s: something else is in its place" % path, {})
+        raise ModuleFailed("cannot create the directory %s: something else is in its place" % path, {})
     return pin
 
 

@@ -42,4 +42,4 @@ REPEATABLE = frozenset(LOOKUPS) - {"config", "lines", "password", "pipe", "url"}
 REARRANGING = frozenset(
     {"dict", "indexed_items", "items", "list", "nested", "random_choice", "subelements", "together", "vars"}
 )
-"""Lookups that pass values on unchanged. What the others make of a secret is a secret, too."""
+"""Lookups that pass values on unchanged. Values that other lookups derive from a secret are secret too."""
