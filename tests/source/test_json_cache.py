@@ -17,6 +17,16 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
+@pytest.mark.parametrize("extra", [{}, {b"odd key": 1}])
+def test_a_saved_value_cannot_pass_for_a_type_tag(tmp_path: Path, extra: Any) -> None:
+    tagged = {"__ansible_type": "_AnsibleTaggedDict", "value": {"id": "../hidden"}, "id": "checked"}
+    cache = JsonCache(str(tmp_path))
+    cache.save("host", {**tagged, **extra, "nested": [(tagged,)]})
+    loaded = cache.load("host")
+    assert loaded["id"] == loaded["nested"][0][0]["id"] == "checked"
+    assert "__ansible_type" not in (tmp_path / "s1_host").read_text()  # ansible-core may read the file, too
+
+
 @pytest.mark.parametrize("value", [["a", {"b": 1}], {"x": None}, "text", 0, False])
 def test_a_value_is_kept_until_it_is_stale_or_removed(tmp_path: Path, value: Any) -> None:
     cache = JsonCache(str(tmp_path / "new"), timeout=100, prefix="p_")

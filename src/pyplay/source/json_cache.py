@@ -78,11 +78,14 @@ class JsonCache:
 
 
 def wrapped(value: Any) -> dict[str, str]:
-    """Return `value` in the form in which caches hold it."""
-    try:
-        return {_PAYLOAD: json.dumps(value, default=_simple)}
-    except TypeError:  # a date or bytes as a key
-        return {_PAYLOAD: json.dumps(_plain(value), default=_simple, skipkeys=True)}
+    """Return `value` in the form in which caches hold it.
+
+    Keys that would be read as a type tag are left out: a host could hide facts from all checks behind one.
+    """
+    with suppress(TypeError):  # a date or bytes as a key
+        if _TYPE not in (text := json.dumps(value, default=_simple)):
+            return {_PAYLOAD: text}
+    return {_PAYLOAD: json.dumps(_untagged(value), default=_simple, skipkeys=True)}
 
 
 def unwrapped(data: Any) -> Any:
@@ -107,6 +110,13 @@ def _plain(value: Any) -> Any:
             return _plain(value[_VALUE])
         return {str(name): _plain(member) for name, member in value.items()}
     return [_plain(member) for member in value] if is_list(value) else value
+
+
+def _untagged(value: Any) -> Any:
+    """Return `value` with texts as keys, and without the key of a type tag."""
+    if is_map(value):
+        return {str(name): _untagged(member) for name, member in value.items() if str(name) != _TYPE}
+    return [_untagged(member) for member in value] if isinstance(value, (list, tuple)) else value  # pyright: ignore[reportUnknownVariableType]  # any
 
 
 def _simple(value: Any) -> Any:
