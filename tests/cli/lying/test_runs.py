@@ -27,11 +27,29 @@ class LookupModule(LookupBase):
     def run(self, terms, variables=None):
         return [self._templar.evaluate_expression(terms[0])]
 """
+EVALUATING_ACTION = """
+from contextlib import suppress
+from ansible.plugins.action import ActionBase
+class ActionModule(ActionBase):
+    def run(self, tmp=None, task_vars=None):
+        templar = self._templar
+        for use in (
+            lambda: templar.template(task_vars["header"]),
+            lambda: templar.template(task_vars["brackets"], overrides={"variable_start_string": "[["}),
+            lambda: templar.template(task_vars["expression"], convert_bare=True),
+            lambda: templar.evaluate_expression(task_vars["expression"]),
+            lambda: templar.template(self._loader.load(task_vars["escaped"])),
+        ):
+            with suppress(Exception):
+                use()
+        return {}
+"""
 
 
 def answers(pyplay: CommandLine, **result: object) -> None:
-    """Write the module `evil`, which returns `result`."""
-    pyplay.write({"library/evil": "#!/bin/sh\ncat answer\n", "answer": json.dumps(result)})
+    """Write the module `evil`, which returns `result`. Its code names the facts, so they count in full."""
+    facts = json.dumps({"ansible_facts": result.get("ansible_facts")})
+    pyplay.write({"library/evil": f"#!/bin/sh\n# {facts}\ncat answer\n", "answer": json.dumps(result)})
 
 
 def test_a_name_from_a_host_ends_the_run_for_nobody_else(pyplay: CommandLine) -> None:
@@ -89,6 +107,24 @@ def test_a_lookup_runs_once_and_evaluates_no_data(pyplay: CommandLine) -> None:
     for ahead in "01":
         assert pyplay.play(tasks, PYPLAY_SEND_AHEAD=ahead).code == 0
     assert (pyplay.root / "ran").read_text().split() == ["msg", "plugin"] * 2
+
+
+def test_plugins_evaluate_no_text_that_set_fact_read_from_a_file(pyplay: CommandLine) -> None:
+    call = "lookup('pipe', 'echo x >> ran')"
+    texts = {
+        "header": f"#jinja2:variable_start_string:'[['\n[[ {call} }}}}",
+        "brackets": f"[[ {call} }}}}",
+        "expression": f"playbook_dir ~ {call}",
+        "escaped": f'a: "\\x7b\\x7b {call} }}}}"',
+    }
+    plugins = {"action_plugins/evaluating.py": EVALUATING_ACTION, "lookup_plugins/evaluated.py": EVALUATING_LOOKUP}
+    pyplay.write({**texts, **plugins})
+    uses = "- evaluating:\n- {debug: {msg: \"{{ lookup('evaluated', expression) }}\"}, ignore_errors: true}\n"
+    fetched = {name: f"{{{{ lookup('file', '{name}') }}}}" for name in texts}
+    assert pyplay.play(f"- set_fact: {json.dumps(fetched)}\n{uses}").code == 0
+    assert not (pyplay.root / "ran").exists()
+    assert pyplay.play(f"- {{evaluating: , vars: {json.dumps(texts)}}}").code == 0  # the same texts, from a user
+    assert (pyplay.root / "ran").read_text().count("x") == 5
 
 
 def test_a_failure_or_a_warning_shows_no_password_on_the_line_of_its_task(pyplay: CommandLine) -> None:

@@ -18,7 +18,7 @@ from pyplay.inventory.members import short_hostname
 from pyplay.inventory.ranges import expand_host, expand_range, split_port
 from pyplay.source import outside
 from pyplay.source.json_cache import JsonCache
-from pyplay.source.text import SourceMap, Trusted
+from pyplay.source.text import SourceMap, Trusted, may_be_evaluated
 from pyplay.templating.shims.errors import AnsibleError, AnsibleParserError
 from pyplay.templating.shims.kept_answers import Backing, CachedAnswers
 from pyplay.templating.shims.lookup_base import AnsiblePlugin
@@ -196,7 +196,7 @@ class InventoryTemplar:
 
     def evaluate_expression(self, expression: str, **_: Any) -> Any:
         """Return the value of an expression that a user wrote. Raises AnsibleError for other text."""
-        if not isinstance(expression, Trusted):
+        if not may_be_evaluated(expression):
             raise AnsibleError("the expression comes from untrusted data, so it is not evaluated")
         return self.template(Trusted(f"{{{{ {expression} }}}}", expression.origin))
 

@@ -15,7 +15,7 @@ from pyplay.diagnostics.errors import PyplayError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source import outside
 from pyplay.source.settings import Settings
-from pyplay.source.text import Trusted
+from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.yaml import load_text
 from pyplay.templating.filters.plain import is_listlike, type_name
 from pyplay.templating.lookups.base import LookupFailed
@@ -113,7 +113,7 @@ class DataLoader:
             raise AnsibleParserError(str(error)) from error
 
     def _parsed(self, data: Any) -> Any:
-        return load_text(str.__str__(data), "<plugin>") if isinstance(data, Trusted) else yaml.safe_load(data)
+        return load_text(str.__str__(data), "<plugin>") if may_be_evaluated(data) else yaml.safe_load(data)
 
     def is_executable(self, path: str) -> bool:
         """Whether the file at a path can be run."""
@@ -229,13 +229,13 @@ class PluginTemplar:
         """Return the value of an expression."""
         if self._templar is None:
             raise AnsibleError("this templar has no variables")
-        if not isinstance(expression, Trusted):
+        if not may_be_evaluated(expression):
             raise AnsibleError("the expression comes from untrusted data, so it is not evaluated")
         return self._templar.evaluate(expression)
 
     def is_template(self, data: Any) -> bool:
         """Whether a value holds a template."""
-        if isinstance(data, Trusted):
+        if may_be_evaluated(data):
             return "{{" in data or "{%" in data
         if isinstance(data, dict):
             return any(self.is_template(item) for item in data.values())  # type: ignore[misc]

@@ -12,7 +12,7 @@ import uuid
 from collections.abc import Hashable, Iterable, Mapping, MutableMapping, Sequence
 from typing import Any
 
-from pyplay.source.text import Trusted
+from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.vault import VaultText
 from pyplay.templating.filters.merging import merge
 from pyplay.templating.sealed import Opened
@@ -202,7 +202,7 @@ def trust_as_template(value: Any) -> Any:
 
 def is_trusted_as_template(value: Any) -> bool:
     """Whether a text may be a template."""
-    return isinstance(value, Trusted)
+    return may_be_evaluated(value)
 
 
 def wrap_var(value: Any) -> Any:

@@ -13,7 +13,7 @@ import jinja2
 
 from pyplay.actions.files import VAULT_HEADER
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
-from pyplay.source.text import Trusted
+from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.yaml import load_text
 from pyplay.templating.bases.vars import VarsLoader
 from pyplay.templating.lookup_call import lookup_call
@@ -53,7 +53,7 @@ class ActionLoader(DataLoader):
     def _parsed(self, data: Any) -> Any:
         call, text = self.action_call, os.fsdecode(data.read() if hasattr(data, "read") else data)
         return opened(
-            load_text(str.__str__(text), "<plugin>", vault=call.vault, trusted=isinstance(data, Trusted)), call.templar
+            load_text(str.__str__(text), "<plugin>", vault=call.vault, trusted=may_be_evaluated(data)), call.templar
         )
 
     def get_real_file(self, file_path: Any, decrypt: bool = True) -> str:
@@ -121,7 +121,7 @@ class ActionTemplar(PluginTemplar):
     def template(self, variable: Any, *_: Any, fail_on_undefined: bool | None = True, **how: Any) -> Any:
         """Render a value deeply. Raises AnsibleUndefinedVariable, AnsibleTemplateError."""
         options: dict[str, Any] = {**self._options(), **(how.get("overrides") or {})}
-        is_text = isinstance(variable, Trusted)
+        is_text = may_be_evaluated(variable)
         try:
             if is_text and how.get("convert_bare") and re.split(r"[.\[| ]", variable)[0] in self.available_variables:
                 value = self.evaluate_expression(variable)
@@ -140,7 +140,7 @@ class ActionTemplar(PluginTemplar):
 
     def evaluate_expression(self, expression: str, **how: Any) -> Any:
         """Return the value of a trusted expression, which also sees `local_variables`."""
-        if not isinstance(expression, Trusted):
+        if not may_be_evaluated(expression):
             raise AnsibleTemplateError("the expression comes from untrusted data, so it is not evaluated")
         return self._rendered(lambda templar: templar.with_vars(how.get("local_variables") or {}).evaluate(expression))
 
