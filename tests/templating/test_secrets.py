@@ -189,6 +189,16 @@ def test_values_that_a_host_has_chosen_are_masked_in_linear_time(made: Callable[
     assert is_linear(work, small=512)
 
 
+@pytest.mark.parametrize("order", ["ab.", "a.b", "b.a", ".ab"])
+def test_a_secret_that_overlaps_another_uncovers_none_of_it(order: str) -> None:
+    texts, added = SecretTexts(), {"a": "token is Z", "b": "Zwombat"}
+    for step in order:
+        texts.add(added[step]) if step in added else texts.mask("compiles the pattern")
+    assert texts.mask("the token is Zwombat.") == f"the {MASK}."
+    texts.derive(["token is Zwombat"], ["wombat"])
+    assert texts.mask("wombat") == MASK
+
+
 def test_a_very_long_secret_is_masked_whole() -> None:
     texts, secret = SecretTexts(), "-".join(map(str, range(100_000)))
     texts.add(secret)

@@ -200,9 +200,7 @@ class SecretTexts:
         if text in self._texts:
             return MASK
         inside = [secret for secret in self._patterned if secret in text and not isinstance(secret, Word)]
-        for secret in sorted(inside, key=len, reverse=True):
-            text = text.replace(secret, MASK)
-        return index.masked_spans(text, self._index.spans(text))
+        return index.masked_spans(text, sorted((*_places_of(inside, text), *self._index.spans(text))))
 
     def occur_in(self, value: Any) -> bool:
         """Whether a text or number in `value` holds a secret."""
@@ -231,16 +229,29 @@ class SecretTexts:
             }
             words = [forms.alone(secret) for secret in self._patterned if isinstance(secret, Word)]
             self._pattern = re.compile("|".join([*([forms.either(spellings)] if spellings else []), *words]) or "(?!)")
-        if self._index:  # a secret of one kind may lie within one of the other
-            in_pattern = (match.span() for match in self._pattern.finditer(text))
-            text = index.masked_spans(text, sorted((*in_pattern, *self._index.spans(text))))
-        else:
-            text = self._pattern.sub(MASK, text)
-        for form in sorted(self._fresh, key=len, reverse=True) if self._fresh else ():  # none has an older one in it
-            text = text.replace(form, MASK)
+        spans = _places_of(self._fresh, text) if self._fresh else []
+        match = self._pattern.search(text)
+        while match:  # secrets may overlap, and a host can choose one that covers only the start of another
+            spans.append(match.span())
+            match = self._pattern.search(text, match.start() + 1)
+        if self._index:
+            spans += self._index.spans(text)
+        if spans:
+            text = index.masked_spans(text, sorted(spans))
         if self._has_pairs:
             text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
         return text
+
+
+def _places_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:
+    """Return the start and end of each occurrence of `needles` in `text`, overlapping ones included."""
+    spans: list[tuple[int, int]] = []
+    for needle in needles:
+        start = text.find(needle)
+        while start >= 0:
+            spans.append((start, start + len(needle)))
+            start = text.find(needle, start + 1)
+    return spans
 
 
 def _cost_of(text: str) -> int:
