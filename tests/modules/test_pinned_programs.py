@@ -138,6 +138,15 @@ def test_a_planted_link_is_refused(module: RunModule, site: Site) -> None:
     assert content(site.hall) == {}
 
 
+@pytest.mark.parametrize("target", [".", "real/.."])
+def test_a_link_back_to_its_own_directory_is_refused(module: RunModule, site: Site, target: str) -> None:
+    """The program would write to that directory, so the link could be swapped after it was checked."""
+    (site.lair / "real").mkdir()
+    (site.lair / "app").symlink_to(target)
+    os.lchown(site.lair / "app", NOBODY, NOBODY)
+    assert "it leads back to" in module(site.module, **site.options(site.lair / "app", 1))["msg"]
+
+
 def test_a_link_of_root_is_followed(module: RunModule, site: Site) -> None:
     (site.lair / "app").symlink_to(site.hall)
     assert module(site.module, **site.options(site.lair / "app/new", 1))["changed"]

@@ -41,6 +41,7 @@ class Pin:
         shared: Whether we are root and another user can write to it.
         swappable: Whether we are root and another user can redirect the path.
         blocks_links: Whether programs are kept from following links inside it. It starts out as `shared`.
+        links: For each other user whose link was followed, the path of one such link.
         steps: For each name on the way: its directory, its path, its identity, and whether others can swap it.
     """
 
@@ -49,7 +50,7 @@ class Pin:
     def __init__(self, path: str) -> None:
         """Resolve `path`. Raises ModuleFailed if another user's link points outside that user's directories."""
         self.descriptor, self.path, self.steps = files.hold_directory("/"), "/", []
-        self.missing, self._owners, self._links = "", set(), {}
+        self.missing, self._owners, self.links = "", set(), {}
         try:
             self._walk(os.path.join(os.getcwd(), path) if not os.path.isabs(path) else path)
             self.complete = True
@@ -59,7 +60,7 @@ class Pin:
         self.name = files.name_of(self.descriptor, self.path)
         self.blocks_links = self.shared = is_root and self.path != "/" and is_shared(os.fstat(self.descriptor))
         self.swappable = is_root and any(step[-1] for step in self.steps)
-        for user, link in self._links.items():
+        for user, link in self.links.items():
             if is_root and user not in self._owners:
                 text = "root does not follow the link %s: it belongs to %s, and points outside that user's directories"
                 hint = ". Name the real path, or run the task as that user"
@@ -97,7 +98,7 @@ class Pin:
                 is_open = held.descriptor >= 0  # then owner and target are surely those of one link
                 target = os.readlink("" if is_open else name, dir_fd=held.descriptor if is_open else self.descriptor)
                 if status.st_uid != 0:
-                    self._links[status.st_uid] = path
+                    self.links[status.st_uid] = path
             else:
                 status = self._enter(name)
                 self._owners.add(status.st_uid)
@@ -179,8 +180,17 @@ def made(path: str) -> Pin:
 
 
 def view(pins: list) -> object:
-    """Return the `prepare` argument of `process.run` that enforces `pins`, or None if there is no need or no way."""
+    """Return the `prepare` argument of `process.run` that enforces `pins`, or None if there is no need or no way.
+
+    Raises ModuleFailed if another user's link leads to a directory on the way. The program writes there, so that
+    directory cannot be replaced by a snapshot, and the user could still swap names in it.
+    """
     pins = [pin for pin in pins if pin.swappable or pin.blocks_links]
+    passed = {directory for pin in pins for directory, _, _, swappable in pin.steps if swappable}
+    for pin in pins:
+        if pin.links and pin.path in passed:
+            text = "root does not follow the link %s: it leads back to %s. Name the real path"
+            raise ModuleFailed(text % (min(pin.links.values()), pin.path), {})
     if not pins or os.uname().sysname != "Linux" or pins[0].name == pins[0].path:
         return None
     try:
