@@ -85,8 +85,13 @@ class Repository:
             self.hold_paths()
 
     def hold_paths(self):
-        """Pin `dest` and `separate_git_dir` as they are now."""
-        self.hold(*[pinning.Pin(path) for path in (self.dest, self.args["separate_git_dir"]) if path])
+        """Pin `dest` and `separate_git_dir` as they are now. Fails if another user could supply a missing one."""
+        data = self.args["separate_git_dir"]
+        work_tree, *others = [pinning.Pin(path) for path in (self.dest, data) if path]
+        is_exposed = any(not pin.complete and (pin.shared or pin.swappable) for pin in others)
+        if is_exposed and work_tree.complete and os.path.isfile(os.path.join(work_tree.name, ".git")):
+            self.module.fail("separate_git_dir %s is missing, and another user can put a link in its place" % data)
+        self.hold(work_tree, *others)
 
     def hold(self, work_tree, *others):
         """Keep other users from redirecting git away from these pins."""

@@ -125,6 +125,24 @@ def test_a_separate_repository_is_made_in_a_users_directory(module: RunModule, s
     assert (site.lair / "app/.git").read_text() == f"gitdir: {site.lair}/data\n"
 
 
+@pytest.mark.parametrize("site", ["git"], indirect=True)
+def test_a_separate_repository_that_a_user_has_moved_away_is_not_used(module: RunModule, site: Site) -> None:
+    options = site.options(site.lair / "app", 1) | {"separate_git_dir": site.lair / "data"}
+    assert module("git", **options)["changed"]
+    (site.lair / "data").rename(site.lair / "moved")
+    assert "another user can put a link in its place" in module("git", **options)["msg"]
+
+
+def test_a_users_directory_does_not_seem_to_belong_to_root(module: RunModule, site: Site) -> None:
+    """Git would take it for a repository of root's, and run the programs in its settings."""
+    wrapper, owners = site.place / "wrapper", site.place / "owners"
+    wrapper.write_text(f'#!/bin/sh\nstat -c %u {site.lair} >>{owners}\nexec {PROGRAMS[site.module]} "$@"\n')
+    wrapper.chmod(0o755)
+    (site.lair / "above").mkdir()
+    assert module(site.module, **site.options(site.lair / "above/app", 1, str(wrapper)))["changed"]
+    assert set(owners.read_text().split()) == {str(NOBODY)}
+
+
 def test_a_wrong_source_leaves_no_directory(module: RunModule, site: Site) -> None:
     options = site.options(site.lair / "app", 3)
     assert module(site.module, **options)["failed"]

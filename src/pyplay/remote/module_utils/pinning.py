@@ -240,7 +240,8 @@ class _View:
     def _freeze(self, directory: str) -> None:
         """Cover `directory` with a file system of our own, and mount its present entries there."""
         real = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
-        mode = stat.S_IMODE(os.fstat(real).st_mode)
+        status = os.fstat(real)
+        mode = stat.S_IMODE(status.st_mode)
         self._mount("tmpfs", directory, 0, b"mode=%o" % mode)
         for name in os.listdir(real):
             try:
@@ -248,6 +249,11 @@ class _View:
             except OSError:
                 continue  # it is gone, or closed to root; if the path needs it, its identity will not match
         os.close(real)
+        try:
+            os.chown(directory, status.st_uid, -1)  # git trusts a repository that seems to belong to root
+        except OSError as error:
+            if error.errno != errno.EINVAL:  # the owner is outside of our user namespace
+                raise
         if not mode & stat.S_ISVTX:  # new files would be lost, which only suits a directory like /tmp
             self._restrict(directory, _READ_ONLY)
 
