@@ -489,7 +489,7 @@ WEB_ROWS = [
             Base("unarchive", {"src": "%https/a.tar.gz", "dest": "@/parts", "remote_src": True}),
             "validate_certs", False, "'parts/packed'",
         ),
-        (Base("rpm_key", {"key": "%https/key"}, programs={"rpm": LOG, "rpmkeys": LOG}), "validate_certs", False, "no public key"),
+        (Base("rpm_key", {"key": "%https/key"}, programs={"rpm": LOG, "rpmkeys": LOG}), "validate_certs", False, "not a public key"),
         (Base("apt_key", {"url": "%https/key"}, programs={"apt-key": LOG}), "validate_certs", False, "not: certificate"),
     )
 ]  # fmt: skip
