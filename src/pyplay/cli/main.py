@@ -19,8 +19,6 @@ if TYPE_CHECKING:
 
     from pyplay.workers.processes.zygote import Zygote
 
-_MODES = {"plan": "pyplay.workers.planning.plan_mode", "apply": "pyplay.workers.planning.apply_mode"}
-
 
 def main(argv: Sequence[str] | None = None) -> None:
     """Run pyplay with `argv` (default: the process's arguments) and exit with its code."""
@@ -48,8 +46,8 @@ def _zygote(command: str) -> Zygote | None:
     if len(os.sched_getaffinity(0)) < 2:
         return None
     try:
-        from pyplay.workers.processes.preload import early_zygote, planning_zygote  # noqa: PLC0415  # most commands run nothing
+        from pyplay.workers.processes import preload  # noqa: PLC0415  # most commands run nothing
 
-        return planning_zygote(_MODES[command]) if command in _MODES else early_zygote()
+        return {"plan": preload.planning_zygote, "apply": preload.applying_zygote}.get(command, preload.early_zygote)()
     except Exception:  # noqa: BLE001  # any error (no process, no file) recurs in `cli.edge`, which reports it
         return None

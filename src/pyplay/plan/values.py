@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
-from typing import Any
+import datetime as dt
+from typing import Any, cast
 
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass
+from pyplay.templating.unknowns.value import Unknown
+
+_SCALARS = frozenset({str, int, float, bool, type(None)})
 
 
 @dataclass(frozen=True, slots=True)
@@ -14,6 +18,26 @@ class Pending:
 
     reason: str
     text: str
+
+
+def stored(value: Any) -> Any:
+    """Return `value` as a plan keeps it: JSON data, with `Pending` for unknowns."""
+    if isinstance(value, str):
+        return str.__str__(value)
+    if isinstance(value, Unknown):
+        return Pending(value.reason, value.text)
+    if is_map(value):
+        return {
+            str.__str__(str(key)): member if member.__class__ in _SCALARS else stored(member)
+            for key, member in value.items()
+        }
+    if isinstance(value, (list, tuple)):
+        return [stored(member) for member in cast("list[Any]", value)]
+    if isinstance(value, (dt.date, dt.time)):
+        return value.isoformat()
+    if isinstance(value, bytes):
+        return value.decode("utf-8", "surrogateescape")
+    return value if value is None or isinstance(value, (int, float)) else str(value)
 
 
 def is_known(value: Any) -> bool:

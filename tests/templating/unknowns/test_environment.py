@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.plan.values import Pending, agrees
+from pyplay.plan.values import Pending, agrees, stored
 from pyplay.source.text import Trusted
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.plugins.standard import standard_environment
@@ -18,7 +18,6 @@ from pyplay.templating.templar import Templar
 from pyplay.templating.unknowns.environment import PlanEnvironment
 from pyplay.templating.unknowns.value import AFTER_APPLY, Unknown, UnknownUseError
 from pyplay.workers.planning.conditions import truth_of
-from pyplay.workers.planning.recording import stored
 
 PLAN, RUN = (standard_environment(None, kind=kind) for kind in (PlanEnvironment, TemplateEnvironment))
 U = Pending("it", AFTER_APPLY)

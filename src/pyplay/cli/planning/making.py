@@ -23,7 +23,7 @@ from pyplay.report.names import Choice
 from pyplay.report.plan_text import PlanText
 from pyplay.resources.declarations import own_declarations
 from pyplay.workers.planning.journal import Journal
-from pyplay.workers.planning.plan_mode import PlanMode
+from pyplay.workers.planning.late_mode import plan_mode
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -66,7 +66,7 @@ def _walked(
             session,
             playbooks,
             early,
-            mode=PlanMode(file.name, only_shown=bool(session.words.only_shown)),
+            mode=partial(plan_mode, file.name, only_shown=bool(session.words.only_shown)),
             observer=OwedHandlers(Planner(builder), owed).as_observer(),
             follower=follower,
         )

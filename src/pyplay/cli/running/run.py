@@ -34,7 +34,7 @@ def run_playbooks(
     playbooks: Sequence[Loaded],
     early: Zygote | None = None,
     *,
-    mode: RunMode | None = None,
+    mode: RunMode | Callable[[], RunMode] | None = None,
     observer: Observer | None = None,
     follower: Follower | None = None,
 ) -> int:

@@ -11,7 +11,7 @@ from pyplay.plan.approvals import Approvals, lasting
 from pyplay.plan.contradictions import both_sides, edited_lines
 from pyplay.plan.model import Call, HostStatus, Plan, Step, Verdict
 from pyplay.plan.removals.model import Status
-from pyplay.plan.values import differences, is_known
+from pyplay.plan.values import differences, is_known, stored
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.workers.contract import outcome
@@ -20,7 +20,7 @@ from pyplay.workers.planning.examine import Finding, Terms, examine
 from pyplay.workers.planning.ledger import late_intents
 from pyplay.workers.planning.leeway import PlanExemption
 from pyplay.workers.planning.lifecycle.applied import ReplacingItem, after_removal
-from pyplay.workers.planning.recording import RecordedItem, RecordedTask, may_manage, stored, talks
+from pyplay.workers.planning.recording import RecordedItem, RecordedTask, may_manage, talks
 from pyplay.workers.task.task_run import OPEN, RunMode, TaskGate, TaskRun
 
 if TYPE_CHECKING:

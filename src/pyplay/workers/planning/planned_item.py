@@ -21,6 +21,7 @@ from pyplay.plan.forecast import (
     Forecast,
 )
 from pyplay.plan.model import CONTROLLER, WHOLE_TASK, Step, Verdict
+from pyplay.plan.values import stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
@@ -38,7 +39,7 @@ from pyplay.workers.planning.foreseen import FORESEEN, ResultShape
 from pyplay.workers.planning.journal import variables_of
 from pyplay.workers.planning.probed_item import ProbedItem
 from pyplay.workers.planning.probes import Judgement, content_diffs, judge, rewriter, unsettled, without_content
-from pyplay.workers.planning.recording import stored, talks, uses_result
+from pyplay.workers.planning.recording import talks, uses_result
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.evaluate import BlockingLookup, without_blocking
 from pyplay.workers.task.facts import visible

@@ -19,13 +19,14 @@ from pyplay.plan.forecast import (
     first_cause,
 )
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
+from pyplay.plan.values import stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.prefixes import short_name
 from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_in
 from pyplay.workers.contract.values import variable
 from pyplay.workers.planning import traits
 from pyplay.workers.planning.examine import Finding, Terms, examine
-from pyplay.workers.planning.recording import RecordedItem, stored, uses_result
+from pyplay.workers.planning.recording import RecordedItem, uses_result
 from pyplay.workers.task.keywords import flag
 
 if TYPE_CHECKING:

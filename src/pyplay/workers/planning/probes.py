@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.plan.forecast import OPAQUE, Forecast, first_cause
 from pyplay.plan.model import Call, Verdict
+from pyplay.plan.values import stored
 from pyplay.resources.model import FILE_CONTENT, Change, Resource, ResourceId
 from pyplay.source.shapes import is_list, is_map
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.workers.planning.recording import stored
 from pyplay.workers.planning.traits import disturbance, is_held_back, is_read
 from pyplay.workers.task.predictions import LACKS, PossibleObjects
 

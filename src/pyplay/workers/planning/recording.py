@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import datetime as dt
 from functools import cache, partial
 from operator import attrgetter
 from typing import TYPE_CHECKING, Any, cast
@@ -12,15 +11,13 @@ from pyplay.diagnostics.errors import AuthorError, HostUnreachable, RunnerError
 from pyplay.ledger.model import ENVIRONMENT
 from pyplay.plan.model import CONTROLLER, Call, Step, Verdict
 from pyplay.plan.snapshot.occasions import Occasion
-from pyplay.plan.values import Pending
+from pyplay.plan.values import stored
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.addresses import loop_key
 from pyplay.playbook.keywords import RESULT_READERS
 from pyplay.playbook.model import Task, TaskKind
 from pyplay.source.prefixes import short_name
-from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
-from pyplay.templating.unknowns.value import Unknown
 from pyplay.workers.contract.values import variable
 from pyplay.workers.planning.examine import JOB_STATUS, Check, Finding, Terms, examine
 from pyplay.workers.task.context import RemoteRequest
@@ -42,28 +39,7 @@ if TYPE_CHECKING:
 
 ABSENT_STATES = ("absent", "removed", "absent_from_fstab")
 
-_SCALARS = frozenset({str, int, float, bool, type(None)})
 _result_readers = attrgetter(*RESULT_READERS)
-
-
-def stored(value: Any) -> Any:
-    """Return `value` as a plan keeps it: JSON data, with `Pending` for unknowns."""
-    if isinstance(value, str):
-        return str.__str__(value)
-    if isinstance(value, Unknown):
-        return Pending(value.reason, value.text)
-    if is_map(value):
-        return {
-            str.__str__(str(key)): member if member.__class__ in _SCALARS else stored(member)
-            for key, member in value.items()
-        }
-    if isinstance(value, (list, tuple)):
-        return [stored(member) for member in cast("list[Any]", value)]
-    if isinstance(value, (dt.date, dt.time)):
-        return value.isoformat()
-    if isinstance(value, bytes):
-        return value.decode("utf-8", "surrogateescape")
-    return value if value is None or isinstance(value, (int, float)) else str(value)
 
 
 def talks(task: Task) -> bool:

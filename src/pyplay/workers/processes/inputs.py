@@ -9,7 +9,7 @@ from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
 
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play, Role, Task
@@ -40,7 +40,7 @@ class WorkerInputs:
     tasks: dict[int, Task]
     interactive: bool = False
     progress: bool = False
-    mode: RunMode | None = None  # None: a plain run
+    mode: RunMode | Callable[[], RunMode] | None = None  # a function is called in the zygote; None: a plain run
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
     view: outside.View = field(default_factory=outside.view)
     vars_plugins: VarsPlugins | None = None  # inherited by fork, with their answers so far

@@ -37,7 +37,6 @@ PLANNING = (
     "tempfile",
     "pyplay.ledger.key",
     "pyplay.ledger.store.connect",
-    "pyplay.plan.snapshot.view",
     "pyplay.workers.planning.ledger.witness",
     "pyplay.workers.planning.lifecycle.records",
 )
@@ -50,17 +49,34 @@ def early_zygote() -> Zygote:
     return Zygote(load, _unpack)
 
 
-def planning_zygote(mode: str) -> Zygote:
-    """Return the early zygote of a command whose workers run in the mode that the module `mode` defines.
+def planning_zygote() -> Zygote:
+    """Return the early zygote of a plan. It imports the worker code and SSH while the controller parses."""
+    load_shared()
+    _import(*PLANNING)
+    return Zygote(_load_for_plan, _unpack)
+
+
+def applying_zygote() -> Zygote:
+    """Return the early zygote of an apply.
 
     The controller creates the mode, so it needs the worker code too. That is imported once before the fork, and the
-    zygote imports SSH while the controller parses.
+    zygote imports SSH while the controller reads the plan.
     """
     load_shared()
     load()
-    for name in (mode, *PLANNING):
-        importlib.import_module(name)
+    _import("pyplay.workers.planning.apply_mode", "pyplay.plan.snapshot.view", *PLANNING)
     return Zygote(_load_ssh, _unpack)
+
+
+def _import(*names: str) -> None:
+    for name in names:
+        importlib.import_module(name)
+
+
+def _load_for_plan() -> None:
+    load()
+    _import("pyplay.workers.planning.plan_mode")
+    _load_ssh()
 
 
 def _load_ssh() -> None:
@@ -73,19 +89,13 @@ def load_shared() -> None:
     """Import the modules that both the controller and workers need."""
     with late_patterns():
         importlib.import_module("json")  # most of its regular expressions are never used
-    for name in SHARED:
-        importlib.import_module(name)
+    _import(*SHARED)
 
 
 def load() -> None:
     """Import the worker code. The controller does not need it and continues meanwhile."""
     load_quickly("asyncio", "jinja2")
-    for name in (
-        "pyplay.workers.processes.worker_setup",
-        "pyplay.templating.plugins.standard",
-        "pyplay.shipping.search",
-    ):
-        importlib.import_module(name)
+    _import("pyplay.workers.processes.worker_setup", "pyplay.templating.plugins.standard", "pyplay.shipping.search")
 
 
 def _unpack(descriptors: Sequence[int]) -> RunWorker:

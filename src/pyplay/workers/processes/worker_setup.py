@@ -103,7 +103,8 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
     )
     for role in roles.values():
         installed.add_role(role.path)
-    mode = inputs.mode or (_record_mode() if inputs.witness else _PlainMode())
+    given = inputs.mode or (_record_mode if inputs.witness else _PlainMode)
+    mode = given if isinstance(given, RunMode) else given()
     environment = installed.new_environment(guard_lookups=partial(_guarded, mode), outside=refuse_outside)
     cache = fact_cache(settings, notices, installed.plugins)
     variables = VariableManager(

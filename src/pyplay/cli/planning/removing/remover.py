@@ -7,7 +7,6 @@ from collections import Counter, defaultdict
 from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any
 
-from pyplay.cli.planning.visits import VisitFailure, visit_hosts
 from pyplay.inventory.patterns import select_names
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import MACHINE, new_run, update
@@ -25,7 +24,6 @@ from pyplay.resources.declarations import Declarations
 from pyplay.resources.kept import has_lost_original
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.removals.rules import rule_of
-from pyplay.workers.planning.removals.taking_back import RemovalVisit
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -135,6 +133,11 @@ class Remover:
         self, removals: Iterable[Removal], take: Callable[[Sequence[Removal], Sequence[Outcome]], None], *, check: bool
     ) -> None:
         asked = grouped((each for each in removals if each.changes), lambda each: each.machine)
+        if not asked:
+            return
+        from pyplay.cli.planning.visits import VisitFailure, visit_hosts  # noqa: PLC0415  # these load the workers' code
+        from pyplay.workers.planning.removals.taking_back import RemovalVisit  # noqa: PLC0415
+
         known: dict[str, Mapping[str, Any]] = {name: self.ledger.document(MACHINE, name).body or {} for name in asked}
 
         def on_answer(machine: str, answer: VisitFailure | Sequence[Outcome]) -> None:

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.actions.base import ActionRefused
 from pyplay.ledger.codec import dumps
 from pyplay.plan.replacements.model import change_for
+from pyplay.plan.values import stored
 from pyplay.resources.model import Resource, ResourceId
 from pyplay.workers.planning.examine import Finding
-from pyplay.workers.planning.recording import stored
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

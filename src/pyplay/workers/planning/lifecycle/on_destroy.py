@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
+from pyplay.plan.values import stored
 from pyplay.playbook.lifecycle.rules import check_recordable
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.lifecycle import triggers
-from pyplay.workers.planning.recording import stored
 from pyplay.workers.task.arguments import render_arguments
 from pyplay.workers.task.keywords import delegate_of, environment_of, first_false, flag, timeout_of
 

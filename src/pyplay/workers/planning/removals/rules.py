@@ -6,12 +6,12 @@ from functools import cache
 from typing import TYPE_CHECKING, Any
 
 from pyplay.actions.tables import read_table
+from pyplay.plan.values import stored
 from pyplay.playbook.action_table import DATA
 from pyplay.resources.undo import UndoRule
 from pyplay.shipping.search import builtin_directory
 from pyplay.source.prefixes import POSIX_PREFIX, short_name
 from pyplay.startup.dataclass import replace
-from pyplay.workers.planning.recording import stored
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
