@@ -376,12 +376,12 @@ def test_a_list_of_algorithms_comes_to_what_asyncssh_makes_of_it(text: str) -> N
     [
         pytest.param("KexAlgorithms", "kex_algs", id="key exchanges"),
         pytest.param("MACs", "mac_algs", id="MACs"),
-        pytest.param("PubkeyAcceptedAlgorithms", "signature_algs", id="signatures"),
+        pytest.param("PubkeyAcceptedAlgorithms", "pubkey_signature_algs", id="signatures"),
     ],
 )
 def test_the_default_of_a_list_is_asyncsshs(keyword: str, offered: str) -> None:
     options = asyncssh.SSHClientConnectionOptions(config=None, x509_trusted_certs=None)
-    (first, *rest) = [name.decode() for name in dict.fromkeys(getattr(options, offered))]
+    (first, *rest) = [name.decode() for name in dict.fromkeys(getattr(options, offered)) if b"-cert-" not in name]
     assert list_algorithms(keyword, None) == ()
     assert list_algorithms(keyword, f"+{first}") == (first, *rest)
     assert list_algorithms(keyword, f"-{first}") == tuple(rest)

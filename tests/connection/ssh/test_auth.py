@@ -31,7 +31,7 @@ def requests(monkeypatch: pytest.MonkeyPatch) -> Requests:
     send = asyncssh.SSHClientConnection.send_userauth_request
 
     async def spy(self: Any, method: bytes, *args: bytes, key: Any = None, trivial: bool = True) -> None:
-        told.append((method.decode(), key is not None))
+        told.append((method.decode().removesuffix("-hostbound-v00@openssh.com"), key is not None))
         await send(self, method, *args, key=key, trivial=trivial)
 
     # Patched: asyncssh has no public way to watch login requests, or to accept `none` after a refusal.

@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from asyncssh.encryption import get_default_encryption_algs, get_encryption_algs
 from asyncssh.kex import get_default_kex_algs, get_kex_algs
 from asyncssh.mac import get_default_mac_algs, get_mac_algs
-from asyncssh.public_key import get_certificate_algs, get_public_key_algs
+from asyncssh.public_key import get_certificate_algs, get_default_public_key_algs, get_public_key_algs
 
 from pyplay.connection.login.config import matches
 from pyplay.connection.login.table import NeedsSsh
@@ -34,7 +34,7 @@ DEFAULT: Mapping[str, Callable[[], list[bytes]]] = {
     "Ciphers": get_default_encryption_algs,
     "MACs": get_default_mac_algs,
     "KexAlgorithms": get_default_kex_algs,
-    "PubkeyAcceptedAlgorithms": get_public_key_algs,
+    "PubkeyAcceptedAlgorithms": get_default_public_key_algs,
 }
 """asyncssh's default algorithms. Host key algorithms are omitted, since they depend on the host's known keys."""
 

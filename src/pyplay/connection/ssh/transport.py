@@ -222,7 +222,7 @@ class SshTransport:
             password=options.password,
             client_keys=offered.keys or None,
             agent_path=None,
-            known_hosts=(known.trusted, known.authorities, known.revoked),
+            known_hosts=([], [], known.revoked),  # trusted keys would make asyncssh offer only their types: see _Client
             server_host_key_algs=_host_key_algorithms(target, known),
             kex_algs=list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX),
             encryption_algs=list_algorithms("Ciphers", target.ciphers) or list_algorithms("Ciphers", CIPHERS),
@@ -297,7 +297,7 @@ class _UnknownKey(Exception):  # noqa: N818  # a question, not a fault
 
 
 class _Client(asyncssh.SSHClient):
-    """Checks a host key that is not among the trusted ones, and records why it was rejected."""
+    """Checks the host's key or certificate, and records why a key was rejected."""
 
     def __init__(self, known: KnownKeys, target: SshTarget, ride: JumpSlot | None, *, keys_first: bool) -> None:
         self._known, self._target, self._ride = known, target, ride
@@ -343,6 +343,8 @@ class _Client(asyncssh.SSHClient):
         key: asyncssh.SSHKey,
     ) -> bool:  # asyncssh's names
         """Whether to accept this key."""
+        if key in self._known.trusted:
+            return True
         if not self._known.trusted:
             self.fault = _UnknownKey(key)
             return False
@@ -350,6 +352,10 @@ class _Client(asyncssh.SSHClient):
             return True
         self.fault = SshConfigError(changed_key(self._target, known_place(self._known, key), shown_key(key)))
         return False
+
+    def validate_host_ca_key(self, host: str, addr: str, port: int, key: asyncssh.SSHKey) -> bool:  # noqa: ARG002  # as above
+        """Whether to accept a host certificate that this key has signed."""
+        return key in self._known.authorities
 
     def connection_lost(self, exc: Exception | None) -> None:  # noqa: ARG002  # asyncssh's names
         """Release the jump host slot. The reason is reported by the exception that connect raises."""
