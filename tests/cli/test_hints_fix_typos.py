@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from tests.support.typos import mended, typos
+from tests.support.typos import fixed, typos
 
 from pyplay.cli.commands.playbook import load_together
 from pyplay.cli.running.listing import listing_text
@@ -78,7 +78,7 @@ def _followed(text: str, faults: tuple[Diagnostic, ...], check: Check) -> str | 
     """Follow the help until nothing is at fault; return None then, else what is said in the end."""
     for _ in range(_STEPS):
         try:
-            text = mended(text, faults[0])
+            text = fixed(text, faults[0])
         except ValueError:
             break
         faults = check(text)

@@ -143,7 +143,7 @@ def _text(context: click.Context, files: DocFiles, params: Mapping[str, Any]) ->
     kind = params["kind"]
     if params["snippet"] and kind not in SNIPPETS:
         raise OptionsError.of(
-            "no-snippet", f"snippets are not available for a {kind}", help=f"of {', '.join(SNIPPETS)}"
+            "no-snippet", f"snippets are not available for -t {kind}", help=f"use -t {' or -t '.join(SNIPPETS)}"
         )
     entries = _described(files, kind, params["names"], params["entry_point"])
     if params["snippet"]:
