@@ -338,8 +338,9 @@ def test_host_key_checking_off_takes_any_key(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_a_certified_host_key_is_trusted_through_its_authority(tmp_path: Path) -> None:
-    authority = asyncssh.generate_private_key("ssh-ed25519")
+@pytest.mark.parametrize("is_listed", [True, False])
+def test_a_certified_host_key_is_trusted_only_through_its_authority(tmp_path: Path, is_listed: bool) -> None:  # noqa: FBT001
+    authority, other = (asyncssh.generate_private_key("ssh-ed25519") for _ in range(2))
 
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
@@ -349,10 +350,14 @@ def test_a_certified_host_key_is_trusted_through_its_authority(tmp_path: Path) -
                 "127.0.0.1", 0, server_host_keys=[(host.key, certificate)], password_auth=True,
                 server_factory=host.server_factory,
             )  # fmt: skip
-            line = authority.export_public_key().decode().strip()
+            line = (authority if is_listed else other).export_public_key().decode().strip()
             fleet.known_hosts.write_text(f"@cert-authority *,127.0.0.1 {line}\n")
             options = ssh_options(fleet, host, port=server.get_port(), private_key_file=None, password="demo-pass")
-            assert (await connector.open(options)).alive
+            if is_listed:
+                assert (await connector.open(options)).alive
+            else:
+                with pytest.raises(HostUnreachable):
+                    await connector.open(options)
             server.close()
 
     drive(go())

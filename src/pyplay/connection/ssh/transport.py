@@ -222,7 +222,7 @@ class SshTransport:
             password=options.password,
             client_keys=offered.keys or None,
             agent_path=None,
-            known_hosts=([], [], known.revoked),  # trusted keys would make asyncssh offer only their types: see _Client
+            known_hosts=((), (), known.revoked),  # trusted keys would make asyncssh offer only their types: see _Client
             server_host_key_algs=_host_key_algorithms(target, known),
             kex_algs=list_algorithms("KexAlgorithms", target.kex) or list_algorithms("KexAlgorithms", KEX),
             encryption_algs=list_algorithms("Ciphers", target.ciphers) or list_algorithms("Ciphers", CIPHERS),
