@@ -10,9 +10,13 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import TemplateError, UndefinedError
+from pyplay.source.settings import Settings
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.yaml import load_file
+from pyplay.templating.environment import TemplateEnvironment
+from pyplay.templating.filters.registry import FILTERS
 from pyplay.templating.omit import OMIT
+from pyplay.templating.rendering import MOST_FAILURES
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -390,3 +394,25 @@ def test_data_is_never_evaluated(templar: Templar, data: Any) -> None:
     assert with_data.resolve(Trusted("{{ third['in'] }}")) == data
     assert with_data.resolve(Trusted("{{ [again, {'x': data}] }}")) == [data, {"x": data}]
     assert with_data.resolve(Trusted("{{ lookup('vars', 'again') }}")) == data
+
+
+@pytest.mark.parametrize(
+    "template",
+    [
+        "{{ lines | map('from_json') | length }}",
+        "{{ lines | batch(1) | map('map', 'from_json') | length }}",
+        "{% for line in lines %}{% set _ = line | from_json %}{% endfor %}1",
+    ],
+)
+def test_a_template_keeps_only_so_many_unused_failures(make_templar: Callable[..., Templar], template: str) -> None:
+    environment = TemplateEnvironment(Settings(), filters=FILTERS)
+    with pytest.raises(TemplateError, match="filter 'from_json'"):
+        make_templar(environment=environment, lines=["x"] * (MOST_FAILURES + 1)).resolve(Trusted(template))
+    assert int(make_templar(environment=environment, lines=["x"] * MOST_FAILURES).resolve(Trusted(template))) > 0
+
+
+def test_a_template_file_counts_its_failures_across_the_variables_in_it(make_templar: Callable[..., Templar]) -> None:
+    environment = TemplateEnvironment(Settings(), filters=FILTERS)
+    one = make_templar(environment=environment, lines=["x"] * (MOST_FAILURES + 1), inner=Trusted("{{ 1 + 1 }}"))
+    with pytest.raises(TemplateError, match="filter 'from_json'"):
+        one.render_text("{% for line in lines %}{% set _ = line | from_json %}{{ vars.inner }}{% endfor %}")

@@ -87,7 +87,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         self.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
         self.own_lexer = TemplateLexer(self, raw=True)
         own: Any = self
-        table = partial(self.table_class, outside=owner.outside, secrets=owner.secrets)
+        table = partial(self.table_class, outside=owner.outside, secrets=owner.secrets, tolerate=owner.state.tolerate)
         self.filters = table("filter", filters, {**own.filters, **ENGINE_FILTERS}, elsewhere.get("filter"))
         self.tests = table("test", tests, own.tests, elsewhere.get("test"))
         names = globals_of(self)

@@ -20,7 +20,7 @@ from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
-from pyplay.templating.undefined import Undefined, UndefinedUse, failed
+from pyplay.templating.undefined import Undefined, UndefinedUse
 from pyplay.templating.values import finish, plain, trust_kept
 
 if TYPE_CHECKING:
@@ -120,7 +120,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
         if isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, this is not a failure
             raise
         if errors == "strict":
-            return failed(error)
+            return templar.environment.state.tolerate(error)
         if errors == "warn":
             message = f"lookup '{name}' failed: {error}"
             templar.notices.append(Diagnostic("lookup-failed", message, severity=Severity.WARNING))

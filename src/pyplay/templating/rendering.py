@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any, Protocol
 
 from pyplay.templating.lookups.base import TemplarLike
+from pyplay.templating.undefined import Undefined, failed
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Iterator, Mapping
@@ -17,6 +18,9 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
 
     Frame = tuple[int, int, str]  # the ids of the scope and template, and the template's name in messages
+
+MOST_FAILURES = 1000
+"""How many failed calls one template may leave unused. Each holds kilobytes, and a host can provoke one per line."""
 
 
 class RenderState(threading.local):
@@ -32,18 +36,30 @@ class RenderState(threading.local):
         self.template = ""
         self.sink: list[Diagnostic] | None = None
         self.templar: Renderer | None = None
+        self._depth = self._failures = 0
 
     def enter(self, template: str, notices: list[Diagnostic]) -> str:
         """Make `template` the innermost one. Returns the one around it, for `leave`."""
         if not self.stack:
             self.sink = notices
+        if not self._depth:  # a template file counts, although it is not on the stack
+            self._failures = 0
             self._secrets.start_template()
+        self._depth += 1
         outer, self.template = self.template, template
         return outer
 
     def leave(self, outer: str) -> None:
         """Go back to the template that `enter` returned."""
         self.template = outer
+        self._depth -= 1
+
+    def tolerate(self, error: Exception) -> Undefined:
+        """Return the value that stands for the `error` of a call. Raises it if the template has had too many."""
+        self._failures += 1
+        if self._failures > MOST_FAILURES:
+            raise error
+        return failed(error)
 
     @contextmanager
     def loading_for(self, templar: Renderer) -> Generator[None]:

@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from pyplay.templating.secrets import SecretTexts
 
     Function = Callable[..., Any]
+    Tolerate = Callable[[Exception], Undefined]
     Elsewhere = Callable[[str], Function | None]
 
 _PASS_ARG = "jinja_pass_arg"  # where Jinja's pass_context, pass_eval_context and pass_environment leave their mark  # noqa: S105
@@ -112,10 +113,10 @@ class CallFailedError(jinja2.TemplateRuntimeError):
         self.__cause__ = cause
 
 
-def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> Function:
+def guarded(kind: str, name: str, function: Function, secrets: SecretTexts, tolerate: Tolerate = failed) -> Function:
     """Wrap the filter or test (`kind`) `function`, so that it gets plain values and its errors carry its name.
 
-    Values that a filter derives from secrets are added to `secrets`.
+    Values that a filter derives from secrets are added to `secrets`. `tolerate` turns its error into a value.
     """
     derives = kind == "filter" and (name in DERIVES or not is_ours(function))
     mine = is_lazy(function)
@@ -140,10 +141,10 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts) -> F
             return result  # noqa: TRY300  # the statements above may raise the same error
         except UndefinedUse as error:
             return error.undefined  # which may be defaulted, or fails when it is used
-        except (PyplayError, jinja2.UndefinedError):
+        except (PyplayError, jinja2.UndefinedError, CallFailedError):
             raise
         except Exception as error:  # noqa: BLE001  # plugin code may raise anything
-            return failed(CallFailedError(kind, name, error))
+            return tolerate(CallFailedError(kind, name, error))
 
     mark = getattr(function, _PASS_ARG, None)
     if mark is not None:
@@ -253,9 +254,10 @@ class CallTable(dict[str, Any]):
         *,
         outside: Callable[[str], object],
         secrets: SecretTexts,
+        tolerate: Tolerate,
     ) -> None:
         super().__init__()
-        self._secrets = secrets
+        self._secrets, self._tolerate = secrets, tolerate
         self._outside = outside
         self._kind, self._functions, self._fallback, self._elsewhere = kind, functions, fallback, elsewhere
 
@@ -269,7 +271,8 @@ class CallTable(dict[str, Any]):
             from pyplay.templating.compiler.replayed import replayed  # noqa: PLC0415  # only plans
 
             function = replayed(name, function)
-        call = guarded(self._kind, name.rpartition(".")[2], watched(function, self._outside), self._secrets)
+        function = watched(function, self._outside)
+        call = guarded(self._kind, name.rpartition(".")[2], function, self._secrets, self._tolerate)
         self[name] = call
         return call
 
