@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 PATH = "path"
 _UNSURE = re.compile(f"[{UNKNOWN}*?[$,]")  # modules expand variables, wildcards and lists
 _ACCOUNTS = {"owner": "user", "group": "group", "groups": "group"}
+_DEEPEST = 64  # steps of a key; the work grows with their square, and a path may come from a fact
 _NETWORK = ("network",)
 _BELOW_USR = ("bin", "lib", "lib64", "sbin")  # links on most systems, as is /var/run
 _STANDARD = frozenset(
@@ -63,7 +64,7 @@ def uses_of(task: Task, preview: Preview) -> list[Use]:
     if footprint.database == PACKAGES:
         keys = [("user",), ("group",), ("service",), *(path_key(tree)[0] for tree in PACKAGE_TREES)]
         uses += (Use(key, writes=True, origin=task.origin, assumed=True) for key in keys)
-    return [*uses, *_implied(task, footprint, preview, uses)]
+    return list(dict.fromkeys([*uses, *_implied(task, footprint, preview, uses)]))
 
 
 def _implied(task: Task, footprint: Footprint, preview: Preview, uses: Sequence[Use]) -> Iterator[Use]:
@@ -140,7 +141,8 @@ def path_key(path: str) -> tuple[tuple[str, ...], bool]:
     steps = [*filter(None, (posixpath.dirname(known) if rest else known).split("/"))]
     if steps and steps[0] in _BELOW_USR:
         steps.insert(0, "usr")
-    return (PATH, *(steps[1:] if steps[:2] == ["var", "run"] else steps)), not rest
+    steps = steps[1:] if steps[:2] == ["var", "run"] else steps
+    return (PATH, *steps[:_DEEPEST]), not rest and len(steps) <= _DEEPEST
 
 
 def _accounts(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
