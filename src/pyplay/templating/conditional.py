@@ -2,9 +2,9 @@
 
 A condition is an expression without delimiters, a boolean, or a list of these, all of which must hold. Its value must
 be boolean; `allow_broken_conditionals` accepts any value's truthiness with a warning. A condition that is entirely a
-template is accepted with a deprecation; where that template is one variable holding an expression, that is evaluated.
-With `compat = 2.18` templates inside an expression are replaced by their values, with a warning. Source: Ansible 2.19,
-"Broken conditionals"; observed in ansible-core 2.21.
+template is accepted with a deprecation warning. If that template is a single variable that holds an expression, the
+expression is evaluated. With `compat = 2.18` templates inside an expression are replaced by their values, with a
+warning. Source: Ansible 2.19, "Broken conditionals"; observed in ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ _EMBEDDED = re.compile(r"""'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\{\{(.*?)\}\}""")
 
 
 class ConditionResult(NamedTuple):
-    """Whether conditions hold, and the first one, raw, that does not."""
+    """Whether all conditions hold, and if not, the first false one as written."""
 
     holds: bool
     condition: Any = None

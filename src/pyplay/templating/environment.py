@@ -102,7 +102,7 @@ class JinjaEnvironment(SandboxedEnvironment):
 
     @property
     def lexer(self) -> Lexer:
-        """The lexer: for texts of playbooks one with raw strings."""
+        """The lexer. For text in playbooks, it treats string literals as raw."""
         return self.own_lexer
 
     def getattr(self, obj: Any, attribute: str) -> Any:
@@ -128,7 +128,7 @@ class JinjaEnvironment(SandboxedEnvironment):
             return self.undefined(obj=obj, name=key)
 
     def call(self, context: Any, obj: Any, /, *args: Any, **kwargs: Any) -> Any:
-        """Call a function or method, unless it or an argument is undefined: that is the result then.
+        """Call a function or method. If it or an argument is undefined, return that undefined value instead.
 
         Macros, namespaces and lookups take undefined values. Source: observed in ansible-core 2.21.
         """
@@ -221,11 +221,11 @@ class PathTemplate:
 class TemplateEnvironment:
     """The state that all templates share in one process.
 
-    `filters`, `tests` and `lookups` are functions by name, short or `ansible.builtin.` name; they may be mappings that
-    find plugins when asked. `settings` gives `jinja2_extensions` and `allow_broken_conditionals`. `inventory_hostnames`
-    and `read_bytes` are services for lookups (see `LookupCall`). `elsewhere` finds, by kind (filter, test), functions
-    of short names that nothing else has. `secrets` collects decrypted texts. `outside` is called before a template
-    looks at `marks.DISK` or `marks.CLOCK`.
+    `filters`, `tests` and `lookups` map names (short, or with `ansible.builtin.`) to functions. These mappings may find
+    plugins on demand. `settings` gives `jinja2_extensions` and `allow_broken_conditionals`. `inventory_hostnames` and
+    `read_bytes` are services for lookups (see `LookupCall`). `elsewhere` is the last resort for finding a filter or
+    test by its short name; it is keyed by kind (filter, test). `secrets` collects decrypted texts. `outside` is called
+    before a template looks at `marks.DISK` or `marks.CLOCK`.
     """
 
     jinja_class = JinjaEnvironment
@@ -311,7 +311,7 @@ class TemplateEnvironment:
         return compiled
 
     def compile_expression(self, text: str, *, conditional: bool = False) -> Compiled:
-        """Return the compiled expression `text`, in a conditional with templates in its constants rendered."""
+        """Return the compiled expression `text`. In a conditional, templates inside its constants are rendered."""
         compiled = self._expressions.get((text, conditional))
         if compiled is None:
             if len(self._expressions) >= MAX_COMPILED:

@@ -178,7 +178,7 @@ def _narrowed_to_token(origin: Origin | None, text: str, message: str) -> tuple[
 def place_in_files(path: str, error: BaseException, shift: int) -> Origin | None:
     """Return the line where `error` came up in the template file at `path`, or in one that it includes, if known.
 
-    `shift` lines of the file at `path` were not part of the template.
+    `shift` is the number of lines in that file that were not part of the template.
     """
     place = None
     trace = error.__traceback__

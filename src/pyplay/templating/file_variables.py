@@ -1,7 +1,7 @@
 """The variables that only template files see: their source, destination and timestamps.
 
-Source: the Ansible documentation of the template module; the user's `ansible_managed` wins over the setting, while the
-others win over the user's (observed in ansible-core 2.21).
+Source: the Ansible documentation of the template module. A user's `ansible_managed` variable overrides the setting, but
+the other variables here override the user's (observed in ansible-core 2.21).
 """
 
 from __future__ import annotations
@@ -58,8 +58,9 @@ def _described(status: os.stat_result) -> tuple[str, str, dt.datetime]:
 def _managed(text: str, changed: float) -> str:
     """Expand the setting `ansible_managed` into a template, for a file last modified at `changed`.
 
-    It may hold the fields `{host}`, `{uid}` and `{file}`, codes of strftime, and templates with their braces doubled.
-    The fields become templates too, so that a file name is never rendered as a template. Raises TemplateError.
+    The setting may hold the fields `{host}`, `{uid}` and `{file}`, strftime codes, and templates with their braces
+    doubled. Each field becomes a template that outputs the field's value, so a file name is never itself rendered.
+    Raises TemplateError.
     """
     if "{" not in text and "}" not in text and "%" not in text:
         return text

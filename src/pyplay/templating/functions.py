@@ -65,7 +65,7 @@ def render_constant(context: ScopeContext, text: str) -> Any:
 
 
 def _templar(context: ScopeContext) -> Any:
-    """Return the templar of `context`; a template imported without context runs for the one that imports it."""
+    """Return the templar of `context`. A template imported without context uses the importing template's templar."""
     owner: Any = context.environment
     return context.templar or owner.owner.state.templar
 

@@ -1,4 +1,4 @@
-"""Containers with undefined members, for functions that do not know undefined values: reading such a member fails.
+"""Containers that fail when an undefined member is read. They are for functions that cannot handle undefined values.
 
 The error carries the member, so that the result of the function can be defaulted. Unread members cause no error.
 Source: observed in ansible-core 2.21.

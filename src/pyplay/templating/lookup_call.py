@@ -98,8 +98,8 @@ def _read_into(contents: list[str], read: Callable[[str], bytes], secrets: Secre
 def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[str, Any], *, wantlist: bool) -> Any:
     """Call the lookup `name` as templates do.
 
-    `errors` among the options makes a failure an error (`strict`), a warning (`warn`) or nothing (`ignore`); after
-    these two the result is None, or an empty list. Source: the Ansible documentation, "Lookups".
+    The option `errors` says what a failure causes: an error (`strict`), a warning (`warn`) or nothing (`ignore`). With
+    `warn` or `ignore`, a failed lookup returns None or an empty list. Source: the Ansible documentation, "Lookups".
     """
     errors = options.pop("errors", "strict")
     for word in (name, wantlist, errors):

@@ -1,4 +1,4 @@
-"""Reading the variables that pyplay itself reads; `source.reads` says which these are, and who may set each."""
+"""Read the variables that pyplay itself uses. `source.reads` lists them, and says who may set each."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def read_option(templar: Templar, name: str) -> Any:
 def for_option(templar: Templar, raw: Any, *, strict: bool) -> Templar:
     """Return the templar for the option `raw`. In it, no fact takes the place of a variable that a user has set.
 
-    Otherwise a host could return a fact `gate`, and so write the command in `ProxyCommand=ssh {{ gate }}`.
+    Otherwise, given `ProxyCommand=ssh {{ gate }}`, a host could control the command by returning a fact named `gate`.
     If `strict`, a fact does not stand in for an unset variable either, unless a built-in module returns it.
     """
     return _guarded(templar, strict=strict) if is_template(raw) or isinstance(raw, (SourceList, SourceMap)) else templar
@@ -81,7 +81,7 @@ class _OptionScope:
 
 
 def _without_facts(scope: Any, name: str, value: Any) -> Any:
-    """Return what `name`, which has `value` in `scope`, would be if there were no facts."""
+    """Return the value that `name` would have without facts. `value` is its current value in `scope`."""
     while hasattr(scope, "parts"):  # overlays have the loop's variables, and the facts of earlier items and attempts
         extra, scope = scope.parts
         if name in extra:

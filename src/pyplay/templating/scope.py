@@ -103,7 +103,7 @@ class OverlayScope:
 
 
 class SelfReference(Trusted):
-    """A template that supplies an unset variable and may refer to it, in which case it sees it as undefined.
+    """A template that supplies the value of an unset variable. If it reads that same variable, it finds it undefined.
 
     An example is `remote_user: "{{ ansible_user | default('admin') }}"`, which defines `ansible_user` in that task.
     """

@@ -1,7 +1,7 @@
 """Vault values in templates: decrypted text that remembers its ciphertext, and values that cannot be decrypted.
 
-The latter may be passed around and fail only when used. So the other keys of a mapping stay readable, `v is
-vault_encrypted` works, and `v | unvault(…)` can decrypt it. Source: observed in ansible-core 2.21.
+A value that cannot be decrypted may be passed around, and fails only when it is used. So the other keys of a mapping
+stay readable, `v is vault_encrypted` works, and `v | unvault(…)` can decrypt it. Source: observed in ansible-core 2.21.
 """
 
 from __future__ import annotations

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from pyplay.templating.secrecy import forms, index, short
-else:  # most runs have no secrets, and load not even the package
+else:  # most runs have no secrets, and do not even load the package
     _PARTS = [f"pyplay.templating.secrecy.{name}" for name in ("forms", "index", "short")]
     with late_modules(*_PARTS):
         forms, index, short = map(import_module, _PARTS)
@@ -37,7 +37,7 @@ PER_TEMPLATE = 20_000
 """How many values or lines one template may derive. A host that knows a secret could otherwise stall the run."""
 _LINE = 1000  # characters that count as one more line
 _PATTERN_SIZE = 1 << 17  # characters of all secrets in the pattern
-_ALIKE = 16  # how often one beginning may occur in them
+_ALIKE = 16  # how often one secret's beginning may occur in the pattern's secrets
 _SEARCHED = 1 << 28  # characters that are searched for the parts of one result
 _DEPTH = 20  # levels of a container that are looked into
 _PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
@@ -65,7 +65,7 @@ class SecretTexts:
         self.expects_short = False
         self._texts: dict[str, None] = {}
         self._patterned: list[str] = []
-        self._heads: dict[str, int] = {}  # how often the first characters of those occur in them
+        self._heads: dict[str, int] = {}  # how often each patterned secret's beginning occurs in those secrets
         self._size = 0
         self._pattern: re.Pattern[str] | None = None
         self._fresh: dict[str, None] = {}  # texts and their forms that are not in the pattern yet
@@ -94,14 +94,17 @@ class SecretTexts:
                 self._texts[secret] = None
 
     def add_scalar(self, value: float | dt.date) -> None:
-        """Remember a number or a date; a date also as JSON and as a list in a template spell it."""
+        """Remember a number or a date.
+
+        For a date, also remember how it is spelled in JSON and inside a rendered list.
+        """
         self.add(Word(value))
         if not isinstance(value, int | float):
             self.add(Word(value.isoformat()))
             self.add(Word(repr(value)))
 
     def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
-        """Remember the short `value` of `name`, if it was `encrypted` or its template `raw` writes out such a one."""
+        """Remember the short `value` of `name` if it was `encrypted` or its template `raw` outputs a short secret."""
         if not (
             short.is_short(value)
             if encrypted
@@ -255,7 +258,7 @@ def _places_of(needles: Iterable[str], text: str) -> list[tuple[int, int]]:
 
 
 def _cost_of(text: str) -> int:
-    """Return for how many values `text` counts. Its first 4,000 characters weigh more: they have encoded forms."""
+    """Return how many values `text` counts as. Its first 4,000 characters weigh more: they have encoded forms."""
     return len(text.splitlines()) + len(text) // _LINE + min(len(text), 4000) // 100
 
 
@@ -277,8 +280,8 @@ def spelled(value: Any, depth: int = 2) -> str:
 def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
     """Yield the `texts` that are long enough to be masked and do not occur in `whole`.
 
-    A host may have written both, so the work is bounded: parts mostly come in order and are searched from the last one
-    on. Once too much was searched, the remaining texts are all yielded, which masks more rather than less.
+    A host may have written both, so the work is bounded. Parts mostly come in order, so each search starts at the
+    previous match. Once too much was searched, the remaining texts are all yielded, which masks more rather than less.
     """
     at, left = 0, _SEARCHED + 8 * len(whole)
     for text in dict.fromkeys(texts):
@@ -295,7 +298,10 @@ def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
 
 
 def _texts_of(value: Any, depth: int = _DEPTH, *, pairs: bool = False) -> list[str]:
-    """Return the texts in `value`, its numbers and dates as words, what its lists spell, and if asked its `pairs`."""
+    """Return the texts in `value`.
+
+    This includes its numbers and dates (as words), the text that its lists spell, and with `pairs` its pairs.
+    """
     if isinstance(value, str):
         return [value]
     if isinstance(value, bool) or value is None or depth == 0:

@@ -49,7 +49,7 @@ class Templar:
     """Renders values with the variables of `scope`.
 
     `search_path` are the directories that relative file names are searched in, nearest first; `basedir` is the
-    playbook's. `subdir` is where the task's module has its files, which lookups search: `files`, `templates` or `vars`.
+    playbook's. `subdir` is the directory that lookups search for the task's module: `files`, `templates` or `vars`.
     `notices` collects warnings and deprecations met while rendering; whoever reports them takes them out.
     """
 
@@ -88,7 +88,7 @@ class Templar:
             raise faults.template_error(error, text, origin_of(value), self) from error
 
     def resolve_defined(self, value: Any) -> Any:
-        """Return `value` as `resolve` does, without the members, however deep, that are undefined.
+        """Return `value` as `resolve` does, but leave out undefined members at any depth.
 
         Raises as `resolve`; a `value` that is undefined itself is an error.
         """
@@ -171,7 +171,7 @@ class Templar:
     # used by templates and this package
 
     def render(self, value: Any) -> Any:
-        """Return `value` rendered at its top: containers render their members when they are read.
+        """Return `value` rendered at its top level only. Containers render their members on access.
 
         An undefined or failed result is given as an `Undefined`, to fail when it is used.
         """

@@ -3,8 +3,8 @@
 `foo.bar.baz | default('x')` works with `foo` undefined, since any attribute of an undefined value is the same undefined
 value. Source: Ansible 2.19, "Undefined variables"; Jinja's StrictUndefined and ChainableUndefined.
 
-A variable, filter or lookup that fails also produces an undefined value, which carries the error. It does no harm where
-it is not used (`a if true else broken`), but `default` and `is defined` do not forgive it.
+A variable, filter or lookup that fails also produces an undefined value, which carries the error. Such a value does no
+harm where it is not used (`a if true else broken`). But `default` and `is defined` do not suppress its error.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 
 class UndefinedUse(jinja2.UndefinedError):
-    """An undefined value was used. It is `undefined`, whose `text` and `origin` show where it arose."""
+    """An undefined value was used. `undefined` holds that value, whose `text` and `origin` show where it arose."""
 
     def __init__(self, undefined: Undefined, message: str) -> None:
         self.undefined = undefined

@@ -46,7 +46,7 @@ class UnstorableError(jinja2.TemplateRuntimeError):
 
 
 def plain(value: Any, done: Done | None = None) -> Any:
-    """Return `value` for a filter: exact strings, dicts and lists recursively, undefined members and Opened kept.
+    """Return `value` for a filter: plain strings, dicts and lists at every depth. Undefined and Opened values stay.
 
     `done` caches converted containers, so that YAML aliases are converted once. Its `MET_UNDEFINED` key records whether
     an undefined member was found.
@@ -59,9 +59,10 @@ def plain(value: Any, done: Done | None = None) -> Any:
 
 
 def trust_kept(value: Any, done: Done | None = None) -> Any:
-    """Return `value` as `plain` does, but with text that a user wrote still trusted, for functions that only rearrange.
+    """Return `value` as `plain` does, but keep user-written text trusted. For functions that only rearrange values.
 
-    Text with a template in it loses its trust: it must not be rendered twice. A `TemplateKey` was not rendered yet.
+    Text with a template in it loses its trust: it must not be rendered twice. A `TemplateKey` is kept, because it has
+    not been rendered yet.
     """
     if value.__class__ in ATOMS or (value.__class__ in (Trusted, Computed) and not has_template(value)):
         return value
@@ -94,7 +95,7 @@ def _plain_container(value: Any, make: Make, done: Done | None) -> Any:
 
 
 def undefined_member(value: Any, depth: int) -> Undefined | None:
-    """Return an undefined member of the plain `value` not deeper than `depth` (1: its own members), None if none is."""
+    """Return an undefined member of the plain `value`, or None. Search `depth` levels (1: only its own members)."""
     if depth <= 0 or not isinstance(value, (dict, list, tuple)):
         return None
     every: Iterable[Any] = cast("Any", value.values() if isinstance(value, dict) else value)

@@ -13,8 +13,8 @@ if TYPE_CHECKING:
 def change_inventory(inventory: Inventory, values: Mapping[str, Any]) -> None:
     """Apply the changes that `values` names to `inventory`.
 
-    `add_host` is {name, groups, vars}, `add_group` {host, group, parents}, `refresh` a whole new inventory, which
-    replaces the old one.
+    `add_host` holds {name, groups, vars}, and `add_group` holds {host, group, parents}. `refresh` holds a whole new
+    inventory, which replaces the old one.
     """
     for kind, change in values.items():
         if kind == "add_host":

@@ -28,7 +28,7 @@ def known(kind: str, number: int) -> Any:
 
 
 class Codec:
-    """Encodes and decodes between two processes that share the plays, roles and tasks passed to `learn`."""
+    """Encodes and decodes values for two processes. Both know the plays, roles and tasks passed to `learn`."""
 
     def __init__(self, plays: Iterable[Play] = (), roles: Iterable[Role] = (), tasks: Iterable[Task] = ()) -> None:
         self._known: dict[tuple[str, int], SharedTasks] = {}

@@ -97,7 +97,7 @@ def fact_cache(
 
 
 def _plugin_options(settings: Settings) -> dict[str, Any]:
-    """Return the options that were set under pyplay's own names, which a plugin's documentation does not list."""
+    """Return the options set under pyplay's own names. A plugin's documentation does not list those names."""
     names = {"_uri": "fact_caching_connection", "_prefix": "fact_caching_prefix", "_timeout": "fact_caching_timeout"}
     return {
         option: getattr(settings, name)

@@ -27,8 +27,8 @@ class HostVars(NameView):
     """Hosts by name. Iterating yields the inventory's hosts; the implicit localhost can also be looked up.
 
     Each host exposes its inventory variables, facts, set facts and registered results, and the magic variables that do
-    not depend on a play: nothing of plays, roles and tasks. `basedir` is the directory whose `group_vars` and
-    `host_vars` apply, which is the calling play's. Source: observed in ansible-core 2.21.
+    not depend on a play. It exposes no variables of plays, roles or tasks. `basedir` is the calling play's directory,
+    whose `group_vars` and `host_vars` apply. Source: observed in ansible-core 2.21.
     """
 
     def __init__(

@@ -1,10 +1,13 @@
 """The variables of a play, its roles and a task. `precedence` defines their order.
 
-Source: Ansible documentation, "Understanding variable precedence"; which roles see whose variables was observed in
-ansible-core 2.21: a role sees the defaults, variables and parameters of its parent roles and the defaults and variables
-of those it depends on. The `vars` of an entry in `roles` or `dependencies` rank above all role variables in that role's
-own tasks, and below the role's variables in the roles that it depends on. All tasks of a play see the defaults and
-variables of the play's roles.
+A role sees the defaults, variables and parameters of its parent roles. It also sees the defaults and variables of its
+dependencies. All tasks of a play see the defaults and variables of the play's roles.
+
+An entry in `roles` or `dependencies` may give a role `vars`. In that role's own tasks, they override all role
+variables. In the tasks of its dependencies, the role's variables override them.
+
+Source: Ansible documentation, "Understanding variable precedence". Which roles see whose variables was observed in
+ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -32,10 +35,10 @@ class RoleLayers:
 
 
 def role_layers(play: Play) -> tuple[RoleLayers, ...]:
-    """Return the layers that the play's roles have for all its tasks, last role first.
+    """Return the layers that the play's roles expose to all of the play's tasks, last role first.
 
-    Roles that have none are left out.
-    Made once for a play, so a play of many roles with few variables costs its tasks nothing.
+    Roles without variables are left out. The layers are built once per play, so many roles with few variables do not
+    slow down its tasks.
     """
     every_role = (
         RoleLayers(
@@ -53,8 +56,8 @@ def role_layers(play: Play) -> tuple[RoleLayers, ...]:
 class WrittenVars:
     """The variables of `task` in `play` that are the same on every host. Methods return mappings, strongest first.
 
-    `roles` is what `role_layers` returns. Even where mappings are `merging`, the variables of a task and its blocks
-    replace each other, and so do those of includes. Source: observed with ansible-core 2.21.
+    `roles` is what `role_layers` returns. Even if `merging` is set, the variables of a task and its blocks replace each
+    other instead of merging. So do the variables of includes. Source: observed with ansible-core 2.21.
     """
 
     extra_vars: Values

@@ -1,8 +1,8 @@
-"""The append-only log of changes to variables: one writer, the controller, and any number of forked readers.
+"""The append-only log of changes to variables. The controller writes it, and any number of forked processes read it.
 
-It lives in a memfd (an unlinked temporary file if there is none), which workers inherit: they map the same pages, so
-memory does not grow with their number. A position is a length in bytes; a reader sees the entries before the position
-that it is given, and decodes a host's values when it is first asked for them.
+The log lives in a memfd, or in an unlinked temporary file if the system has no memfd. Workers inherit it and map the
+same pages, so more workers take no more memory. A position is a length in bytes. A reader sees the entries before the
+position that it is given, and decodes a host's values on first use.
 
 An entry is a header (lengths of host and payload, number of the layer), the host's name and the encoded values. An
 entry with the same values as the previous one holds a reference instead, so values shared by all hosts are stored once.
@@ -24,15 +24,15 @@ if TYPE_CHECKING:
 LAYERS = ("facts", "set_facts", "include_vars", "vars_files", "prompts", "play", "play_start", "inventory", "reset")
 """The kinds of change.
 
-`facts`, `set_facts` (with registered results), `include_vars` and `vars_files` belong to a host and are merged by name;
-`vars_files`, `prompts` and `play` with an empty host hold for all hosts. `play_start` clears those three from the
-previous play. `inventory` changes hosts and groups. `reset` clears the host's layers named in its values.
+`facts`, `set_facts` (with registered results), `include_vars` and `vars_files` belong to a host and are merged by name.
+If the host is empty, `vars_files`, `prompts` and `play` apply to all hosts. `play_start` clears what the previous play
+left in those three. `inventory` changes hosts and groups. `reset` clears the host's layers named in its values.
 """
 
 _NUMBERS = {layer: number for number, layer in enumerate(LAYERS)}
 _HEADER = struct.Struct("<IHB")
 _REFERENCE = struct.Struct("<QI")
-_REFERS = 0x80  # set in the number of the layer: the payload is a reference
+_REFERS = 0x80  # a flag in the layer number: the payload is a reference
 _STEP = 1 << 22  # the file grows by this much, so that readers rarely remap it
 
 

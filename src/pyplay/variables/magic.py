@@ -89,7 +89,7 @@ def _parents(attribute: str) -> Magic:
 
 
 def _including(role: Role) -> Iterator[Role]:
-    """Yield the roles that included `role` or its includers, nearest first; those that depend on it do not count."""
+    """Yield the roles that included `role`, directly or not, nearest first. Depending on a role is not including it."""
     child = role
     for parent in role.parents:
         if not any(child is dependency for dependency in parent.dependencies):
@@ -191,7 +191,7 @@ def _port(other: str) -> Magic:
 
 
 def _own(raw: Any) -> Any:
-    """Return a keyword's raw value as the value of the matching variable, which the keyword may itself refer to."""
+    """Return a keyword's raw value for use as the matching variable. The keyword may itself refer to that variable."""
     return SelfReference(raw, origin_of(raw)) if isinstance(raw, Trusted) and has_template(raw) else raw
 
 
@@ -209,7 +209,7 @@ def _key_file(scope: Place) -> Any:
 
 
 def _connection(scope: Place) -> Any:
-    """Return the kind of connection that keyword, option or setting name."""
+    """Return the kind of connection chosen by the keyword, option or setting."""
     raw = scope.task.connection if scope.task is not None else None
     if isinstance(raw, str) and has_template(raw):
         return _own(raw)

@@ -48,8 +48,8 @@ class _HostIndependent:
 class VariableManager:
     """Finds variables for templates: stacks layers by precedence, never merging them per task.
 
-    `plays` are the run's plays; the directory of a play's file is where its `group_vars` and `host_vars` are searched,
-    unless the setting `playbook_vars_root` says otherwise. `store` holds the values gathered during the run.
+    `plays` are the run's plays. A play's `group_vars` and `host_vars` are searched for next to its file, unless the
+    setting `playbook_vars_root` says otherwise. `store` holds the values gathered during the run.
     """
 
     def __init__(  # noqa: PLR0917  # its six dependencies, in the order in which they are created
@@ -141,7 +141,7 @@ class VariableManager:
         return hostvars
 
     def host_templar(self, name: str, basedir: str) -> Templar:
-        """Return the templar of a host without play and task, as `hostvars` needs it in plays of a file in `basedir`.
+        """Return a host's templar for `hostvars`, without a play or task. `basedir` is the calling play's directory.
 
         Raises KeyError if there is no such host.
         """
@@ -215,8 +215,9 @@ class VariableManager:
     def _vars_roots(self, play: Play | None, task: Task | None) -> tuple[str, ...]:
         """Return the directories whose `group_vars` and `host_vars` count, the strongest one last.
 
-        `top` is the directory of the play's file; `bottom` the directory of the task's role, or else of its file; `all`
-        these two and the enclosing roles, outer ones after inner ones. Source: observed with ansible-core 2.21.
+        The setting `playbook_vars_root` chooses them. `top` means the directory of the play's file. `bottom` means the
+        directory of the task's role, or else of the task's file. `all` means both the role's and the task file's
+        directory, plus those of the enclosing roles, inner ones first. Source: observed with ansible-core 2.21.
         """
         if play is None:
             return (self.basedir,)

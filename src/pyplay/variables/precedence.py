@@ -1,7 +1,7 @@
 """The layers of variables, in the one table that says which of them wins.
 
-Looking a name up, merging mappings and telling where a value comes from all follow from `PRECEDENCE`. Read-only magic
-variables come before all layers (`magic.MAGIC`). The order within the inventory's layer is a setting
+`PRECEDENCE` decides how a name is looked up, how mappings are merged, and where a value is said to come from. Read-only
+magic variables come before all layers (`magic.MAGIC`). The order within the inventory's layer is a setting
 (`inventory.layers`).
 
 Source: the Ansible documentation, "Understanding variable precedence".
@@ -92,7 +92,7 @@ def _host_magic(place: Place, name: str | None) -> Sequence[Values]:
 
 FACTS = Layer("facts", read=_facts, with_host=True)
 UNEXPECTED_FACTS = Layer("unexpected facts", read=partial(_injected, unexpected=True), with_host=True)
-"""Facts of a third-party module that neither its code nor the task names. The host may have made them up."""
+"""A third-party module's facts that are not named in its code or in the task. The host may have made them up."""
 
 PRECEDENCE: tuple[Layer, ...] = (
     Layer("extra vars", lambda written: (written.extra_vars,)),

@@ -90,7 +90,7 @@ class VariableScope:
     def source_of(self, name: str) -> ValueSource | None:
         """Return where the value of `name` comes from, or None if it is undefined.
 
-        Of a mapping that is merged from several layers, the strongest layer is named.
+        If the value is a mapping merged from several layers, this names the strongest one.
         """
         value = self.get(name)
         if value is MISSING:

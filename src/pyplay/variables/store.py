@@ -31,14 +31,14 @@ _NONE: Mapping[str, Any] = {}
 
 
 UNEXPECTED = "_ansible_unexpected:"
-"""With a fact's name appended, the key that marks it as unexpected (`shipping.fact_rules`), also in a fact cache."""
+"""The prefix of the key that marks a fact as unexpected (`shipping.fact_rules`). Fact caches store that key too."""
 
 _PREFIX = "ansible_"
 _WHOLE = frozenset({"ansible_local"})
 
 
 def new_layer(layer: str) -> dict[str, Any]:
-    """Return an empty mapping for `layer`. Those that hold files keep track of what was encrypted."""
+    """Return an empty mapping for `layer`. Layers that are read from files keep track of what was encrypted."""
     return SourceMap() if layer in ("vars_files", "include_vars") else {}
 
 
@@ -159,11 +159,11 @@ class Store:
                 cached.update(self._layers["facts"].get(host, _NONE))
                 self._layers["facts"][host] = cached
                 self._namespaced.pop(host, None)
-            self._from_cache.add(host)  # only now: until then others wait for the lock
+            self._from_cache.add(host)  # last, so that other threads wait for the lock
 
     def _decode(self, layer: str, host: str) -> None:
         with self._lock:
             for entry in self._pending.get((layer, host), ()):
                 assert self._log is not None  # noqa: S101  # entries come from the log
                 self._merge(layer, host, self._log.values(entry))
-            self._pending.pop((layer, host), None)  # only now: until then others wait for the lock
+            self._pending.pop((layer, host), None)  # last, so that other threads wait for the lock

@@ -30,7 +30,7 @@ def resolve_tracking_data(raw: Any, templar: Templar) -> tuple[Any, bool]:
 
 
 def reads_data(raws: Iterable[Any], templar: Templar) -> bool:
-    """Whether rendering one of `raws` reads anything but text that users wrote, as far as it gets."""
+    """Whether rendering any of `raws` reads text that no user wrote. Reads before a rendering error count too."""
     untrusted_reads: list[str] = []
     for raw in raws:
         with suppress(AuthorError):

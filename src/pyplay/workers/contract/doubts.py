@@ -6,7 +6,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.workers.contract.messages import Round
 
 MAY_NOT_CHANGE = "_ansible_may_not_change"
-"""Only results that are not wholly known have this key. It is true unless the task surely changes something."""
+"""A key found only in partly unknown results. Its value is false only if the task is certain to change something."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,7 +20,7 @@ class Doubt:
 
 @dataclass(frozen=True, slots=True)
 class PlanRound(Round):
-    """A round of a plan. `guarded`: a rescue would take a failure of the task."""
+    """A round of a plan. `guarded` means that a rescue would catch the task's failure."""
 
     doubt: Doubt | None = None
     guarded: bool = False
@@ -33,7 +33,8 @@ ANY_VARIABLE = "*"
 class OpenRound(Round):
     """A round of an apply on a host whose plan is open-ended.
 
-    `unseen`: the plan could not see the task. `variables` may differ from the plan; `ANY_VARIABLE` means all.
+    `unseen` means that the plan could not see the task. `variables` names the variables that may differ from the plan;
+    `ANY_VARIABLE` stands for all of them.
     """
 
     unseen: bool = False

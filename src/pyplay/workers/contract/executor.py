@@ -44,9 +44,9 @@ class WorkerLost:
 class Executor(Protocol):
     """Runs rounds and streams answers. The engine calls it from one thread; nothing here is a coroutine.
 
-    Every (host, task) of a dispatched round is answered exactly once, by a TaskResult or within a WorkerLost;
-    any number of ItemResult, JobReport, Notice and Progress may come before. Answers of different hosts come in any
-    order.
+    Each host of a dispatched round gets exactly one final answer for the task: a TaskResult, or an entry in a
+    WorkerLost. Any number of ItemResult, JobReport, Notice and Progress answers may come before it. Answers of
+    different hosts come in any order.
     """
 
     def define(self, tasks: Sequence[Task]) -> None:

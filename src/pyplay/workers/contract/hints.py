@@ -15,7 +15,7 @@ HINT = "_ansible_hint"
 """The key of a result that holds its hint."""
 
 REPORTED_ONCE = frozenset({"no-vault-password", "wrong-vault-password"})
-"""Error codes whose fix is the same for every host and value, so it is shown as a hint instead of in each message."""
+"""Error codes whose fix is the same for every host and value. The fix is shown as a hint, not in each message."""
 
 _DENIED = late_pattern(
     r"\[Errno 13\]|Permission denied|Access denied|Operation not permitted|Interactive authentication required"
@@ -31,7 +31,7 @@ def hint_of(diagnostics: tuple[Diagnostic, ...]) -> dict[str, str]:
 
 
 def add_become_hint(result: dict[str, Any], login_user: Callable[[], str | None]) -> None:
-    """Add a hint to `result`, in place, that become is off, if the host denied something that root could do.
+    """If the host denied something that root could do, add a hint to `result` (in place) that become is off.
 
     `login_user` returns the user that the module ran as.
     """

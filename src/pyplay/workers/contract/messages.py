@@ -30,7 +30,10 @@ class Round:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ItemResult:
-    """One loop item has ended (`retry` false), or an `until` attempt has (`retry` true, `attempts` in result)."""
+    """The end of a loop item, or of an `until` attempt.
+
+    For an attempt, `retry` is true and the result has `attempts`.
+    """
 
     host: str
     task_id: int
@@ -85,11 +88,14 @@ class TaskResult:
     """How one task ended on one host.
 
     `result` is what `register` stores, with Ansible's keys (changed, failed, skipped, unreachable, msg, results …).
-    `failed` and `changed` are after failed_when/changed_when; `ignored` says that ignore_errors (or ignore_unreachable)
-    covers the failure; for add_host and group_by it is set in advance, because only the controller detects their
-    failures. `store` are values for the variable store, by layer: `facts`, `set_facts`, `include_vars`, each {host:
-    {name: value}} since delegate_facts may name another host. `notify` are the rendered notifications of a changed
-    task. `private` is no_log: reporters must not show the result.
+    `failed` and `changed` already reflect failed_when and changed_when.
+
+    `ignored` says that ignore_errors (or ignore_unreachable) covers the failure. For add_host and group_by it is set in
+    advance, because only the controller detects their failures.
+
+    `store` holds values for the variable store, by layer: `facts`, `set_facts` and `include_vars`. Each layer is
+    {host: {name: value}}, because delegate_facts may name another host. `notify` are the rendered notifications of a
+    changed task. `private` is no_log: reporters must not show the result.
     """
 
     host: str

@@ -49,7 +49,7 @@ def _end_the_run() -> bool:
 
 
 class ControllerTerminal:
-    """Reads standard input of the controller, and writes its standard output, or with `aside` its standard error."""
+    """Reads the controller's standard input. Writes to its standard output, or to standard error if `aside` is set."""
 
     def __init__(self, *, aside: bool = False) -> None:
         self._aside = aside

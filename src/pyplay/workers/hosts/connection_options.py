@@ -1,9 +1,9 @@
 """Resolve connection options from variables, keywords, command-line options and settings.
 
 Precedence, highest first (Ansible documentation, "Controlling how Ansible behaves: precedence rules"): variables
-(`ansible_user` …), playbook keywords (`remote_user` …), command line (`-u` …), settings. Of several variables for one
-thing the more specific wins (`ansible_ssh_user` over `ansible_user`). All of them may be templates, and are reread for
-each task, so `set_fact` or a task's `vars` change them for later tasks.
+(`ansible_user` …), playbook keywords (`remote_user` …), command line (`-u` …), settings. If several variables set the
+same option, the more specific one wins (`ansible_ssh_user` over `ansible_user`). All of them may be templates, and are
+reread for each task, so `set_fact` or a task's `vars` change them for later tasks.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ _OF_PARAMIKO = {
     "ansible_host_key_checking": ("ansible_paramiko_host_key_checking",),
     "ansible_timeout": ("ansible_paramiko_timeout",),
 }
-"""Variables that override the ssh ones on paramiko hosts, which also connect through ssh."""
+"""Paramiko hosts also connect through ssh. On those hosts, these variables override the ssh ones."""
 
 _INTERPRETER = "ansible_python_interpreter"
 _AUTO = frozenset({"auto", "auto_silent", "auto_legacy", "auto_legacy_silent"})
@@ -196,7 +196,7 @@ class OptionReader:
         return read_engine(self.words, kind, self._engines, shell=shell, user=self._user(), timeout=self._timeout())
 
     def interpreter(self, kind: str = "ssh") -> str | None:
-        """Return the Python to use over a connection of this `kind`, None: search for one."""
+        """Return the Python to use over a connection of this `kind`, or None to search for one."""
         word = self._interpreter_word()
         check_program(_INTERPRETER, self.words.templar.scope.get(_INTERPRETER), word, kind, self._host)
         return None if word in _AUTO else word

@@ -99,7 +99,7 @@ class Connections:
     async def clear(self, own: Destination, departs: Callable[[str], bool]) -> None:
         """Close the other idle Runners and logins on the host of `own` whose users match `departs`.
 
-        A user that was refused there as unknown may exist afterwards.
+        Also forget the host's "no such user" become failures, because the user may exist after the coming call.
         """
         here = [key for key in self._runners if _same_host(key.connection, own.connection)]
         logins = {key.connection for key in here if departs(key.connection.user or "")} - {own.connection}

@@ -1,9 +1,9 @@
 """Limit a worker's concurrent logins: start with a few, allow more as they succeed, and fewer if they are slow.
 
 A login here includes starting the Runner. If all ran at once, none would finish early, and hosts that share one machine
-would time out together. One at a time, distant hosts would wait for each other's round trips. So, as in TCP slow start,
-each quick login widens the window by two. A login that is slower than a nearby host's belongs to a distant or dead host
-and does not block others. If a responding host takes very long, the window is halved.
+would time out together. If they ran one at a time, distant hosts would wait for each other's round trips. So, as in TCP
+slow start, each quick login widens the window by two. If a login takes longer than a nearby host would, its host is
+taken to be distant or dead, and it no longer blocks others. If a responding host takes very long, the window is halved.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ UNCOUNTED = 18
 """The maximum number of uncounted logins. Their delay may be due to our own load rather than the network."""
 
 QUICK, LONG = 2.0, 10.0
-"""Seconds below which a login grows the window, and above which it shrinks it. A Runner must answer within 30."""
+"""A login faster than QUICK seconds grows the window; one slower than LONG shrinks it. A Runner has 30 s to answer."""
 
 
 @dataclass(slots=True)
@@ -49,7 +49,7 @@ class LoginWindow:
         return under_way < MOST and under_way - min(late, self.uncounted) < self.hosts
 
     def learn(self, seconds: float, beside: int, *, answered: bool) -> None:
-        """Adjust the window after a login that took `seconds` and started with `beside` in progress.
+        """Adjust the window after a login that took `seconds`. `beside` logins were in progress when it started.
 
         `answered` means that the host responded, however slowly. A host that never responds says nothing about load.
         """

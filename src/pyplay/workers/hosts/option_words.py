@@ -89,18 +89,18 @@ class RoutePlugins(Protocol):
     """Adds become and connection plugins to a route; asked only for names that are not built in."""
 
     def become(self, name: str, become: BecomeOptions, words: OptionSources) -> BecomeOptions:
-        """Return `become` with the plugin `name`; as it is if there is none. Raises AuthorError."""
+        """Return `become` with the plugin `name` added, or unchanged if there is no such plugin. Raises AuthorError."""
         ...
 
     def connection(self, route: ConnectionOptions, words: OptionSources) -> ConnectionOptions:
-        """Return `route` with the plugin that its kind names; as it is if there is none. Raises AuthorError."""
+        """Return `route` with the plugin for its kind added, or unchanged if there is none. Raises AuthorError."""
         ...
 
 
 def check_program(name: str, raw: object, value: Any, kind: str, host: str) -> None:
-    """Raise OptionsError if untrusted data sets the interpreter to more than a plain program on the host itself.
+    """Raise OptionsError if the interpreter comes from untrusted data and is not a plain program on the host itself.
 
-    Data about localhost comes from the controller itself.
+    Data about localhost may name a program on the controller, because that is where the data came from.
     """
     if not is_data(raw):
         return

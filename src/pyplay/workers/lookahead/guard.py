@@ -63,7 +63,10 @@ def is_ahead() -> bool:
 
 
 def count_ahead(*, ahead: bool, item: bool = False) -> None:
-    """Set whether the current asyncio task runs `ahead` of its turn, and whether as an `item` or as a task."""
+    """Mark whether the current asyncio task is `ahead` of its turn.
+
+    `item` says if it runs a loop item or a whole task.
+    """
     _AHEAD.set((_ITEM if item else _TASK) if ahead else 0)
 
 

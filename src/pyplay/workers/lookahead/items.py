@@ -77,7 +77,7 @@ async def items_ahead(run: TaskRun, loop: Loop, turns: ItemTurns) -> Outcomes:
 
 
 async def _sent_ahead(run: TaskRun, waiting: Iterator[dict[str, Any]], turns: ItemTurns) -> Outcomes:
-    """Run items ahead of their turn until one cannot be; the rest stays in `waiting`."""
+    """Run items ahead of their turn, stopping at the first that must wait. The rest stay in `waiting`."""
     sent: deque[_SentItem] = deque()
     going = True
     try:

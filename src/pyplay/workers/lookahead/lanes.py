@@ -110,7 +110,7 @@ class CallTurn(Gate, ABC):
 
 
 class ItemTurns(Protocol):
-    """Assigns turns to the items of one loop: either a dedicated `Lane`, or the turn of a task in a stretch."""
+    """Assigns turns to one loop's items. Implemented by a dedicated `Lane`, and by the turn of a task in a stretch."""
 
     @property
     def opens(self) -> bool:
@@ -122,7 +122,7 @@ class ItemTurns(Protocol):
         ...
 
     def items_sent(self, *, whole: bool) -> None:
-        """Signal that all items were sent or, unless `whole`, that one must wait until it is due.
+        """Signal that sending has ended. If `whole`, all items were sent; otherwise one must wait until it is due.
 
         Raises NotAhead if the whole task should be restarted instead.
         """

@@ -10,8 +10,8 @@ from pyplay.workers.contract.messages import Round, TaskResult
 class RoundAhead(Round):
     """A round that also names the tasks that its hosts will get next, as long as each succeeds.
 
-    The worker looks past tasks in `skip_only` (which may include `task_id`) only if their conditions skip them. An
-    executor that treats it as a plain `Round` loses only time.
+    The worker looks past a task in `skip_only` only if its conditions skip it. `skip_only` may include `task_id`
+    itself. An executor that treats this message as a plain `Round` loses only time.
     """
 
     ahead: tuple[int, ...] = ()
@@ -22,7 +22,7 @@ class RoundAhead(Round):
 class Foretold:
     """Worker to controller, in the same frame as a result: the results of the round's upcoming tasks.
 
-    They answer rounds that have not been dispatched yet, which then need not be sent.
+    They answer rounds that the engine has not dispatched yet, so those rounds need not be sent to the worker.
     """
 
     results: tuple[TaskResult, ...]

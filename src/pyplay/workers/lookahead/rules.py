@@ -51,7 +51,7 @@ def may_be_done_at_once(task: Task, settings: Settings) -> bool:
 
 
 def may_send_task_ahead(task: Task, settings: Settings) -> bool:
-    """Whether `task` may be sent ahead of its turn, and other tasks ahead of its end."""
+    """Whether `task` may be sent ahead of its turn, and later tasks may be sent before it ends."""
     traits = traits_of(task.resolved_action)
     fits = bool(traits.ahead) or (traits.computes and not has_loop(task))
     return fits and not settings.task_timeout and _allows(task, "task_ahead")

@@ -52,7 +52,7 @@ SHOW_DISCOVERED = frozenset({"ansible_facts", DISCOVERED, f"ansible_{DISCOVERED}
 """Variables that expose the discovered interpreter, a fact that the first task sets."""
 
 COMPUTE_SECONDS = 0.1
-"""The computing time for which a finished result may be delayed, so that later results can be sent with it."""
+"""How long a finished result may wait while later results are computed, so that they can be sent together."""
 
 
 class TaskLane:
@@ -87,7 +87,7 @@ class TaskLane:
         return self.open and self.way is way
 
     def take(self, task: Task) -> None:
-        """Prevent later tasks from reading the variable that `task` registers early."""
+        """Guard the variable that `task` registers against early reads by later tasks."""
         if task.register is not None:
             self.names.add(str(task.register))
 
@@ -180,7 +180,7 @@ class TaskTurn(CallTurn, TaskGate):
     def admit_call(self, module: BuiltModule, destination: Destination, *, opens: bool, again: bool) -> None:
         """Open the lane if the call `opens` it; otherwise raise NotAhead if the call does not fit the lane.
 
-        `again`: its task or item has sent a call before.
+        `again` means that the call's task or item has sent a call before.
         """
         lane = self.of
         fits = module.ours and module.name == traits_of(self._task.resolved_action).ahead and not again
@@ -323,8 +323,8 @@ class TaskLookAhead:
     async def run(self, task: Task, ahead: Sequence[Task], skip_only: Collection[int] = ()) -> list[TaskResult]:
         """Return the result of the dispatched `task`, followed by any results already known for later tasks.
 
-        `ahead` lists the tasks that follow if all succeed and the ones in `skip_only` (by id) are skipped. Returned
-        results are not kept here.
+        `ahead` lists the tasks that come next, assuming that all succeed and that those in `skip_only` (by id) are
+        skipped. Returned results are not kept here.
         """
         self._skip_only = skip_only
         began = time.monotonic()
@@ -442,7 +442,7 @@ class TaskLookAhead:
         return result
 
     def _foresee(self, task: Task, results: Sequence[TaskResult], ahead: Sequence[Task]) -> list[TaskResult]:
-        """Return further results for the tasks in `ahead`, after `results`, which start with `task`.
+        """Return early results for the tasks in `ahead`. They follow `results`, whose first entry is for `task`.
 
         The controller is still waiting for those earlier results, so computing stops when the budget is spent.
         """

@@ -57,7 +57,7 @@ def _gathers(play: Play) -> bool:
 
 
 def _has_remote_host(inventory: Inventory) -> bool:
-    """Whether any host lacks a host or group variable that selects a connection other than SSH."""
+    """Whether any host may use SSH, because no host or group variable selects another connection for it."""
     near = {name for name, group in inventory.groups.items() if _is_near(group.vars)}
     if "all" in near:
         return False

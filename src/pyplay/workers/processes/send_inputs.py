@@ -2,8 +2,8 @@
 
 The early zygote is forked when the command starts and imports the worker code while the controller parses. It then
 receives a pickle, which only passes between processes that pyplay forked itself. For large inputs (thousands of tasks,
-or of hosts with variables), copying by `fork` is faster. In that case, or if the inputs contain values from user
-plugins, the early zygote is replaced by a newly forked one.
+or thousands of hosts with variables), copying by `fork` is faster. In that case, or if the inputs contain values from
+user plugins, the early zygote is replaced by a newly forked one.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ _sent_values = attrgetter(*_SENT)
 
 
 def send_inputs(inputs: WorkerInputs, log: int, early: Zygote | None = None) -> Zygote:
-    """Return the zygote whose workers have `inputs`, and the variables' log at the file descriptor `log`.
+    """Return a zygote whose workers have `inputs` and follow the variable log at the file descriptor `log`.
 
     The `early` zygote is used if the inputs are small enough, and closed otherwise.
     """
@@ -85,7 +85,10 @@ def packed(inputs: WorkerInputs) -> bytes | None:
 
 
 def _may_name_tasks(task: Task) -> bool:
-    """Whether `task`, or what it includes, may have `replace_triggered_by`, which a plan looks up in the blocks."""
+    """Whether `task` or a task that it includes may have `replace_triggered_by`.
+
+    A plan needs blocks to resolve that.
+    """
     return task.lifecycle is not None or task.kind in (TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)
 
 

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 class SharedTasks:
     """Tasks and plays by their ids. `codec` names them by these ids, so that they stay the same objects on each side.
 
-    `on_role` is called with the directory of the role of each task that is learned: it may bring plugins.
+    When a task is learned, `on_role` is called with its role's directory, because the role may bring plugins.
     """
 
     def __init__(

@@ -1,10 +1,10 @@
 """The zygote: an idle copy of the controller, made once, that forks workers and their replacements.
 
 It imports the worker code, receives the inputs (`send_inputs`), and then forks workers. It has no event loop and no
-thread, so forking it is safe at any time, and its objects are frozen out of the garbage collector, so workers share
-their memory. It holds nothing of any worker: a worker's socket comes with the request (SCM_RIGHTS) and is closed here
-after the fork, so no worker inherits a sibling's. The zygote and each worker exit at end-of-file on their sockets.
-Whatever ends the controller, `kill -9` included, ends them all.
+thread, so forking it is safe at any time. Its objects are frozen so that the garbage collector skips them, which lets
+workers share their memory. It keeps nothing that belongs to a worker. A worker's socket comes with the request
+(SCM_RIGHTS) and is closed here after the fork, so no worker inherits a sibling's. The zygote and each worker exit at
+end-of-file on their sockets. Whatever ends the controller, `kill -9` included, ends them all.
 """
 
 from __future__ import annotations
@@ -43,8 +43,9 @@ class WorkerHandle:
 class Zygote:
     """The controller's handle on the zygote.
 
-    The zygote first calls `load`, concurrently with the controller. It then calls `settle` with the file descriptors
-    sent by the `settle` method; that returns the worker's main function, which takes its socket.
+    The zygote first calls `load`, concurrently with the controller. It then calls the `settle` argument with the file
+    descriptors that the `settle` method sent. That call returns the worker's main function, which takes the worker's
+    socket.
 
     Raises WorkerError if the process cannot be created.
     """

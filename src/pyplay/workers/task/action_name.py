@@ -20,8 +20,8 @@ if TYPE_CHECKING:
 def resolved(task: Task, templar: Templar, names: ModuleNames) -> tuple[Task, bool]:
     """Return `task` with the name of its module rendered for one host and item, and whether data went into it.
 
-    Raises PlaybookError if the name is invalid, if the action must be known at parse time, or if it acts on the
-    controller and a host may have chosen it. Templating errors propagate.
+    Raises PlaybookError if the name is invalid or the action must be known at parse time. It does so too if a host may
+    have chosen the name and the action acts on the controller. Templating errors propagate.
     """
     value, untrusted = resolve_tracking_data(task.action, templar)
     origin = origin_of(task.action) or task.origin

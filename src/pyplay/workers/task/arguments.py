@@ -28,8 +28,8 @@ VARIABLE = "_variable_params"  # the text of `args: "{{ mapping }}"`
 def render_arguments(task: Task, templar: Templar, names: ModuleNames) -> dict[str, Any]:
     """Return the rendered arguments of `task`, without those that rendered to `omit`.
 
-    The task's own arguments override a templated mapping, which overrides `module_defaults`; `names` resolves the
-    module names there. Raises PlaybookError and templating errors.
+    Precedence, highest first: the task's own arguments, a templated mapping, `module_defaults`. `names` resolves the
+    module names in `module_defaults`. Raises PlaybookError and templating errors.
     """
     args: dict[str, Any] = defaults_of(task, templar, task.action, names, task.args)
     if VARIABLE in task.args:

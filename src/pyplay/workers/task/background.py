@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 
 
 ANSWER = 5.0  # seconds that the host has for its last answer
-START = 300.0  # seconds beyond a job's own time to wait for a login, send its contents and start it
+START = 300.0  # seconds on top of a job's own limit, for logging in, sending its contents and starting it
 
 
 @dataclass(frozen=True, slots=True)

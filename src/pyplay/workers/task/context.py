@@ -53,7 +53,7 @@ class RemoteRequest:
     task runs: the owner or the delegate. `templar` has the task's variables, and `overlay` adds loop variables and
     registered results. Calls go through `gate`. `lost` is set if an earlier item found the target unreachable, so that
     it is not tried again. `named_by_data` is set if a fact or a result went into the name of the module.
-    `unexpected_facts` collects the facts that a module returned although neither its code nor the task names them.
+    `unexpected_facts` collects the returned facts that are not named in the module's code or in the task.
     """
 
     owner: str

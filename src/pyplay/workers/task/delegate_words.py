@@ -1,4 +1,4 @@
-"""The connection variables that a delegated task sees, which are the delegate's.
+"""A delegated task sees the delegate's connection variables.
 
 Variables set for the task's own host keep their values (observed in ansible-core 2.21), as do a user and password from
 keywords or options.

@@ -53,7 +53,7 @@ def leave_the_loop() -> None:
 
 
 class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
-    """Lookups by name; those that may block refuse to run within `without_blocking`. `lookups` may load plugins."""
+    """Lookups by name. Those that may block refuse to run within `without_blocking`. `lookups` may load plugins."""
 
     def __init__(self, lookups: Mapping[str, Callable[..., Any]], before_call: Callable[[], None]) -> None:
         self._lookups, self._before_call = lookups, before_call
@@ -76,7 +76,7 @@ class GuardedLookups(Mapping[str, "Callable[..., Any]"]):
 
 
 class GuardedLookup:
-    """The lookup `run`, which refuses to be called, or loaded, within `without_blocking` unless it is `quick`."""
+    """Wraps the lookup `run`. Unless it is `quick`, it cannot be called or loaded within `without_blocking`."""
 
     def __init__(self, run: Callable[..., Any], before_call: Callable[[], None], *, quick: bool) -> None:
         functools.update_wrapper(self, run)
@@ -114,7 +114,7 @@ class Evaluator:
         self._executor: ThreadPoolExecutor | None = None
 
     async def run(self, function: Callable[..., T], *args: Any) -> T:
-        """Return `function(*args)`; must be free of effects up to its first blocking lookup."""
+        """Return `function(*args)`. The function must have no side effects before its first blocking lookup."""
         try:
             return without_blocking(function, *args)
         except BlockingLookup:

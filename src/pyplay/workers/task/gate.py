@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 class Gate:
-    """Lets whoever runs a task see, delay or stop what it reads and sends, without the task knowing why."""
+    """A hook that can see, delay or stop what a task reads and sends. The task does not know why."""
 
     def view(self, templar: Templar) -> Templar:
         """Return the templar through which the task reads variables."""

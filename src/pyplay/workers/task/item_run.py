@@ -203,7 +203,7 @@ class ItemRun:
     async def _run(self) -> dict[str, Any]:
         task, templar, evaluate = self._task, self.templar(), self._context.evaluator.run
         delegate_error: AuthorError | None = None
-        if task.delegate_to is not None:  # visible to `when`; an invalid one is not an error if the item is skipped
+        if task.delegate_to is not None:  # `when` sees it; an invalid delegate is no error if the item is skipped
             try:
                 self._outcome.delegate = await evaluate(delegate_of, templar, task)
             except AuthorError as error:
@@ -335,7 +335,7 @@ class ItemRun:
             self._loop_state.overlay[TASK] = task_variable(result, None if earlier is None else [*earlier, result])
 
     async def _once(self) -> tuple[dict[str, Any], bool]:
-        """Run the action once. Returns a complete result, and whether it is final whatever `until` says."""
+        """Run the action once. Return a complete result, and whether it is final regardless of `until`."""
         limit = await self._limit()
         if limit is None:
             return await self._call_catching_errors()

@@ -61,7 +61,7 @@ def needs_value_check(task: Task) -> bool:
 
 
 def _reads_environment(task: Task) -> bool:
-    """Whether `environment` has templates that nothing else would look at: the action runs nothing on a host."""
+    """Whether `environment` has templates that would go unchecked because the action runs nothing on a host."""
     if not task.environment:
         return False
     traits = traits_of(task.resolved_action)
@@ -69,9 +69,9 @@ def _reads_environment(task: Task) -> bool:
 
 
 def check_values(templar: Templar, task: Task) -> None:
-    """Raise AuthorError for the first keyword with a value that has the wrong type, or cannot be rendered.
+    """Raise AuthorError for the first keyword whose value has the wrong type or cannot be rendered.
 
-    Keywords that are used later or not at all also fail the task (observed with ansible-core 2.21).
+    An invalid keyword fails the task even if it is used only later, or never (observed with ansible-core 2.21).
     """
     check_debugger(task)
     for row in _CHECKED:
@@ -193,7 +193,7 @@ def without_omitted(templar: Templar, task: Task) -> Task:
 
 
 def inherited_if_omitted(templar: Templar, raw: Any, around: Sequence[Any]) -> Any:
-    """Return the first of `raw` and the values `around`, nearest first, that does not render to `omit`."""
+    """Return `raw`, or if that renders to `omit`, the nearest of the values `around` that does not."""
     for outer in around:
         try:
             if templar.resolve(raw) is not OMIT:
@@ -235,8 +235,8 @@ def environment_of(templar: Templar, task: Task) -> dict[str, str]:
 def _level(templar: Templar, level: Any, task: Task) -> Any:
     """Render one level of `environment`, dropping entries that read `ansible_env` before facts are gathered.
 
-    A play adds to the PATH of its hosts this way, and its facts are gathered in that environment.
-    Source: observed with ansible-core 2.21, which forgives this in every task.
+    Plays use `ansible_env` to extend their hosts' PATH, but the same `environment` also applies while facts are
+    gathered. Source: observed with ansible-core 2.21, which tolerates this in every task.
     """
     try:
         return templar.resolve(level)

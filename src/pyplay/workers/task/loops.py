@@ -110,7 +110,7 @@ def _without_omitted(control: LoopControl, templar: Templar) -> LoopControl:
 
 
 def _with_rendered_keys(item: Any, templar: Templar) -> Any:
-    """Return `item` rendered if it is a mapping's key with a template, or an entry of `dict2items` with such a key."""
+    """Render `item` if it is a mapping key that holds a template, or a `dict2items` entry with such a key."""
     key: Any = item.get("key") if item.__class__ is dict else item
     return templar.resolve(item) if key.__class__ is TemplateKey else item
 

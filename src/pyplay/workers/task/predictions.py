@@ -81,7 +81,7 @@ class Predictions:
         self._hosts: dict[str, PossibleObjects] = {}
 
     def settle(self, host: str, module: str, args: Mapping[str, Any], result: dict[str, Any]) -> dict[str, Any]:
-        """Return a check-mode result, without its failure if the missing object may exist by now.
+        """Return a check-mode result. If it failed for a missing object that may exist by now, drop the failure.
 
         Also records the objects that the call would have created, and removes LACKS from `result`.
         """

@@ -87,7 +87,7 @@ class Examiner(Protocol):
     """Prepares a call that reports its resources (`planning.examine`)."""
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
-        """Return the module with the parts that this takes, and the terms for the host; None for a plain call."""
+        """Return the module plus the parts needed to report, and the terms for the host (None for a plain call)."""
         ...
 
 
@@ -284,7 +284,7 @@ class TaskRemote:
         self._destination = None
 
     async def route(self) -> tuple[ConnectionOptions, BecomeOptions | None]:
-        """Return how the host is reached and as whom the task runs there, None for the user that logs in."""
+        """Return how the host is reached, and as whom the task runs there (None for the login user)."""
         where = await self._prepare()
         return where.connection, where.become
 

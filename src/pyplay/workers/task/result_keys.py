@@ -1,6 +1,6 @@
 """The keys that a task's result can have on an honest host.
 
-In ansible-core a key of a result goes before a loop variable of the same name, and playbooks rely on it
+In ansible-core, a key of a result takes precedence over a loop variable of the same name, and playbooks rely on it
 (`loop_var: stat` with the module `stat`). A host must not use that to replace any other loop variable.
 """
 

@@ -146,7 +146,7 @@ class TaskRun:
         return await self._items(loop), None
 
     async def _loop(self) -> Loop | None:
-        """Return the loop; None if it cannot be evaluated and the task is skipped whatever its items are."""
+        """Return the loop. If it cannot be evaluated but `when` skips the task regardless of its items, return None."""
         evaluate = self._context.evaluator.run
         try:
             return await evaluate(evaluate_loop, self._task, self._base)
@@ -160,7 +160,7 @@ class TaskRun:
             return None
 
     async def _refused(self, error: AuthorError) -> dict[str, Any] | None:
-        """Return the result of a task that its `when` skips without looking at an item, else None."""
+        """Return the skipped result if `when` is false without reading an item; otherwise None."""
         del error  # only a plan needs the reason that there are no items
         try:
             refused = await self._context.evaluator.run(first_false, self._base, self._task.when, "when")
@@ -269,7 +269,8 @@ class TaskRun:
     async def _label(self, ended: ItemOutcome, item_vars: Mapping[str, Any], item: Any, earlier: dict[str, Any]) -> Any:
         """Return the item's rendered label, or None to show the item itself.
 
-        A label sees the item's result, but only the facts of items before it: `earlier`, which is updated for the next.
+        A label sees the item's own result, but only the facts of earlier items. Those facts are in `earlier`, which
+        this updates for the next item.
         """
         control = self._task.loop_control
         if control is None or control.label is None:
@@ -381,9 +382,10 @@ class TaskRun:
         return self._read(getattr(self._task, keyword), keyword)
 
     def _private_anyway(self) -> bool:
-        """Whether `no_log` is set when no item has evaluated it. One that cannot be rendered hides the result.
+        """Whether `no_log` hides the result although no item has evaluated it.
 
-        In a loop, any template does, as in ansible-core: it may depend on the items, which an error may quote.
+        A `no_log` that cannot be rendered hides the result. In a loop, so does any templated `no_log`, as in
+        ansible-core: the template may depend on the items, and an error may quote them.
         """
         if self._outcomes:
             return False
@@ -411,7 +413,7 @@ class TaskRun:
 
 
 class RunMode:
-    """How a worker runs tasks: here plainly, in subclasses for a plan or an apply. Every worker gets a copy."""
+    """How a worker runs tasks. This class is for plain runs; subclasses plan or apply. Every worker gets a copy."""
 
     def lookups(self, lookups: Mapping[str, Callable[..., Any]]) -> Mapping[str, Callable[..., Any]]:
         """Return the lookups that templates call."""
