@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
-from pyplay.source.text import SourceMap, Trusted, origin_of
+from pyplay.source.text import SourceMap, Trusted, may_be_evaluated, origin_of
 from pyplay.startup.patterns import late_pattern
 
 if TYPE_CHECKING:
@@ -148,7 +148,7 @@ def parse_kv(text: str, *, raw_options: Collection[str] | None = None) -> Source
     `echo a=1 chdir=/tmp`. Values are `Trusted` if `text` is, with its origin. Raises PlaybookError for an open quote.
     """
     origin = origin_of(text)
-    trusted = isinstance(text, Trusted)
+    trusted = may_be_evaluated(text)  # not computed text: its escapes could spell a template
 
     def make(value: str) -> str:
         return Trusted(value, origin) if trusted else value

@@ -29,6 +29,7 @@ class LookupModule(LookupBase):
 """
 EVALUATING_ACTION = """
 from contextlib import suppress
+from ansible.parsing.splitter import parse_kv
 from ansible.plugins.action import ActionBase
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
@@ -39,6 +40,7 @@ class ActionModule(ActionBase):
             lambda: templar.template(task_vars["expression"], convert_bare=True),
             lambda: templar.evaluate_expression(task_vars["expression"]),
             lambda: templar.template(self._loader.load(task_vars["escaped"])),
+            lambda: templar.template(parse_kv(task_vars["words"])),
         ):
             with suppress(Exception):
                 use()
@@ -115,6 +117,7 @@ def test_plugins_evaluate_no_text_that_set_fact_read_from_a_file(pyplay: Command
         "header": f"#jinja2:variable_start_string:'[['\n[[ {call} }}}}",
         "brackets": f"[[ {call} }}}}",
         "expression": f"playbook_dir ~ {call}",
+        "words": f'a="\\x7b\\x7b {call} \\x7d\\x7d"',
         "escaped": f'a: "\\x7b\\x7b {call} }}}}"',
     }
     plugins = {"action_plugins/evaluating.py": EVALUATING_ACTION, "lookup_plugins/evaluated.py": EVALUATING_LOOKUP}
@@ -124,7 +127,7 @@ def test_plugins_evaluate_no_text_that_set_fact_read_from_a_file(pyplay: Command
     assert pyplay.play(f"- set_fact: {json.dumps(fetched)}\n{uses}").code == 0
     assert not (pyplay.root / "ran").exists()
     assert pyplay.play(f"- {{evaluating: , vars: {json.dumps(texts)}}}").code == 0  # the same texts, from a user
-    assert (pyplay.root / "ran").read_text().count("x") == 5
+    assert (pyplay.root / "ran").read_text().count("x") == 6
 
 
 def test_a_failure_or_a_warning_shows_no_password_on_the_line_of_its_task(pyplay: CommandLine) -> None:
