@@ -242,18 +242,18 @@ class _View:
         real = os.open(directory, os.O_RDONLY | os.O_DIRECTORY)
         status = os.fstat(real)
         mode = stat.S_IMODE(status.st_mode)
-        self._mount("tmpfs", directory, 0, b"mode=%o" % mode)
+        try:  # the owner stays: git trusts a repository that seems to belong to root
+            self._mount("tmpfs", directory, 0, b"mode=%o,uid=%d" % (mode, status.st_uid))
+        except OSError as error:
+            if error.errno != errno.EINVAL:  # the owner is outside of our user namespace
+                raise
+            self._mount("tmpfs", directory, 0, b"mode=%o" % mode)
         for name in os.listdir(real):
             try:
                 self._copy_entry(name, real, os.path.join(directory, name))
             except OSError:
                 continue  # it is gone, or closed to root; if the path needs it, its identity will not match
         os.close(real)
-        try:
-            os.chown(directory, status.st_uid, -1)  # git trusts a repository that seems to belong to root
-        except OSError as error:
-            if error.errno != errno.EINVAL:  # the owner is outside of our user namespace
-                raise
         if not mode & stat.S_ISVTX:  # new files would be lost, which only suits a directory like /tmp
             self._restrict(directory, _READ_ONLY)
 
