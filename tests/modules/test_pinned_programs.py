@@ -127,7 +127,7 @@ def test_a_separate_repository_is_made_in_a_users_directory(module: RunModule, s
 
 @pytest.mark.parametrize("site", ["git"], indirect=True)
 def test_a_separate_repository_that_a_user_has_moved_away_is_not_used(module: RunModule, site: Site) -> None:
-    options = site.options(site.lair / "app", 1) | {"separate_git_dir": site.lair / "data"}
+    options: dict[str, Any] = {**site.options(site.lair / "app", 1), "separate_git_dir": site.lair / "data"}
     assert module("git", **options)["changed"]
     (site.lair / "data").rename(site.lair / "moved")
     assert "another user can put a link in its place" in module("git", **options)["msg"]
