@@ -118,7 +118,7 @@ def test_what_is_not_ours_is_left_alone_unless_forced(tmp_path: Path, kind: str)
         theirs.write_text("theirs")
     else:
         theirs.symlink_to("/bin/true" if kind == "link" else "/nowhere")
-    with pytest.raises(OptionsError, match="ansible-vault is there"):
+    with pytest.raises(OptionsError, match="ansible-vault exists and is not a link"):
         make_links(tmp_path, SCRIPT, force=False)
     assert os.listdir(tmp_path) == ["ansible-vault"]  # noqa: PTH208  # names
     assert "ansible-vault" in make_links(tmp_path, SCRIPT, force=True)

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
         ("copy", "content=a", "missing required arguments: dest", ":1:1|content=a|^"),
         ("debug", 'msg="x', "is never closed", ':1:1|msg="x|^^^^^^'),
         ("debug", "msg={{ x", "is never closed", ":1:1|msg={{ x|^^^^^^^^"),
-        ("debug", "{bad", "is not closed", ":1:4|{bad|   ^"),
+        ("debug", "{bad", "unbalanced brackets", ":1:4|{bad|   ^"),
         ("command", 'echo "x', "is never closed", ':1:1|echo "x|^'),
     ],
 )
