@@ -160,7 +160,7 @@ def run(module):
         module.fail("cannot read %s: %s" % (path, error.strerror or error), rc=256)
     before = original.data
     if before is None and not args["create"]:
-        module.fail("Path %s does not exist ! Set create to create it" % path, lacks=("path", path), rc=257)
+        module.fail("Path %s does not exist ! Use create=true to create it" % path, lacks=("path", path), rc=257)
     try:
         lines = split((before or b"").decode(encoding, "surrogateescape"))
     except (LookupError, UnicodeError) as error:

@@ -214,7 +214,7 @@ def run(module):
     if lines is None and args["state"] == "absent":
         return {"changed": False, "msg": "there is no such file"}
     if lines is None and not args["create"]:
-        text = "Destination %s does not exist ! Set create to create it" % args["path"]
+        text = "Destination %s does not exist ! Use create=true to create it" % args["path"]
         module.fail(text, lacks=("path", args["path"]), rc=257)
     new = list(lines or ())
     result = {"backup": ""}

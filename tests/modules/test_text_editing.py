@@ -118,7 +118,7 @@ def test_unsafe_writes_come_from_the_environment_too(monkeypatch: pytest.MonkeyP
     [
         ("lineinfile", {"path": "no", "line": "a"}, "does not exist"),
         ("lineinfile", {"path": ".", "line": "a"}, "is a directory"),
-        ("lineinfile", {"path": "f", "line": "b", "validate": "true"}, "validate must contain %s"),
+        ("lineinfile", {"path": "f", "line": "b", "validate": "true"}, "validate must contain %s: true"),
         ("lineinfile", {"path": "f", "line": "b", "validate": "false %s"}, "failed to validate: rc:1"),
         ("lineinfile", {"path": "f", "line": "b", "backrefs": True}, "regexp is required with backrefs"),
         ("lineinfile", {"path": "f", "state": "absent"}, "is required with state=absent"),

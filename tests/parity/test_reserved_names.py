@@ -22,7 +22,7 @@ CORE = re.compile(
     r"reserved (?:name '(?P<name>\w+)'|tagnames in tags: \[(?P<tags>.*?)\]).*\nOrigin: (?P<place><|[^\n:]*:\d+)"
 )
 OURS = re.compile(
-    r"the (?P<kind>variable|tag) '(?P<name>\w+)' (?:has the name|means).*\n *--> (?P<place><|[^\n:]*:\d+)"
+    r"the (?P<kind>variable|tag) '(?P<name>\w+)' (?:has the same name|has a special meaning).*\n *--> (?P<place><|[^\n:]*:\d+)"
 )
 SITE = """\
 - hosts: a

@@ -811,7 +811,7 @@ class Replacement:
         if not command:
             return None
         if "%s" not in command:
-            raise ModuleFailed("validate must contain %%s for the file's path: %s" % command, {})
+            raise ModuleFailed("validate must contain %%s: %s has no placeholder for the file" % command, {})
         import shlex  # noqa: PLC0415  # most tasks have no validate
 
         from pyplay.remote.module_utils import process  # noqa: PLC0415  # as above
