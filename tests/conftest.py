@@ -18,7 +18,7 @@ def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Mark all but every eighth parity case of a file as slow: ansible-core takes seconds for each."""
     counts: Counter[object] = Counter()
     for item in items:
-        if item.get_closest_marker("parity"):
+        if item.get_closest_marker("parity") and not item.get_closest_marker("slow"):
             if counts[item.path] % SAMPLE:
                 item.add_marker(pytest.mark.slow)
             counts[item.path] += 1

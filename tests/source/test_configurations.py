@@ -59,6 +59,7 @@ def test_a_file_means_what_ansible_takes_it_for(path: Path, tmp_path: Path) -> N
     assert meant.keys() & listed - expected.keys() <= MERGED
 
 
+@pytest.mark.slow
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
 def test_what_is_stored_is_what_ansible_config_says_now(path: Path, tmp_path: Path) -> None:

@@ -29,6 +29,7 @@ def load_observe() -> Any:
     return module
 
 
+@pytest.mark.slow
 @pytest.mark.parity
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("path", CASES, ids=[path.stem for path in CASES])
