@@ -19,6 +19,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from tests.support.attacker import NOBODY, SWAP_ALL, attack
 
+from pyplay.remote.module_utils.module import call
+from pyplay.remote.module_utils.undo import take_back
+
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
@@ -227,3 +230,25 @@ def test_a_home_is_not_made_through_a_swapped_directory(place: Path, *, swaps: b
     assert "pinned:" in (place / "etc/passwd").read_text(), done
     assert content(place / "hall") == {}
     assert (place / ("lair/homes.moved" if swaps else "lair/homes") / "pinned").stat().st_uid != 0
+
+
+@pytest.mark.parametrize("site", ["git"], indirect=True)
+def test_a_checkout_is_swapped_while_its_removal_is_checked(
+    module: RunModule, site: Site, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """The link leads to a clean checkout, and git would run the program in its settings."""
+    dest, wrapper = site.lair / "app", site.place / "bin/git"
+    commit = [module("git", **site.options(each, 1))["after"] for each in (dest, site.hall / "app")].pop()
+    (dest / "precious").touch()
+    with (site.hall / "app/.git/config").open("a") as settings:
+        settings.write(f"[core]\nfsmonitor = touch {site.place}/ran #\n")
+    wrapper.parent.mkdir()
+    swap = swap_command(dest, site.hall / "app")
+    wrapper.write_text(f'#!/bin/sh\n[ "$1" = log ] && {swap}\nexec {shutil.which("git")} "$@"\n')
+    wrapper.chmod(0o755)
+    monkeypatch.setenv("PATH", f"{wrapper.parent}:{os.environ['PATH']}")
+    item = {"kind": "checkout", "id": str(dest), "applied": {"commit": commit}, "kept": {}}
+    [answer] = call(take_back.run, take_back.OPTIONS, {"items": [item]})["answers"]
+    assert (site.lair / "app.moved/precious").exists()
+    assert not (site.place / "ran").exists()
+    assert "root does not follow the link" in answer["reason"]

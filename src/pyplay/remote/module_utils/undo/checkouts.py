@@ -1,7 +1,9 @@
 """Remove a working copy that has no local changes."""
 
+import os
 import stat
 
+from pyplay.remote.module_utils import pinning
 from pyplay.remote.module_utils.undo.world import CHANGED, DONE, GONE, LeftError, Place
 
 _LOCAL_WORK = ("commit", "merge", "rebase", "cherry-pick", "revert", "am:")
@@ -29,9 +31,12 @@ def take_back(world, item):
 
 def _ask(place, name, *words):
     module = place.world.module
-    program = module.find_program(name)
+    program, pin = module.find_program(name), pinning.Pin(place.path)
+    if not os.path.samestat(os.fstat(pin.descriptor), place.status):
+        raise LeftError(CHANGED)
     if program is not None and "." + name in place.members():
-        rc, out, _ = module.run_command([program, *words], cwd=place.path, environment={"GIT_OPTIONAL_LOCKS": "0"})
+        how = {"cwd": place.path, "environment": {"GIT_OPTIONAL_LOCKS": "0"}, "prepare": pinning.view([pin])}
+        rc, out, _ = module.run_command([program, *words], **how)
         if rc == 0:
             return out
     raise LeftError("%s cannot tell whether the working copy is clean" % name)
