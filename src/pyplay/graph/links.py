@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import posixpath
 import re
+from itertools import chain
 from typing import TYPE_CHECKING, TypeAlias
 
 from pyplay.graph.resources import PATH, Use, path_key
@@ -19,9 +20,11 @@ if TYPE_CHECKING:
 Links: TypeAlias = list[tuple[tuple[str, ...], str]]
 """The key of each link, with the path of its target."""
 
+_Index: TypeAlias = dict[tuple[str, ...], Links]
 _LN = re.compile(r"""\bln (?:-\S+ )*['"]?([^\s'";&|]+)['"]? ['"]?([^\s'";&|]+)""")
 _DESCENDS = frozenset({"follow", "recurse", "remote_src"})
 _MOST_USES = 16  # the limit on expanding one use, since links may form a cycle
+_MOST_LINKS = 64  # followed for one use, since a host's facts may list any number
 
 
 def makes_link(task: Task) -> bool:
@@ -46,20 +49,29 @@ def through(links: Links, task: Task, uses: Iterable[Use]) -> list[Use]:
     """Return the `uses` of `task`, including those of the targets of `links`."""
     if not links:
         return list(uses)
-    return list(dict.fromkeys(each for use in uses for each in _names(links, task, use)))
+    at: _Index = {}
+    below: _Index = {}
+    descends = not _DESCENDS.isdisjoint(task.args)
+    for link in dict.fromkeys(links):
+        key = link[0]
+        at.setdefault(key, []).append(link)
+        for depth in range(len(key)):
+            below.setdefault(key[:depth], []).append(link)
+    return list(dict.fromkeys(each for use in uses for each in _names(use, at, below, descends=descends)))
 
 
-def _names(links: Links, task: Task, use: Use) -> list[Use]:
-    names = [use]
+def _names(use: Use, at: _Index, below: _Index, *, descends: bool) -> list[Use]:
+    """Return `use` under all its names. `at` holds the links by their key, and `below` by each directory above it."""
+    names, followed = [use], 0
     for known in names:
-        descends = known.assumed or not _DESCENDS.isdisjoint(task.args)
-        for link, target in links:
-            if known.key[: len(link)] == link or (descends and link[: len(known.key)] == known.key):
-                key, exact = path_key("/".join((target, *known.key[len(link) :])))
-                if (other := known._replace(key=key, assumed=known.assumed or not exact)) not in names:
-                    names.append(other)  # it may lead through another link
-        if len(names) > _MOST_USES:
-            return [use, use._replace(key=(PATH,), assumed=True)]
+        above = (at.get(known.key[: depth + 1], ()) for depth in range(len(known.key)))
+        for link, target in chain(*above, below.get(known.key, ()) if descends or known.assumed else ()):
+            key, exact = path_key("/".join((target, *known.key[len(link) :])))
+            if (other := known._replace(key=key, assumed=known.assumed or not exact)) not in names:
+                names.append(other)  # it may lead through another link
+            followed += 1
+            if len(names) > _MOST_USES or followed > _MOST_LINKS:
+                return [use, use._replace(key=(PATH,), assumed=True)]
     return names
 
 
