@@ -20,6 +20,8 @@ def frozen(value: Any) -> Hashable:
         return "list", tuple(frozen(part) for part in parts)
     if isinstance(value, StandIn):
         return "stand-in", id(value)
+    if isinstance(value, int):  # a host could choose numbers whose hashes collide; those of texts are salted
+        return type(value).__name__, hex(value)
     try:
         hash(value)
     except TypeError:

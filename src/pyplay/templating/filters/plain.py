@@ -81,6 +81,8 @@ def freeze(value: Any) -> Any:
         return ("list", tuple(freeze(item) for item in value))  # type: ignore[misc]
     if isinstance(value, tuple):
         return ("tuple", tuple(freeze(item) for item in value))  # type: ignore[misc]
+    if isinstance(value, int) or (isinstance(value, float) and value.is_integer()):
+        return ("number", hex(int(value)))  # as text: a host could choose numbers whose hashes collide
     if isinstance(value, Undefined):
         raise_undefined(value)
     return value
