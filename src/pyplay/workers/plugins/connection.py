@@ -25,7 +25,7 @@ from pyplay.workers.hosts.option_words import OptionSources, first
 from pyplay.workers.plugins.connection_guest import Guest, Prompts, marker, summary
 from pyplay.workers.plugins.host_files import private_file
 from pyplay.workers.plugins.isolation import PluginThreads, ThreadError
-from pyplay.workers.plugins.options import read_options
+from pyplay.workers.plugins.options import check_login_words, read_options
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -41,6 +41,7 @@ def with_connection_plugin(
 ) -> ConnectionOptions:
     """Return `route` through the plugin, with its options. Raises OptionsError."""
     task, options = words.task, words.options
+    check_login_words(words)
     keywords = {
         "remote_user": first(words.keyword(task.remote_user), options.user),
         "port": words.keyword(task.port),

@@ -63,11 +63,29 @@ def _variable(words: OptionSources, name: str, option: str) -> Any:
     value, from_data = resolve_tracking_data(raw, for_option(words.templar, raw, strict=strict))
     if value is OMIT:
         return None
-    is_name = not strict and not option.endswith(("pass", "password"))
-    if from_data and is_name and value and not _PLAIN_WORD.fullmatch(str(value)):
+    if from_data and not strict and not option.endswith(("pass", "password")):
+        _check_plain(words, name, value)
+    return value
+
+
+def check_login_words(words: OptionSources) -> None:
+    """Raise OptionsError if data makes the user or port more than a plain name.
+
+    A connection plugin gets them as keywords and in its play context, even if it documents no variables.
+    """
+    for name in ("ansible_user", "ansible_ssh_user"):
+        if name in words.defined:
+            _variable(words, name, "remote_user")
+    for name, raw in (("remote_user", words.task.remote_user), ("port", words.task.port)):
+        value, from_data = resolve_tracking_data(raw, for_option(words.templar, raw, strict=False))
+        if from_data and value is not OMIT:
+            _check_plain(words, name, value)
+
+
+def _check_plain(words: OptionSources, name: str, value: Any) -> None:
+    if value and not _PLAIN_WORD.fullmatch(str(value)):
         message = f"{words.host}: {name} came from a result and is not a plain name; a plugin may use it in a command"
         raise OptionsError.of("data-as-option", message, words.task.origin, help=f"set {name} in the inventory")
-    return value
 
 
 def _without_facts(words: OptionSources, name: str) -> Any:
