@@ -141,3 +141,9 @@ def test_a_program_that_writes_for_ever_before_its_first_word_is_given_up_at_onc
 def test_empty_frames_count_as_output(tmp_path: Path) -> None:
     with pytest.raises(RunnerError, match="wrote more than"):
         call_it(tmp_path, "called()\nwhile True: out(frame(OUT, 1))", limits=SessionLimits(output=10_000))
+
+
+def test_a_stream_of_empty_pieces_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("pyplay.shipping.session.SMALL_PIECES", 100)
+    with pytest.raises(RunnerError, match="STREAM of call 1"):
+        call_it(tmp_path, "called()\nwhile True: out(frame(STREAM, 1))", sink=lambda _: None)

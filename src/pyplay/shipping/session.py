@@ -27,6 +27,7 @@ SPARE = 16  # blob requests allowed beyond two per offered blob
 EAGER = 1 << 16
 MAX_OUTPUT = 1 << 28
 LEAST_FRAME = 64  # bytes that a frame of output counts for: keeping an empty one takes memory, too
+SMALL_PIECES = 100_000  # per call; a file in /proc may be read in short pieces
 MAX_ERRORS = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
 Blob = bytes | str  # content, or the path of a local file
@@ -99,6 +100,7 @@ class _Call:
     err: list[bytes] = field(default_factory=list[bytes])
     size: int = 0
     streamed: int = 0
+    small: int = 0  # streamed pieces below LEAST_FRAME
     window: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(WINDOW))
     pieces: int = 0  # sent and not acknowledged
     needs: int = 0  # contents asked for
@@ -370,8 +372,7 @@ class RunnerSession:
                 call.pieces -= 1
                 call.window.release()
             case Kind.STREAM if call.sink is not None:
-                call.streamed += len(frame.body)
-                call.sink(frame.body)
+                self._stream(call, call.sink, frame)
             case Kind.RENEW:
                 self._sent.clear()
                 call.answer.set_exception(RunnerStale())
@@ -379,6 +380,14 @@ class RunnerSession:
                 call.answer.set_exception(CallHeld())
             case _:
                 raise _unasked(frame)
+
+    def _stream(self, call: _Call, sink: Callable[[bytes], None], frame: Frame) -> None:
+        """Pass on a piece of a file. Raises RunnerError for endless tiny pieces, which a full disk would never stop."""
+        call.small += len(frame.body) < LEAST_FRAME
+        if call.small > SMALL_PIECES:
+            raise _unasked(frame)
+        call.streamed += len(frame.body)
+        sink(frame.body)
 
     def _collect(self, call: _Call, frame: Frame) -> None:
         call.size += max(len(frame.body), LEAST_FRAME)
