@@ -11,10 +11,11 @@ Inputs that must stay live, such as keys and password files, do not come through
 
 from __future__ import annotations
 
+import errno
 import io
 import os
 from contextlib import AbstractContextManager, nullcontext
-from stat import S_ISDIR, S_ISFIFO, S_ISREG
+from stat import S_ISCHR, S_ISDIR, S_ISFIFO, S_ISREG
 from typing import TYPE_CHECKING, Any, BinaryIO, TextIO, TypeVar
 
 if TYPE_CHECKING:
@@ -195,9 +196,16 @@ def can_be_read(path: StrPath) -> bool:
 
 
 def open_bytes(path: StrPath) -> BinaryIO:
-    """Open a file for reading. Raises OSError."""
+    """Open a file for reading. Raises OSError, also for a device such as /dev/zero: a host may have named it."""
     content = _view.content(path)
-    return io.BytesIO(content) if isinstance(content, bytes) else open(content, "rb")
+    if isinstance(content, bytes):
+        return io.BytesIO(content)
+    file = open(content, "rb")  # noqa: SIM115  # the caller closes it
+    status = os.fstat(file.fileno())
+    if S_ISCHR(status.st_mode) and not file.isatty() and status.st_rdev != os.stat(os.devnull).st_rdev:  # noqa: PTH116
+        file.close()
+        raise OSError(errno.EINVAL, "it is a device, not a file", path)
+    return file
 
 
 def open_text(path: StrPath, *, encoding: str, errors: str | None = None, newline: str | None = None) -> TextIO:
