@@ -137,7 +137,7 @@ def test_json_for_programs_that_know_ansible_doc(tree: CommandLine) -> None:
         (["-t", "role", "wbe"], 5, "did you mean 'web'?"),
         (["-t", "role", "web", "-e", "nope"], 5, "no entry point 'nope'"),
         (["-t", "inventory", "ini"], 5, "to list what is available"),
-        (["-s", "-t", "role", "web"], 5, "not available for a role"),
+        (["-s", "-t", "role", "web"], 5, "not available for -t role"),
         (["-l", "-s"], 2, "are mutually exclusive"),
     ],
 )
