@@ -28,6 +28,9 @@ VOID = "void"
 INTENT = "intent"
 """By scope: the changes that an apply was about to make and has not confirmed."""
 
+PROJECTS = "projects"
+"""By stack: the names of the projects that use it. See `pyplay.ledger.projects`."""
+
 _ATTEMPTS = 20
 
 

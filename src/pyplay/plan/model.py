@@ -158,6 +158,7 @@ class Basis:
     """The ledger that a plan was made with, its `versions` by scope, and the `machines` that the plan met.
 
     `void` are the scopes whose entries may be about another machine: nothing in them is an orphan.
+    `project` is the project that the apply records as a user of `stack`, if any; see `pyplay.ledger.projects`.
     """
 
     lineage: str
@@ -166,6 +167,7 @@ class Basis:
     versions: Mapping[str, Versions]
     machines: Mapping[str, Mapping[str, Any]]
     void: tuple[str, ...] = ()
+    project: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -7,8 +7,8 @@ from contextlib import ExitStack, closing, contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.cli.planning.ledger.hosts import hosts_of, settle_intents
-from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, stack_of, uses_ledger
-from pyplay.cli.planning.ledger.recording import Recording
+from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, project_of, stack_of, uses_ledger
+from pyplay.cli.planning.ledger.recording import Recording, join_stack
 from pyplay.ledger import intents, machines
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import INTENT, update
@@ -115,6 +115,7 @@ def applying(session: Session, plan: Plan, locks: Locks | None = None) -> Genera
             more = f", and {len(reasons) - 1} more" if len(reasons) > 1 else ""
             message = printable(f"the plan is stale, so nothing was applied: {reasons[0]}{more}")
             raise StaleError.of("stale-plan", message, help="make a new plan")
+        join_stack(session, ledger, stack, plan.ledger.project if plan.ledger else project_of(session))
         recording = Applying(session, ledger, stack, own)
         recording.begin()
         recording.announce(plan)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from pyplay.cli.planning.ledger.editing import check_each_matches, matches
-from pyplay.cli.planning.ledger.recording import Recording
+from pyplay.cli.planning.ledger.recording import Recording, join_stack
 from pyplay.ledger import machines
 from pyplay.ledger.documents import update
 from pyplay.ledger.locks import Locks, scope_lock
@@ -34,6 +34,7 @@ def import_existing(session: Session, ledger: Ledger, plan: Plan, basis: Basis, 
     check_each_matches([Entry(key=each.key) for each in matching], patterns)
     scopes = {report.key.scope for report in matching}
     locks.take(set(map(scope_lock, scopes)))
+    join_stack(session, ledger, basis.stack, basis.project)
     recording = Recording(session, ledger, basis.stack, "import")
     recording.begin()
     update(ledger, lambda: machines.recorded(ledger, basis.machines))

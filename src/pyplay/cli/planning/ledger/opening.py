@@ -13,6 +13,7 @@ from pyplay.ledger.errors import LedgerError
 from pyplay.ledger.key import LedgerKey
 from pyplay.ledger.locks import Locks
 from pyplay.ledger.moves import Move, check_order, moves_of
+from pyplay.ledger.projects import check_project, project_name
 from pyplay.ledger.store.connect import connect
 from pyplay.ledger.store.moved import MovedLedger
 from pyplay.report.names import Choice
@@ -74,9 +75,27 @@ def project_directory() -> Path:
 
 def stack_of(session: Session) -> str:
     """Return the name of the stack: `--stack`, or the paths of the playbooks within the project."""
+    return session.words.stack or session.settings.stack or _default_stack(session)
+
+
+def _default_stack(session: Session) -> str:
     project = Path.cwd() if session.settings.ledger_url else project_directory()
-    named = session.words.stack or session.settings.stack
-    return named or "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
+    return "+".join(os.path.relpath(path, project) for path in session.words.playbooks or ())
+
+
+def project_of(session: Session) -> str:
+    """Return the project to record for the session's stack, or "" if no other project can use that stack by accident.
+
+    An accident needs both a ledger that may be shared and a stack that has its default name.
+    """
+    is_at_risk = session.settings.ledger_url and stack_of(session) == _default_stack(session)
+    return project_name(Path.cwd()) if is_at_risk else ""
+
+
+def check_stack(session: Session, ledger: Ledger, stack: str, project: str) -> None:
+    """Raise LedgerError if `stack` belongs to another project than `project`, unless the user named the stack."""
+    if project and not (session.words.stack or session.settings.stack):
+        check_project(ledger, stack, project)
 
 
 def locks_of(session: Session, ledger: Ledger, operation: str) -> Locks:

@@ -6,7 +6,7 @@ from contextlib import closing
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning.ledger.hosts import known_machines, review_machines, settle_intents
-from pyplay.cli.planning.ledger.opening import open_ledger, stack_of, uses_ledger
+from pyplay.cli.planning.ledger.opening import check_stack, open_ledger, project_of, stack_of, uses_ledger
 from pyplay.cli.planning.removing.pruning import check_options, with_removals
 from pyplay.engine.planning.bookkeeper import Follower
 from pyplay.engine.planning.owed import read_owed
@@ -31,15 +31,16 @@ def plan_with_ledger(session: Session, walk: Callable[[Follower | None, Mapping[
     ):
         return walk(None, {})
     with closing(open_ledger(session)) as ledger:
+        stack, project = stack_of(session), project_of(session)
+        check_stack(session, ledger, stack, project)
         settle_intents(session, ledger)
-        stack = stack_of(session)
         follower = Follower(StackObserver(ledger, stack, records=False, trusts=bool(session.words.no_refresh)))
         owed = read_owed(ledger, stack)
         plan, met, known = walk(follower, owed), follower.machines, known_machines(ledger)
         replaced = {name for name in met if is_another(known.get(name), met[name])}
         void = tuple(sorted(replaced | review_machines(session, known, met)))
         plan, versions = compared(plan, ledger, replaced, only_causes=bool(session.words.only_shown))
-        where = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack}
+        where = {"lineage": ledger.lineage(), "workspace": ledger.workspace, "stack": stack, "project": project}
         basis = Basis(versions=versions, machines=met, void=void, **where)
         refuse(against_tasks(plan, lambda scope: {} if scope in replaced else ledger.entries(scope), stack))
         return with_removals(session, ledger, replace(plan, ledger=basis, owed=owed), basis)

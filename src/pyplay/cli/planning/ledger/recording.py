@@ -6,12 +6,13 @@ from contextlib import closing, contextmanager
 from typing import TYPE_CHECKING
 
 from pyplay.cli.planning.ledger.hosts import known_machines, review_machines, settle_intents
-from pyplay.cli.planning.ledger.opening import open_ledger, stack_of
+from pyplay.cli.planning.ledger.opening import check_stack, open_ledger, project_of, stack_of
 from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.bookkeeper import Bookkeeper, Follower
 from pyplay.ledger.base import Batch, Ledger
 from pyplay.ledger.documents import RUN, new_run
 from pyplay.ledger.locks import Locks, now
+from pyplay.ledger.projects import record_project
 from pyplay.startup.dataclass import replace
 from pyplay.workers.planning.ledger.witness import StackObserver
 
@@ -48,6 +49,13 @@ class Recording:
         self.ledger.write(Batch(put=[replace(document, body={**(document.body or {}), **ending})]))
 
 
+def join_stack(session: Session, ledger: Ledger, stack: str, project: str) -> None:
+    """Record that `project`, if there is one, uses `stack`. Raises LedgerError if the stack is another project's."""
+    if project:
+        check_stack(session, ledger, stack, project)
+        record_project(ledger, stack, project)
+
+
 class _RecordedRun(Follower):
     """Begins `recording` while the workers start, so that the run does not wait for the disk."""
 
@@ -65,8 +73,10 @@ class _RecordedRun(Follower):
 def run_recorded(session: Session, playbooks: Sequence[Loaded], early: Zygote | None = None) -> int:
     """Run the playbooks plainly, record what they do, and return the exit code. It takes no lock."""
     with closing(open_ledger(session)) as ledger:
+        stack = stack_of(session)
+        join_stack(session, ledger, stack, project_of(session))
         settle_intents(session, ledger)
-        known, recording = known_machines(ledger), Recording(session, ledger, stack_of(session), "run")
+        known, recording = known_machines(ledger), Recording(session, ledger, stack, "run")
         code = run_playbooks(session, playbooks, early, follower=_RecordedRun(recording))
         recording.end()
         review_machines(session, known, recording.bookkeeper.machines)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from contextlib import closing, contextmanager
 from functools import partial
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from pyplay.cli.planning import flow
-from pyplay.cli.planning.ledger.opening import locks_of, open_ledger, stack_of
+from pyplay.cli.planning.ledger.opening import check_stack, locks_of, open_ledger, project_of, stack_of
 from pyplay.cli.planning.ledger.recovery import recover
 from pyplay.cli.planning.removing.ordering import edges_of
 from pyplay.cli.planning.removing.remover import FAILED, Remover
@@ -18,6 +19,7 @@ from pyplay.engine.planning.owed import read_owed, write_owed
 from pyplay.graph.reverse import in_reverse
 from pyplay.ledger.documents import RUN
 from pyplay.ledger.locks import scope_lock
+from pyplay.ledger.projects import other_projects, project_name
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.document import orphans_document
 from pyplay.plan.removals.fates import Wanted, decide
@@ -43,6 +45,7 @@ def destroy(params: Mapping[str, Any]) -> int:
     """Undo everything that a stack manages, and return the exit code. Raises AuthorError."""
     with _opened(params) as (session, ledger):
         stack, remover = stack_of(session), Remover(session, ledger)
+        check_stack(session, ledger, stack, project_of(session))
         scopes = ledger.scopes(stack)
         if not scopes:
             stacks = sorted({str(each.body.get("stack")) for each in ledger.documents(RUN)} - {stack})
@@ -84,6 +87,8 @@ def undo(params: Mapping[str, Any]) -> int:
     with _opened(params) as (session, ledger):
         run = _find_run(ledger, params["run"])
         changes, stack = RunUndo(run.name, ledger.changes(run.name)), run.body["stack"]
+        if params["run"] == "last":
+            _check_own_run(ledger, run)
         remover = Remover(session, ledger, changes.settled)
         with _locked(remover, changes.scopes, stack, "undo") as covered:
             removals, faults = list[Removal](), list["Diagnostic"]()
@@ -100,6 +105,13 @@ def undo(params: Mapping[str, Any]) -> int:
                 for each in remover.probe(remover.unless_shared(removals))
             ]
             return _show_and_do(remover, probed, stack, "undo")
+
+
+def _check_own_run(ledger: Ledger, run: Document) -> None:
+    """Raise OptionsError if `run` belongs to another project that shares the ledger."""
+    if others := other_projects(ledger, run.body["stack"], project_name(Path.cwd())):
+        message = f"the last run belongs to another project, {others[-1]}"
+        raise OptionsError.of("other-project", message, help="give the run's name; `pyplay ledger runs` lists them")
 
 
 def _find_run(ledger: Ledger, name: str) -> Document:
