@@ -113,16 +113,19 @@ def lines_of(module, words, batch=None):
 
 
 def targets(args):
-    """Yield (`files.Held`, path) of `path` and, with `recursive`, of everything below it. The caller closes them."""
+    """Yield (`files.FileHandle`, path) of `path` and, with `recursive`, of everything below it.
+
+    The caller closes the handles.
+    """
     top = os.path.realpath(args["path"]) if args["follow"] else os.path.abspath(args["path"])
-    yield files.Held(top), args["path"]
+    yield files.FileHandle(top), args["path"]
     if not args["recursive"] or not os.path.isdir(top):
         return
     for base, directories, names, parent in os.fwalk(top, onerror=unless_gone):
         for name in directories + names:
             path = os.path.join(base, name)
             with contextlib.suppress(FileNotFoundError):
-                yield files.Held(name, parent, path), path
+                yield files.FileHandle(name, parent, path), path
 
 
 def unless_gone(error):

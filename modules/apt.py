@@ -146,7 +146,7 @@ class Apt:
         """Run apt-get and return the result. If it fails, the module fails with its output."""
         argv = ["apt-get"] + self.options() + list(words)
         with RcPolicy(None if self.check else self.args["policy_rc_d"]):
-            rc, out, err = apt.patiently(argv, self.args["lock_timeout"])
+            rc, out, err = apt.run_when_unlocked(argv, self.args["lock_timeout"])
         result = {"stdout": out, "stderr": err}
         if rc != 0:
             reason = [line for line in err.splitlines() if line.startswith("E: ")]
@@ -154,7 +154,7 @@ class Apt:
             if "--allow-downgrades" in err:
                 text += " (allow_downgrade: true allows it)"
             self.module.fail("'%s' failed: %s" % (" ".join(argv), text), rc=rc, **dict(result, **self.cache))
-        result["changed"] = not apt.NOTHING.search(out)
+        result["changed"] = not apt.NOTHING_TO_DO.search(out)
         result["diff"] = {"prepared": apt.summary(out)} if self.module.diff else {}
         return result
 
@@ -174,7 +174,7 @@ class RcPolicy:
             if os.path.exists(self.PATH):
                 self.saved = (files.read_bytes(self.PATH), os.stat(self.PATH).st_mode & 0o7777)
             text = "#!/bin/sh\nexit %d\n" % self.status
-            files.replace_content(self.PATH, text.encode(), files.Wanted(mode=0o755))
+            files.replace_content(self.PATH, text.encode(), files.WantedAttributes(mode=0o755))
         return self
 
     def __exit__(self, *about):
@@ -183,7 +183,7 @@ class RcPolicy:
         if self.saved is None:
             os.unlink(self.PATH)
         else:
-            files.replace_content(self.PATH, self.saved[0], files.Wanted(mode=self.saved[1]))
+            files.replace_content(self.PATH, self.saved[0], files.WantedAttributes(mode=self.saved[1]))
 
 
 def update_cache(task):
@@ -203,7 +203,7 @@ def update_cache(task):
             time.sleep(min(delay, args["update_cache_retry_max_delay"]) + random.random())  # a pause
             delay *= 2
         argv = ["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"]
-        rc, out, err = apt.patiently(argv, args["lock_timeout"])
+        rc, out, err = apt.run_when_unlocked(argv, args["lock_timeout"])
         if rc == 0:
             return apt.cache_time() != before
     text = [line for line in err.splitlines() if line[:3] in ("E: ", "W: ")]
@@ -413,7 +413,7 @@ def clean(task):
     if task.args["clean"] and task.check:
         return {"stdout": "", "stderr": "", "msg": "", "changed": True, "diff": {}}
     argv = ["apt-get"] + (["--simulate"] if task.check else []) + ["clean" if task.args["clean"] else "autoclean"]
-    rc, out, err = apt.patiently(argv, task.args["lock_timeout"])
+    rc, out, err = apt.run_when_unlocked(argv, task.args["lock_timeout"])
     if rc != 0:
         task.module.fail("cannot delete cached package files: %s" % err.strip(), stdout=out, stderr=err)
     if task.args["clean"]:

@@ -4,7 +4,7 @@ import os
 import re
 
 from pyplay.remote.module_utils import files
-from pyplay.remote.module_utils.module import gone
+from pyplay.remote.module_utils.module import missing_path
 from pyplay.remote.module_utils.packaging import openpgp
 
 OPTIONS = {
@@ -81,7 +81,8 @@ def material(module):
             return files.read_bytes(args["file"]), args["file"]
         except OSError as error:
             module.fail(
-                "cannot read the key %s: %s" % (args["file"], error.strerror or error), lacks=gone(error, args["file"])
+                "cannot read the key %s: %s" % (args["file"], error.strerror or error),
+                lacks=missing_path(error, args["file"]),
             )
     if args["url"] is not None:
         from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are given

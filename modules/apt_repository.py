@@ -112,7 +112,7 @@ def fetch_key(module, owner, name):
         key = urls.content(urls.Request(address, **request))
     except (urls.RequestFailed, OSError, ValueError, KeyError) as error:
         module.fail("cannot fetch the key of ppa:%s/%s: %s" % (owner, name, error))
-    files.replace_content(target, key, files.Wanted(mode=0o644))
+    files.replace_content(target, key, files.WantedAttributes(mode=0o644))
 
 
 def plan(table, line, path, state):
@@ -139,7 +139,7 @@ def apply_plan(module, changes, originals):
         else:
             data = "".join(line + "\n" for line in lines).encode("utf-8", "surrogateescape")
             original = originals.get(path) or files.Original(path)
-            wanted = files.Wanted(mode=mode if mode is not None or original.data is not None else 0o644)
+            wanted = files.WantedAttributes(mode=mode if mode is not None or original.data is not None else 0o644)
             files.replace_content(path, data, wanted, original=original)
 
 
@@ -152,7 +152,7 @@ def update(module, changes, table):
         if attempt:
             time.sleep(min(delay, module.args["update_cache_retry_max_delay"]))
             delay *= 2
-        rc, out, err = apt.patiently(["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"], 60)
+        rc, out, err = apt.run_when_unlocked(["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"], 60)
         if rc == 0:
             return
     for path in changes:

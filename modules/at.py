@@ -4,7 +4,7 @@ import os
 import re
 
 from pyplay.remote.module_utils import files
-from pyplay.remote.module_utils.module import gone
+from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
     "options": {
@@ -59,7 +59,7 @@ def script_of(module):
         return files.read_bytes(os.path.expanduser(args["script_file"])).decode("utf-8", "surrogateescape")
     except OSError as error:
         text = "cannot read %s: %s" % (args["script_file"], error.strerror or error)
-        module.fail(text, lacks=gone(error, args["script_file"]))
+        module.fail(text, lacks=missing_path(error, args["script_file"]))
     return None
 
 

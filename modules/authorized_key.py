@@ -141,7 +141,11 @@ def update(module, path, entry, asked, directory):
     lines = edit(before.splitlines(), asked, args)
     after = "".join(line + "\n" for line in lines)
     changed = lines != before.splitlines()
-    attributes = files.Wanted(mode=0o600) if entry is None else files.Wanted(entry.pw_uid, entry.pw_gid, 0o600)
+    attributes = (
+        files.WantedAttributes(mode=0o600)
+        if entry is None
+        else files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o600)
+    )
     if changed and not module.check_mode:
         if directory is None:
             files.fail(path, "cannot write to the directory %s: it does not exist" % os.path.dirname(path))
@@ -165,7 +169,7 @@ def open_directory(module, path, create=None):
 def prepare_directory(module, path, entry):
     """Make the directory of the file, with its owner and mode; return whether that changes anything."""
     parent = os.path.dirname(path)
-    attributes = files.Wanted(entry.pw_uid, entry.pw_gid, 0o700)
+    attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
     missing = not os.path.isdir(parent)
     with open_directory(module, path, None if module.check_mode else attributes) as directory:
         return missing or directory is None or bool(files.apply(".", attributes, module.check_mode, parent, directory))

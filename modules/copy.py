@@ -142,9 +142,11 @@ def destination(module, name):
 
 def make_parents(module, path, mode=None):
     """Make a directory, with `directory_mode` or else `mode`, and its parents; all with the wanted owner."""
-    wanted = files.Wanted.from_args(module.args).but(mode=module.args["directory_mode"])
+    wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=module.args["directory_mode"])
     try:
-        files.make_directories(path.rstrip("/"), wanted=wanted, last=None if wanted.mode else wanted.but(mode=mode))
+        files.make_directories(
+            path.rstrip("/"), wanted=wanted, last=None if wanted.mode else wanted.copy_with(mode=mode)
+        )
     except OSError as error:
         module.fail("cannot create the directory %s: %s" % (path, error.strerror or error))
 
@@ -156,7 +158,11 @@ def put(module, source, path, wanted, directory=None):
     """
     args = module.args
     shown_path = path
-    reached = path if directory is None else os.path.join(files.name_of(directory, os.path.dirname(path)), _last(path))
+    reached = (
+        path
+        if directory is None
+        else os.path.join(files.descriptor_path(directory, os.path.dirname(path)), _last(path))
+    )
     if args["follow"] and os.path.exists(reached) and (directory is None or os.path.islink(reached)):
         reached = path = os.path.realpath(path)  # a link that leads nowhere is replaced
         directory = None
@@ -227,7 +233,7 @@ def _predict(path, wanted):
     target = os.path.realpath(path)
     if os.path.exists(target):
         unknown = [kind for kind, _ in files.unknown_names(wanted)]  # an earlier task may create them
-        known = wanted.but(**{{"user": "owner"}.get(kind, kind): None for kind in unknown})
+        known = wanted.copy_with(**{{"user": "owner"}.get(kind, kind): None for kind in unknown})
         return files.apply(target, known, True, path)
     mode = stat.S_IFREG | 0o666 & ~files.current_umask()
     return files.predict(os.stat_result((mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0)), wanted, path)
@@ -274,7 +280,7 @@ class Trees:
         self.module = module
         self.source = source
         self.tree = tree
-        self.wanted = files.Wanted.from_args(module.args)
+        self.wanted = files.WantedAttributes.from_args(module.args)
         self.follow = bool(module.args["local_follow"])
 
     def copy(self):
@@ -330,7 +336,7 @@ class Trees:
         place = self.tree.enter(above)
         try:
             os.mkdir(name, dir_fd=place)
-            wanted = self.wanted.but(mode=self.module.args["directory_mode"] or mode)
+            wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or mode)
             files.apply(name, wanted, False, inside, place)
             return os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=place)
         finally:
@@ -338,7 +344,7 @@ class Trees:
 
     def set_directory_attributes(self, place, inside):
         """Apply the wanted attributes to an existing directory; return whether anything changed."""
-        wanted = self.wanted.but(mode=self.module.args["directory_mode"] or None)
+        wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or None)
         return bool(files.apply(".", wanted, self.module.check_mode, inside, place))
 
     def copy_link(self, entry, target, place):
@@ -348,10 +354,12 @@ class Trees:
         same = status is not None and stat.S_ISLNK(status.st_mode) and os.readlink(entry.name, dir_fd=place) == text
         check = self.module.check_mode
         if not same and not check:
-            files.put_link(os.path.join(files.name_of(place, os.path.dirname(target)), entry.name), os.symlink, text)
+            files.replace_with_link(
+                os.path.join(files.descriptor_path(place, os.path.dirname(target)), entry.name), os.symlink, text
+            )
         if not same and check:
             return True
-        wanted = self.wanted.but(mode=None, attributes=None)
+        wanted = self.wanted.copy_with(mode=None, attributes=None)
         return bool(files.apply(entry.name, wanted, check, target, place)) or not same
 
     def copy_entry(self, entry, target, place):
@@ -368,8 +376,8 @@ class Trees:
             args = dict(self.module.args, content=None, remote_src=True, src=entry.path, checksum=None)
             wanted = self.wanted
             if wanted.mode == "preserve" or (wanted.mode is None and files.lstat(entry.name, place) is None):
-                wanted = wanted.but(mode=stat.S_IMODE(os.fstat(held).st_mode))
-            source = Source(args, files.name_of(held, entry.path))
+                wanted = wanted.copy_with(mode=stat.S_IMODE(os.fstat(held).st_mode))
+            source = Source(args, files.descriptor_path(held, entry.path))
             return put(self.module, source, target, wanted, place)["changed"]
         finally:
             os.close(held)
@@ -439,9 +447,9 @@ def remote_source(module):
             files.describe(reported_dest), src=src, dest=reported_dest, changed=changed, checksum=None, md5sum=None
         )
     path = destination(module, os.path.basename(src))
-    wanted = files.Wanted.from_args(args)
+    wanted = files.WantedAttributes.from_args(args)
     if wanted.mode == "preserve":
-        wanted = wanted.but(mode=stat.S_IMODE(os.stat(src).st_mode))
+        wanted = wanted.copy_with(mode=stat.S_IMODE(os.stat(src).st_mode))
     source = Source(args)
     if source.expected and source.checksum != args["checksum"]:
         module.fail(
@@ -465,7 +473,7 @@ def run(module):
         source = Source(args)
     except OSError as error:
         module.fail("cannot read %s: %s" % (args["src"], error.strerror or error))
-    return put(module, source, path, files.Wanted.from_args(args))
+    return put(module, source, path, files.WantedAttributes.from_args(args))
 
 
 if __name__ == "__main__":

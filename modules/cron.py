@@ -100,7 +100,7 @@ class Crontab:
             keep = None if os.path.exists(self.path) else 0o644
             with files.Replacement(self.path, original=self.original) as new:
                 new.write(self.render().encode("utf-8", "surrogateescape"))
-                new.commit(keep=keep)
+                new.commit(mode=keep)
         else:
             os.unlink(self.path)
 

@@ -123,7 +123,7 @@ def keep_key(module, base):
     data = module.notes["key"] = fetch_key(module, value)
     path = os.path.join(KEYRINGS, base + (".asc" if openpgp.is_armored(data) else ".gpg"))
     original = read(module, path)
-    wanted = files.Wanted(mode="0644")
+    wanted = files.WantedAttributes(mode="0644")
     if original.data == data:
         return path, path, bool(original.apply(path, wanted, module.check_mode))
     if not module.check_mode:
@@ -158,7 +158,7 @@ def run(module):
     text = source_text(args, signed_by)
     original = read(module, path)
     before = None if original.data is None else original.data.decode("utf-8", "replace")
-    wanted = files.Wanted(mode=args["mode"])
+    wanted = files.WantedAttributes(mode=args["mode"])
     if before != text:
         changed = True
         if not module.check_mode:

@@ -94,7 +94,7 @@ def run(module):
     program = next(filter(None, map(module.find_program, names)), None)
     if program is None:
         module.fail("none of these programs is installed: %s" % ", ".join(names), rc=1, results=[])
-    return dnf.run(module, dnf.Dnf(module, program, dnf.is_five(program)))
+    return dnf.run(module, dnf.Dnf(module, program, dnf.is_dnf5(program)))
 
 
 if __name__ == "__main__":

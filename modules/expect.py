@@ -6,7 +6,7 @@ import re
 import shlex
 
 from pyplay.remote.module_utils import commands
-from pyplay.remote.module_utils.module import gone
+from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
     "options": {
@@ -218,8 +218,8 @@ def run(module):
             os.chdir(args["chdir"])
         except OSError as error:
             text = "cannot change to the directory %s: %s" % (args["chdir"], error.strerror or error)
-            module.fail(text, lacks=gone(error, args["chdir"]))
-    reason = commands.not_needed(args)
+            module.fail(text, lacks=missing_path(error, args["chdir"]))
+    reason = commands.reason_to_skip(args)
     if reason:
         return {"changed": False, "cmd": line, "stdout": "skipped, since %s" % reason, "rc": 0}
     start = dt.datetime.now()  # noqa: DTZ005  # results show the host's local time

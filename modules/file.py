@@ -62,7 +62,7 @@ class Task:
         self.src = args["src"]
         self.force = args["force"]
         self.follow = args["follow"]
-        self.wanted = files.Wanted.from_args(args)
+        self.wanted = files.WantedAttributes.from_args(args)
         self.before = {"path": self.path}
         self.after = {"path": self.path}
         self.changed = False
@@ -149,7 +149,7 @@ def set_times(task, path):
         atime = status.st_atime_ns if atime is None else atime
         mtime = status.st_mtime_ns if mtime is None else mtime
         try:
-            with files.Held(path) as held:
+            with files.FileHandle(path) as held:
                 _set_times(held, atime, mtime, both_now, follow=held.name != path)
         except OSError as error:
             files.fail(path, "cannot set the times of %s: %s" % (path, error.strerror or error))
@@ -338,7 +338,7 @@ def _make_way(task, kind, new):
 def _put_link(task, make, source):
     """Make a link under another name and rename it, so that the path never goes missing."""
     try:
-        files.put_link(task.path, make, source)
+        files.replace_with_link(task.path, make, source)
     except OSError as error:
         files.fail(task.path, "cannot create the link %s: %s" % (task.path, error.strerror or error), src=task.src)
 

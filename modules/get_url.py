@@ -128,7 +128,9 @@ def file_name(url, headers):
 
 def settle(module, result, dest):
     """Apply the owner, mode and other attributes to the existing file; return the result."""
-    changes = files.apply(os.path.realpath(dest), files.Wanted.from_args(module.args), module.check_mode, dest)
+    changes = files.apply(
+        os.path.realpath(dest), files.WantedAttributes.from_args(module.args), module.check_mode, dest
+    )
     result.update(files.describe(dest), changed=result["changed"] or bool(changes))
     return result
 
@@ -249,7 +251,7 @@ def store(module, result, response, dest, expected):
         module.fail("tmp_dest %s is not a directory" % args["tmp_dest"], lacks=("path", args["tmp_dest"]))
     above = os.path.isdir(os.path.dirname(dest) or ".")
     measured = module.check_mode or not above
-    with Measure() if measured else files.Replacement(holder, files.Wanted.from_args(args)) as new:
+    with Measure() if measured else files.Replacement(holder, files.WantedAttributes.from_args(args)) as new:
         source = urls.body(response, args["decompress"])
         try:
             for block in iter(lambda: source.read(files.CHUNK), b""):
@@ -278,7 +280,7 @@ def store(module, result, response, dest, expected):
         if holder == dest:
             new.commit()
         else:
-            with files.Replacement(dest, files.Wanted.from_args(args)) as final:
+            with files.Replacement(dest, files.WantedAttributes.from_args(args)) as final:
                 new.pass_to(final)
                 final.commit()
         result["md5sum"] = files.md5_or_none(dest)

@@ -99,7 +99,7 @@ class Repository:
         for pin in pins:
             # If git accepts another user's repository, it runs that user's hooks, so blocking links would not help.
             pin.blocks_links = not pin.shared and pin.is_shared_below()
-        self.pin, self.view = work_tree, pinning.view(pins)
+        self.pin, self.view = work_tree, pinning.enforcer(pins)
 
     def is_directory(self):
         """Whether `dest` is a directory."""
@@ -216,23 +216,23 @@ def clone(repository, kind):
 def place_work_tree(repository, after):
     """Return the path to clone into, and its pin. What has to be done when git has ended is added to `after`."""
     dest = repository.dest
-    pin = pinning.made(dest)
+    pin = pinning.pin_or_create(dest)
     if not repository.is_directory():
         after.callback(pinning.remove_if_empty, dest)  # as git does when it fails
     if not pin.complete:
         files.make_directories(os.path.dirname(dest))
     if not (pin.complete and pin.shared):
         return dest, pin
-    private = after.enter_context(pinning.Workplace(pin))  # the owner of `dest` could swap `.git`
+    private = after.enter_context(pinning.ScratchDirectory(pin))  # the owner of `dest` could swap `.git`
     return private.path, private
 
 
 def place_data(path, work_tree, after):
     """Return where git is to create `separate_git_dir`, which must not exist, and the pins that this needs."""
-    parent = pinning.made(os.path.dirname(path))
+    parent = pinning.pin_or_create(os.path.dirname(path))
     if not (parent.complete and (parent.shared or parent.swappable)) or os.path.lexists(path):
         return path, []
-    private = after.enter_context(pinning.Workplace(parent))
+    private = after.enter_context(pinning.ScratchDirectory(parent))
 
     def point_at_data():
         link = os.path.join(work_tree.name, ".git")

@@ -4,7 +4,7 @@ import os
 import re
 
 from pyplay.remote.module_utils import channel, files, quoted, staging, trees
-from pyplay.remote.module_utils.module import gone
+from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
     "options": {
@@ -88,7 +88,7 @@ def apply_staged(patch, tree, names):
 
     patch sets the owner and mode of its temporary file by name; the owner of the directory could swap it for a link.
     """
-    staging.sweep(tree.descriptor)
+    staging.remove_abandoned(tree.descriptor)
     with staging.Stage(tree) as stage:
         for parent in sorted({os.path.dirname(name) for name in names}):
             stage.mirror(parent)
@@ -106,7 +106,7 @@ def apply_staged(patch, tree, names):
 def numbered_backups(tree, parent):
     """Return the paths of earlier backups in a directory, by which patch chooses the next number."""
     try:
-        with trees.Entered(tree, parent) as held:
+        with trees.Subdirectory(tree, parent) as held:
             return [os.path.join(parent, name) for name in os.listdir(held) if re.search(r"\.~\d+~$", name)]
     except FileNotFoundError:
         return []
@@ -115,11 +115,11 @@ def numbered_backups(tree, parent):
 def delete(tree, path):
     """Remove a file and, as patch does, the directories that this leaves empty."""
     parent, name = os.path.split(path)
-    with trees.Entered(tree, parent) as held:
+    with trees.Subdirectory(tree, parent) as held:
         os.unlink(name, dir_fd=held)
     while parent:
         parent, name = os.path.split(parent)
-        with trees.Entered(tree, parent) as held:
+        with trees.Subdirectory(tree, parent) as held:
             try:
                 os.rmdir(name, dir_fd=held)
             except OSError:
@@ -143,7 +143,7 @@ def apply(module, source):
     patch = Patch(module, source, name)
     try:
         with trees.Tree(directory, strict=True) as tree:
-            held = files.name_of(tree.descriptor, directory)
+            held = files.descriptor_path(tree.descriptor, directory)
             if patch.is_applied(held):
                 return False
             if module.check_mode:
@@ -151,7 +151,9 @@ def apply(module, source):
             else:
                 apply_staged(patch, tree, patch.touched(held))
     except OSError as error:
-        module.fail("cannot patch files in %s: %s" % (directory, error.strerror or error), lacks=gone(error, directory))
+        module.fail(
+            "cannot patch files in %s: %s" % (directory, error.strerror or error), lacks=missing_path(error, directory)
+        )
     return True
 
 

@@ -57,7 +57,7 @@ class Svn:
     def hold(self, pin):
         """Keep other users from redirecting svn away from the directory of `pin`."""
         pin.blocks_links = pin.shared or (pin.complete and pin.is_shared_below())
-        self.pin, self.view = pin, pinning.view([pin])
+        self.pin, self.view = pin, pinning.enforcer([pin])
 
     def by_stdin(self):
         """Whether svn reads the password from stdin, where no other process can see it (1.10 and newer)."""
@@ -165,7 +165,7 @@ def create(svn, module):
         return {"changed": True}
     if svn.view is not None:
         svn.remote()  # a wrong address must not leave an empty directory behind
-        svn.hold(pinning.made(svn.dest))
+        svn.hold(pinning.pin_or_create(svn.dest))
     svn.checkout(False)
     return {"changed": True, "before": None, "after": svn.state()}
 

@@ -140,7 +140,7 @@ def view_of(args):
     source = os.path.join(os.path.abspath(args["src"]), "")
     follows = source.startswith(pin.path + "/") or args["link_dest"] or any(map(_FOLLOWS.match, args["rsync_opts"]))
     pin.blocks_links = not follows and (pin.shared or (pin.complete and pin.is_shared_below()))
-    return pinning.view([pin])
+    return pinning.enforcer([pin])
 
 
 def run(module):
@@ -151,7 +151,7 @@ def run(module):
     program = module.find_program(args["_local_rsync_path"], required=True)
     words = command(args, program, module.check_mode)
     shown = " ".join(spell(word) for word in words)
-    rc, out, err = module.run_command(words, most=MOST_OUTPUT, prepare=view_of(args))
+    rc, out, err = module.run_command(words, max_output=MOST_OUTPUT, prepare=view_of(args))
     if rc != 0:
         module.fail((err or out).strip(), rc=rc, cmd=shown, stdout=out, stderr=err)
     clean = out.replace(MARK, "")

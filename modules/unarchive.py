@@ -21,7 +21,7 @@ import zlib
 
 from pyplay.remote.module_utils import channel, files, process, staging, tar_options, trees
 from pyplay.remote.module_utils.modes import current_umask
-from pyplay.remote.module_utils.module import gone
+from pyplay.remote.module_utils.module import missing_path
 
 OPTIONS = {
     "options": {
@@ -142,8 +142,10 @@ class Tar:
         chosen = {member.offset: member for member in members if wanted(member.name, names, excluded)}
         if not self.options:
             return list(chosen.values())
-        rc, out, _ = self.module.run_command(self._argv("-t") + list(tar_options.LIST) + self.options, binary=True)
-        listed = tar_options.listed(out)
+        rc, out, _ = self.module.run_command(
+            self._argv("-t") + list(tar_options.LIST_OPTIONS) + self.options, binary=True
+        )
+        listed = tar_options.parse_listing(out)
         if rc != 0 or not listed:  # not GNU tar, or options that unpacking will complain of
             return list(chosen.values())
         renamed = []
@@ -239,7 +241,7 @@ class Zip:
         if os.path.islink(path) or os.path.isfile(path):
             os.unlink(path)
         if member.kind == "link":
-            files.put_link(path, os.symlink, member.link)
+            files.replace_with_link(path, os.symlink, member.link)
             return []
         held = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o666)
         with archive.open(info) as source, open(held, "wb") as target:
@@ -249,7 +251,7 @@ class Zip:
 
     @staticmethod
     def _apply_attributes(path, member):
-        with files.Held(path) as held:
+        with files.FileHandle(path) as held:
             if member.mode is not None:
                 os.chmod(held.name, member.mode)
             os.utime(held.name, (member.mtime, member.mtime))
@@ -280,10 +282,12 @@ class Destination:
         path = os.path.join(dest, directory)
         below = not os.path.isabs(directory) and trees.Tree.stays(directory, 0)
         try:
-            with trees.Tree(dest if below else path) as top, trees.Entered(top, directory if below else "") as held:
+            with trees.Tree(dest if below else path) as top, trees.Subdirectory(
+                top, directory if below else ""
+            ) as held:
                 self.tree = trees.Tree(path, True, held)
         except OSError as error:
-            module.fail("cannot unpack into %s: %s" % (path, error.strerror or error), lacks=gone(error, path))
+            module.fail("cannot unpack into %s: %s" % (path, error.strerror or error), lacks=missing_path(error, path))
         self.above, self.place = None, -1  # the directory that was entered last
 
     def __enter__(self):
@@ -340,7 +344,7 @@ class Destination:
 
     def settle(self, names):
         """Apply the wanted attributes to `names`; return whether anything changed."""
-        attributes = files.Wanted.from_args(self.module.args)
+        attributes = files.WantedAttributes.from_args(self.module.args)
         changed = False
         for name in names:
             place, base = self.find(name)
@@ -489,7 +493,7 @@ def unpack(module, archive, members, there):
     """Unpack into a stage and move complete files into place; return the program's result."""
     args = module.args
     if archive.in_place:
-        top = files.name_of(there.tree.descriptor, there.tree.path)
+        top = files.descriptor_path(there.tree.descriptor, there.tree.path)
         return archive.unpack(args["include"], args["exclude"], args, top)
     keep = bool(args["keep_newer"] or args["extra_opts"])
     names = {member.name for member in members}
@@ -507,7 +511,7 @@ def unpack(module, archive, members, there):
 
 def give_attributes(module, members, top):
     """Set the wanted attributes on files before they become visible; directories get them afterwards."""
-    attributes = files.Wanted.from_args(module.args)
+    attributes = files.WantedAttributes.from_args(module.args)
     for member in members:
         path = os.path.join(top, member.name)
         status = files.lstat(path)
@@ -562,7 +566,7 @@ def run(module):
             module.fail("the archive %s cannot be read: %s" % (args["src"], error))
         with Destination(module, archive.directory) as there:
             if not module.check_mode:
-                staging.sweep(there.tree.descriptor)
+                staging.remove_abandoned(there.tree.descriptor)
             try:
                 changed, result = bring(module, archive, members, there)
             except OSError as error:

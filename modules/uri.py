@@ -166,7 +166,7 @@ def store(module, data, response, status):
     if os.path.isdir(path):
         name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(response.geturl()).path))
         path = os.path.join(path, name or "index.html")
-    wanted = files.Wanted.from_args(args)
+    wanted = files.WantedAttributes.from_args(args)
     if os.path.exists(path) and (status == NOT_MODIFIED or files.checksum(path) == files.digest_of(data)):
         return path, bool(files.apply(os.path.realpath(path), wanted, False, path))
     files.replace_content(path, data, wanted)

@@ -139,7 +139,7 @@ class Account:
         """Record a change and, outside check mode, make it by calling a method of the account programs."""
         self.changed = True
         if not self.module.check_mode:
-            self.programs.view = pinning.view(self.pins())
+            self.programs.view = pinning.enforcer(self.pins())
             change(*words, **how)
 
     def pins(self):
@@ -300,14 +300,14 @@ def home_directory(account):
     try:
         mask = int(args["umask"], 8) if args["umask"] else login_umask()
         above, name = os.path.split(home.rstrip("/"))
-        parent = pinning.made(above)
+        parent = pinning.pin_or_create(above)
         if not parent.complete:
             files.make_directories(above)
             parent = pinning.Pin(above)
         held = directories.make_private(name, parent.descriptor)
         try:
             if os.path.isdir(skeleton):
-                fill(files.name_of(held, home), skeleton)
+                fill(files.descriptor_path(held, home), skeleton)
             give_away(held, account.entry.pw_uid, account.entry.pw_gid)
             os.fchmod(held, 0o777 & ~mask)
         finally:
@@ -384,9 +384,11 @@ def make_key(account, home, path):
     scratch = tempfile.mkdtemp()  # not where the user could put links in the way
     try:
         generate(account, os.path.join(scratch, "key"))
-        with directories.UserDirectory(os.path.dirname(path), files.Wanted(entry.pw_uid, entry.pw_gid)) as held:
+        with directories.UserDirectory(
+            os.path.dirname(path), files.WantedAttributes(entry.pw_uid, entry.pw_gid)
+        ) as held:
             for made, name, mode in (("key", path, 0o600), ("key.pub", path + ".pub", 0o644)):
-                wanted = files.Wanted(entry.pw_uid, entry.pw_gid, mode)
+                wanted = files.WantedAttributes(entry.pw_uid, entry.pw_gid, mode)
                 with files.Replacement(name, wanted, follow=False, directory=held) as new:
                     files.copy_into(os.path.join(scratch, made), new)
                     new.commit()

@@ -191,7 +191,7 @@ def run(module):
     if module.diff:
         contents = {"before": before.replace("\n\t", "\n"), "after": after.replace("\n\t", "\n")}  # as values are given
         result["diff"] = dict(contents, before_header=path, after_header=path)
-    wanted = files.Wanted.from_args(args)
+    wanted = files.WantedAttributes.from_args(args)
     if changed and not module.check_mode:
         if parser.sections():
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), wanted, original=original)

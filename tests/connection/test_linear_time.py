@@ -17,7 +17,7 @@ from pyplay.connection.engines.connection import _last, _until
 from pyplay.connection.openssh.askpass import Answers
 from pyplay.connection.openssh.faults import explain_end
 from pyplay.diagnostics.errors import BecomeError, RunnerError
-from pyplay.shipping.interpreter import has_no_process, never_ran, parse_hello
+from pyplay.shipping.interpreter import hit_process_limit, never_ran, parse_hello
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -98,7 +98,7 @@ def _hello(text: str) -> object:
     try:
         return parse_hello(text, None)
     except RunnerError:
-        return never_ran(None, 1), has_no_process(text)
+        return never_ran(None, 1), hit_process_limit(text)
 
 
 def _fault(text: str) -> object:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.diagnostics.bugs import is_refusal, last_words
+from pyplay.diagnostics.bugs import describe_crash, is_out_of_resources
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -16,18 +16,18 @@ if TYPE_CHECKING:
 
 @pytest.mark.parametrize("number", [errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.ENOMEM])
 def test_what_the_system_refuses_is_no_bug(number: int) -> None:
-    message, help_ = last_words(OSError(number, os.strerror(number)))
+    message, help_ = describe_crash(OSError(number, os.strerror(number)))
     assert message == f"out of system resources: {os.strerror(number)}"
     assert "ulimit" in help_
 
 
 def test_no_memory_is_a_refusal_too() -> None:
-    assert is_refusal(MemoryError())
-    assert "out of memory" in last_words(MemoryError())[0]
+    assert is_out_of_resources(MemoryError())
+    assert "out of memory" in describe_crash(MemoryError())[0]
 
 
 def test_a_bug_goes_to_a_report(tmp_path: Path) -> None:
-    message, help_ = last_words(FileNotFoundError(errno.ENOENT, "nothing there"), str(tmp_path))
+    message, help_ = describe_crash(FileNotFoundError(errno.ENOENT, "nothing there"), str(tmp_path))
     (report,) = tmp_path.iterdir()
     assert message == "internal error in pyplay: FileNotFoundError: [Errno 2] nothing there"
     assert f"report this bug and attach {report}" in help_
@@ -35,6 +35,6 @@ def test_a_bug_goes_to_a_report(tmp_path: Path) -> None:
 
 
 def test_a_bug_is_told_where_no_report_can_be_written(tmp_path: Path) -> None:
-    message, help_ = last_words(KeyError("x"), str(tmp_path / "gone"))
+    message, help_ = describe_crash(KeyError("x"), str(tmp_path / "gone"))
     assert message == "internal error in pyplay: KeyError: 'x'"
     assert help_.startswith("please report this bug; the report file could not be written: ")

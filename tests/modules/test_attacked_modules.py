@@ -168,9 +168,16 @@ ELSEWHERE = {
 OURS = {
     *(
         f"files.{name}"
-        for name in ("Replacement", "replace_content", "apply", "backup", "make_directories", "put_link")
+        for name in ("Replacement", "replace_content", "apply", "backup", "make_directories", "replace_with_link")
     ),
-    *("textfile.finish", "urls.Download", "files.copy_with_attributes", "trees.remove", "trees.Tree", "files.Held"),
+    *(
+        "textfile.finish",
+        "urls.Download",
+        "files.copy_with_attributes",
+        "trees.remove",
+        "trees.Tree",
+        "files.FileHandle",
+    ),
 }
 BY_PATH = {
     *(
@@ -248,7 +255,7 @@ def test_code_for_hosts_changes_files_through_descriptors() -> None:
     } - base:
         for name, node in calls(path):
             words = ast.unparse(node)
-            through = "dir_fd" in words or "name_of" in words or "held" in words or "temporary" in words
+            through = "dir_fd" in words or "descriptor_path" in words or "held" in words or "temporary" in words
             if name in BY_PATH | {"open to write"} and not through:
                 found.add((str(path.relative_to(REPOSITORY)), name))
     assert found == set(ALLOWED)

@@ -192,7 +192,7 @@ def test_a_mode_that_the_kernel_does_not_take_is_no_change(asked: int, kept: int
         path.touch(0o644)
         os.chown(path, 65534, 0)
         path.parent.chmod(0o755)
-        said = as_nobody(lambda: sorted(files.apply(str(path), files.Wanted(mode=asked), check=False).after))
+        said = as_nobody(lambda: sorted(files.apply(str(path), files.WantedAttributes(mode=asked), check=False).after))
         assert (said, path.stat().st_mode & 0o7777) == (str(changes), kept)
 
 

@@ -152,7 +152,7 @@ def test_local_facts(tmp_path: Path) -> None:
     ],
 )
 def test_subsets(subset: list[str], some: set[str], none: set[str]) -> None:
-    names = set(collect.chosen(subset))
+    names = set(collect.select_collectors(subset))
     assert some <= names
     assert not names & none
 

@@ -46,7 +46,7 @@ def test_a_new_file_honours_the_umask(tmp_path: Path) -> None:
 
 
 def test_a_secret_is_never_readable_on_the_way(tmp_path: Path) -> None:
-    with files.Replacement(str(tmp_path / "f"), files.Wanted(mode="0600")) as new:
+    with files.Replacement(str(tmp_path / "f"), files.WantedAttributes(mode="0600")) as new:
         new.write(b"secret")
         assert Path(new.temporary).stat().st_mode & 0o777 == 0o600
         new.commit()

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.remote.module_utils.modes import ModeError, parse_mode, spell_mode
+from pyplay.remote.module_utils.modes import ModeError, format_mode, parse_mode
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -25,7 +25,7 @@ def test_symbolic_modes_are_those_of_chmod(tmp_path: Path, text: str, start: int
     path.touch()
     path.chmod(start)
     subprocess.run(["sh", "-c", f"umask 022; chmod -- {text} {path}"], check=True, capture_output=True)
-    assert spell_mode(parse_mode(text, start, directory=False, umask=0o022)) == spell_mode(path.stat().st_mode)
+    assert format_mode(parse_mode(text, start, directory=False, umask=0o022)) == format_mode(path.stat().st_mode)
 
 
 @pytest.mark.parametrize("text", ["u=rwX,g=rX", "a-x+X", "g-s", "u=rwx", "=rx"])
@@ -33,7 +33,7 @@ def test_symbolic_modes_of_directories(tmp_path: Path, text: str) -> None:
     for start in (0o755, 0o2775, 0o700):
         tmp_path.chmod(start)
         subprocess.run(["sh", "-c", f"umask 022; chmod -- {text} {tmp_path}"], check=True, capture_output=True)
-        assert spell_mode(parse_mode(text, start, directory=True, umask=0o022)) == spell_mode(tmp_path.stat().st_mode)
+        assert format_mode(parse_mode(text, start, directory=True, umask=0o022)) == format_mode(tmp_path.stat().st_mode)
 
 
 @pytest.mark.parametrize(

@@ -57,17 +57,17 @@ def lair(place: Path, victim: Path) -> Path:
 
 
 def mode(lair: Path) -> None:
-    files.apply(str(lair / "mine"), files.Wanted(mode="0666"), check=False)
-    files.apply(str(lair / "mine"), files.Wanted(mode="0640"), check=False)
+    files.apply(str(lair / "mine"), files.WantedAttributes(mode="0666"), check=False)
+    files.apply(str(lair / "mine"), files.WantedAttributes(mode="0640"), check=False)
 
 
 def owner(lair: Path) -> None:
-    files.apply(str(lair / "mine"), files.Wanted(owner="65533", group="65533"), check=False)
-    files.apply(str(lair / "mine"), files.Wanted(owner="65534", group="65534"), check=False)
+    files.apply(str(lair / "mine"), files.WantedAttributes(owner="65533", group="65533"), check=False)
+    files.apply(str(lair / "mine"), files.WantedAttributes(owner="65534", group="65534"), check=False)
 
 
 def content(lair: Path) -> None:
-    with files.Replacement(str(lair / "new"), files.Wanted(mode="0666", owner="65534"), follow=False) as new:
+    with files.Replacement(str(lair / "new"), files.WantedAttributes(mode="0666", owner="65534"), follow=False) as new:
         new.write(b"x" * 10000)
         new.commit()
 
@@ -107,7 +107,9 @@ def test_new_content_is_never_readable_by_those_who_may_not_read_it(lair: Path, 
                 mine.unlink()
                 mine.write_text("mine")
                 os.chown(mine, NOBODY, NOBODY)
-                files.replace_content(str(mine), SECRET.encode(), files.Wanted(owner="0", group="0", mode="0600"))
+                files.replace_content(
+                    str(mine), SECRET.encode(), files.WantedAttributes(owner="0", group="0", mode="0600")
+                )
                 status = mine.stat()
                 assert (stat.S_IMODE(status.st_mode), status.st_uid) == (0o600, 0)
             assert not (lair / "told").exists()

@@ -66,7 +66,7 @@ def probe(tmp_path: Path, text: str = PROBE) -> BuiltModule:
     write_module(tmp_path / "lib", "probe.py", text)
     built = builder(tmp_path / "lib").build("probe")
     assert built.style == "pyplay"
-    assert built.alone is None, "modules of others never share"
+    assert built.unshared_options is None, "modules of others never share"
     return replace(built, ours=True, needs_site=False, digest=f"{zlib.crc32(text.encode()):032x}")
 
 
@@ -436,8 +436,8 @@ def test_modules_that_share_leave_a_process_as_they_found_it(tmp_path: Path, pyt
 def test_those_that_share_are_ours_and_start_nothing_that_stays() -> None:
     for name in SHARED:
         module = builder().build(name)
-        assert module.ours
+        assert module.builtin
         assert not module.needs_site
         assert not module.finish
-        assert set(module.alone or ()) <= set((module.options or {})["options"])
-        assert "validate" not in (module.options or {})["options"] or module.alone == ("validate",)
+        assert set(module.unshared_options or ()) <= set((module.options or {})["options"])
+        assert "validate" not in (module.options or {})["options"] or module.unshared_options == ("validate",)

@@ -22,11 +22,11 @@ def run(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> Call
     """Return what runs a program, in both ways."""
     if request.param == "subprocess":
         # Patched: the C library decides which way is taken, and a machine has only one.
-        monkeypatch.setattr(spawn, "_tells_why", lambda: False)
-    elif not spawn._tells_why():
+        monkeypatch.setattr(spawn, "_can_use_posix_spawn", lambda: False)
+    elif not spawn._can_use_posix_spawn():
         pytest.skip("no such C library")
     else:
-        monkeypatch.setattr(spawn, "start_with_all", None)
+        monkeypatch.setattr(spawn, "start_with_subprocess", None)
     return process.run
 
 
@@ -128,4 +128,4 @@ def test_a_span_is_spelt_as_timedelta_spells_it(seconds: float) -> None:
     from datetime import timedelta  # noqa: PLC0415  # what is compared with
 
     spelt = str(timedelta(seconds=seconds))
-    assert commands._span(seconds) == (spelt if "." in spelt else spelt + ".000000")
+    assert commands._format_duration(seconds) == (spelt if "." in spelt else spelt + ".000000")

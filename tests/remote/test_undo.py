@@ -49,4 +49,4 @@ def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
 
 @given(TEXTS, TEXTS)
 def test_an_edit_is_taken_back_exactly(before: str, after: str) -> None:
-    assert edits.take_back(after, edits.between(before, after)) == before
+    assert edits.revert(after, edits.between(before, after)) == before

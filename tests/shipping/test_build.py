@@ -19,7 +19,7 @@ from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.imports import Import, find_imports
 from pyplay.shipping.module_text import find_options, find_style
 from pyplay.shipping.payload import runner_payload
-from pyplay.shipping.prepared import lean
+from pyplay.shipping.prepared import strip_docs
 from pyplay.shipping.search import ModuleSearch, builtin_directory
 
 if TYPE_CHECKING:
@@ -301,7 +301,7 @@ def test_what_is_left_out_of_a_source_is_words_alone(path: Path) -> None:
         return f"{ast.dump(tree)} {lines}"
 
     whole = path.read_bytes()
-    short = lean(whole)
+    short = strip_docs(whole)
     assert shape(short) == shape(whole)
     assert short.count(b"\n") == whole.count(b"\n")
     assert not ast.get_docstring(ast.parse(short))

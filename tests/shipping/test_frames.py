@@ -8,10 +8,19 @@ from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.remote import runner
-from pyplay.shipping.frames import ANSWERS, HEAD, MAX_BODY, MAX_HEADER, MAX_NAME, FrameSplitter, Kind, encode_frame
+from pyplay.shipping.frames import (
+    HEAD,
+    HOST_FRAMES,
+    MAX_BODY,
+    MAX_HEADER,
+    MAX_NAME,
+    FrameKind,
+    FrameSplitter,
+    encode_frame,
+)
 
 HEADERS = st.none() | st.dictionaries(st.text(), st.integers() | st.text() | st.lists(st.integers()), min_size=1)
-FRAMES = st.tuples(st.sampled_from(Kind), st.integers(0, 2**32 - 1), HEADERS, st.binary())
+FRAMES = st.tuples(st.sampled_from(FrameKind), st.integers(0, 2**32 - 1), HEADERS, st.binary())
 
 
 OUTPUT = st.builds(
@@ -21,16 +30,16 @@ OUTPUT = st.builds(
 
 
 @st.composite
-def answers(draw: st.DrawFn) -> tuple[Kind, int, dict | None, bytes]:
+def answers(draw: st.DrawFn) -> tuple[FrameKind, int, dict | None, bytes]:
     """A frame that a Runner may send."""
-    kind, call = Kind(draw(st.sampled_from(sorted(ANSWERS)))), draw(st.integers(0, 2**32 - 1))
-    if kind == Kind.RESULT:
+    kind, call = FrameKind(draw(st.sampled_from(sorted(HOST_FRAMES)))), draw(st.integers(0, 2**32 - 1))
+    if kind == FrameKind.RESULT:
         return kind, call, *draw(OUTPUT | st.text().map(lambda text: ({"error": text}, b"")))
-    return kind, call, None, draw(st.binary(max_size=min(64, ANSWERS[kind].body)))
+    return kind, call, None, draw(st.binary(max_size=min(64, HOST_FRAMES[kind].body)))
 
 
 @given(st.lists(answers(), max_size=5), st.data())
-def test_frames_survive_any_cut(frames: list[tuple[Kind, int, dict | None, bytes]], data: st.DataObject) -> None:
+def test_frames_survive_any_cut(frames: list[tuple[FrameKind, int, dict | None, bytes]], data: st.DataObject) -> None:
     stream = b"".join(encode_frame(*frame) for frame in frames)
     splitter, found = FrameSplitter(), []
     while stream:
@@ -41,13 +50,15 @@ def test_frames_survive_any_cut(frames: list[tuple[Kind, int, dict | None, bytes
 
 
 @given(FRAMES)
-def test_both_ends_write_the_same(frame: tuple[Kind, int, dict | None, bytes]) -> None:
+def test_both_ends_write_the_same(frame: tuple[FrameKind, int, dict | None, bytes]) -> None:
     kind, call, header, body = frame
     assert runner.frame(kind, call, header, body) == encode_frame(kind, call, header, body)
 
 
 def test_both_ends_have_the_same_words_and_bounds() -> None:
-    assert {kind.name: kind.value for kind in Kind} == {kind.name: getattr(runner, kind.name) for kind in Kind}
+    assert {kind.name: kind.value for kind in FrameKind} == {
+        kind.name: getattr(runner, kind.name) for kind in FrameKind
+    }
     assert (runner.HEAD, runner.MAX_HEADER, runner.MAX_BODY) == (HEAD, MAX_HEADER, MAX_BODY)
 
 
@@ -65,23 +76,25 @@ def test_what_is_no_frame_is_refused_before_it_is_read(data: bytes) -> None:
 
 
 REFUSED = {
-    "a kind that only we send": encode_frame(Kind.CALL, 1, {"module": "x"}),
+    "a kind that only we send": encode_frame(FrameKind.CALL, 1, {"module": "x"}),
     "a kind that there is not": bytes((99,)) + bytes(12),
-    "a header where none belongs": encode_frame(Kind.OUT, 1, {"a": 1}, b"x"),
-    "a body where none belongs": encode_frame(Kind.BARRED, 1, None, b"x"),
-    "a name that is too long": encode_frame(Kind.NEED, 1, None, b"x" * (MAX_NAME + 1)),
-    "a header that is a list": bytes((Kind.RESULT,)) + b"\0\0\0\1\0\0\0\2\0\0\0\0[]",
-    "a header that is no UTF-8": bytes((Kind.RESULT,)) + b"\0\0\0\1\0\0\0\2\0\0\0\0\xff\xfe",
-    "a header that is nested too deeply": (bytes((Kind.RESULT,)) + b"\0\0\0\1\0\0\xc3\x50\0\0\0\0" + b"[" * 50_000),
-    "no header": encode_frame(Kind.RESULT, 1),
-    "an empty header": encode_frame(Kind.RESULT, 1, {}),
-    "a key too few": encode_frame(Kind.RESULT, 1, {"rc": 0, "out": 0}),
-    "a key too many": encode_frame(Kind.RESULT, 1, {"rc": 0, "out": 0, "used": False, "more": 1}),
-    "no status": encode_frame(Kind.RESULT, 1, {"rc": None, "out": 0, "used": False}),
-    "a status that is a boolean": encode_frame(Kind.RESULT, 1, {"rc": True, "out": 0, "used": False}),
-    "an error that is no text": encode_frame(Kind.RESULT, 1, {"error": 1}),
-    "more output than body": encode_frame(Kind.RESULT, 1, {"rc": 0, "out": 2, "used": False}, b"x"),
-    "less output than nothing": encode_frame(Kind.RESULT, 1, {"rc": 0, "out": -1, "used": False}, b"x"),
+    "a header where none belongs": encode_frame(FrameKind.OUT, 1, {"a": 1}, b"x"),
+    "a body where none belongs": encode_frame(FrameKind.BARRED, 1, None, b"x"),
+    "a name that is too long": encode_frame(FrameKind.NEED, 1, None, b"x" * (MAX_NAME + 1)),
+    "a header that is a list": bytes((FrameKind.RESULT,)) + b"\0\0\0\1\0\0\0\2\0\0\0\0[]",
+    "a header that is no UTF-8": bytes((FrameKind.RESULT,)) + b"\0\0\0\1\0\0\0\2\0\0\0\0\xff\xfe",
+    "a header that is nested too deeply": (
+        bytes((FrameKind.RESULT,)) + b"\0\0\0\1\0\0\xc3\x50\0\0\0\0" + b"[" * 50_000
+    ),
+    "no header": encode_frame(FrameKind.RESULT, 1),
+    "an empty header": encode_frame(FrameKind.RESULT, 1, {}),
+    "a key too few": encode_frame(FrameKind.RESULT, 1, {"rc": 0, "out": 0}),
+    "a key too many": encode_frame(FrameKind.RESULT, 1, {"rc": 0, "out": 0, "used": False, "more": 1}),
+    "no status": encode_frame(FrameKind.RESULT, 1, {"rc": None, "out": 0, "used": False}),
+    "a status that is a boolean": encode_frame(FrameKind.RESULT, 1, {"rc": True, "out": 0, "used": False}),
+    "an error that is no text": encode_frame(FrameKind.RESULT, 1, {"error": 1}),
+    "more output than body": encode_frame(FrameKind.RESULT, 1, {"rc": 0, "out": 2, "used": False}, b"x"),
+    "less output than nothing": encode_frame(FrameKind.RESULT, 1, {"rc": 0, "out": -1, "used": False}, b"x"),
 }
 
 
@@ -91,9 +104,9 @@ def test_what_no_runner_sends_is_refused(data: bytes) -> None:
         list(FrameSplitter().feed(data))
 
 
-@given(st.binary(max_size=200), st.sampled_from(Kind), st.integers(0, 40), st.integers(0, 40))
+@given(st.binary(max_size=200), st.sampled_from(FrameKind), st.integers(0, 40), st.integers(0, 40))
 def test_bytes_of_any_kind_give_frames_of_the_table_or_one_error(
-    data: bytes, kind: Kind, header: int, body: int
+    data: bytes, kind: FrameKind, header: int, body: int
 ) -> None:
     stream = bytes((kind,)) + b"\0\0\0\1" + header.to_bytes(4, "big") + body.to_bytes(4, "big") + data
     try:
@@ -101,6 +114,6 @@ def test_bytes_of_any_kind_give_frames_of_the_table_or_one_error(
     except RunnerError:
         return
     for frame in frames:
-        shape = ANSWERS[frame.kind]
+        shape = HOST_FRAMES[frame.kind]
         assert len(frame.body) <= shape.body
         assert not frame.header or any(frame.header.keys() == keys.keys() for keys in shape.headers)

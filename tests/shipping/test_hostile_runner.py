@@ -13,7 +13,7 @@ from hosts import builder, drive, local_options
 
 from pyplay.connection.open import Connector
 from pyplay.diagnostics.errors import PyplayError, RunnerError
-from pyplay.shipping.client import RENEWALS, RunnerClient
+from pyplay.shipping.client import MAX_RENEWALS, RunnerClient
 from pyplay.shipping.session import LIMITS, LanePlace, SessionLimits
 
 if TYPE_CHECKING:
@@ -90,7 +90,7 @@ BREACHES = {
     "a stream that nobody takes": ('out(frame(STREAM, 1, None, b"x"))', "STREAM of call 1"),
     "text": ('out(b"Segmentation fault (core dumped)")', "invalid data instead of frames"),
     "zeros": ("while True: out(bytes(65536))", "invalid data instead of frames"),
-    "a renewed Runner that wants to be renewed": ("out(frame(RENEW, 1))", f"{RENEWALS} Runners in a row"),
+    "a renewed Runner that wants to be renewed": ("out(frame(RENEW, 1))", f"{MAX_RENEWALS} Runners in a row"),
     "output without end": ('while True: out(frame(OUT, 1, None, b"x" * 65536))', "wrote more than"),
     "errors without end": ("while True: os.write(2, bytes(65536))", "bytes to standard error"),
 }
@@ -144,6 +144,6 @@ def test_empty_frames_count_as_output(tmp_path: Path) -> None:
 
 
 def test_a_stream_of_empty_pieces_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("pyplay.shipping.session.SMALL_PIECES", 100)
+    monkeypatch.setattr("pyplay.shipping.session.MAX_TINY_PIECES", 100)
     with pytest.raises(RunnerError, match="STREAM of call 1"):
         call_it(tmp_path, "called()\nwhile True: out(frame(STREAM, 1))", sink=lambda _: None)

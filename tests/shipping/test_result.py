@@ -11,9 +11,9 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.errors import RunnerError
-from pyplay.shipping.interpreter import explain_end, interpreter_command, is_automatic, never_ran, parse_hello
-from pyplay.shipping.result import LEVELS, CallResult, parse_result
-from pyplay.shipping.sanitizer import FACTS
+from pyplay.shipping.interpreter import explain_early_exit, interpreter_command, is_automatic, never_ran, parse_hello
+from pyplay.shipping.result import MAX_DEPTH, CallResult, parse_result
+from pyplay.shipping.sanitizer import MAX_FACTS
 
 
 @pytest.mark.parametrize(
@@ -192,7 +192,7 @@ def test_where_no_candidate_is_there_the_usual_python_is_taken(
     ],
 )
 def test_why_a_python_did_not_start(status: int | None, said: str, match: str) -> None:
-    assert match in explain_end("/x", status, said)
+    assert match in explain_early_exit("/x", status, said)
 
 
 @pytest.mark.parametrize("line", ["", "x.y.z /usr/bin/python3", "3.9 /usr/bin/python3", "' none"])
@@ -248,11 +248,11 @@ NESTED = {"objects": ('{"a":', "}"), "lists": ("[", "]"), "both": ('[{"a":', "}]
 
 
 @pytest.mark.parametrize(("opening", "closing"), NESTED.values(), ids=NESTED)
-@pytest.mark.parametrize("times", [LEVELS // 2 - 1, LEVELS, 400])
+@pytest.mark.parametrize("times", [MAX_DEPTH // 2 - 1, MAX_DEPTH, 400])
 def test_a_result_is_nested_only_so_deep(opening: str, closing: str, times: int) -> None:
     text = f'{{"many": {[[]] * 200}, "x": {opening * times}1{closing * times}}}'
     result = parse_result(CallResult(0, text.encode(), b""))
-    deep = 1 + times * len(closing) > LEVELS
+    deep = 1 + times * len(closing) > MAX_DEPTH
     assert bool(result.get("failed")) == deep
     assert not deep or result["msg"] == "the module's result is nested more than 100 levels deep"
 
@@ -274,6 +274,6 @@ def test_a_result_of_too_many_members_is_refused(before: str, result: dict[str, 
 
 @pytest.mark.parametrize("more", [0, 1])
 def test_a_result_has_only_so_many_facts(more: int) -> None:
-    text = json.dumps({"ansible_facts": dict.fromkeys(range(FACTS + more), 0)})
+    text = json.dumps({"ansible_facts": dict.fromkeys(range(MAX_FACTS + more), 0)})
     result = parse_result(CallResult(0, text.encode(), b""))
     assert ("ansible_facts" in result, "failed" in result) == (not more, bool(more))

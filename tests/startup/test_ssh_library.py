@@ -81,9 +81,9 @@ def test_directories_are_read_for_what_ldconfig_lists(
 
 
 def test_what_is_listed_here_is_found() -> None:
-    if not Path(ssh_library.LIST).exists():
+    if not Path(ssh_library.LD_CACHE).exists():
         pytest.skip("this C library keeps no list")
-    listed = set(re.findall(rb"lib([a-z]+)\.so\.\d+\0", Path(ssh_library.LIST).read_bytes()))
+    listed = set(re.findall(rb"lib([a-z]+)\.so\.\d+\0", Path(ssh_library.LD_CACHE).read_bytes()))
     assert {"c", "m"} <= {name.decode() for name in listed}
     assert all(find_library(name) for name in ("c", "m"))
 

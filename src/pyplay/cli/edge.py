@@ -126,12 +126,12 @@ def _author_code(error: AuthorError) -> int:
 
 
 def _unforeseen(error: Exception, name: str) -> int:
-    from pyplay.diagnostics.bugs import is_refusal, last_words  # noqa: PLC0415  # only if something broke
+    from pyplay.diagnostics.bugs import describe_crash, is_out_of_resources  # noqa: PLC0415  # only if something broke
 
-    message, help_ = last_words(error)
-    _say(error_line(name, "refused" if is_refusal(error) else "bug", message))
+    message, help_ = describe_crash(error)
+    _say(error_line(name, "refused" if is_out_of_resources(error) else "bug", message))
     _say(f"  = help: {help_}")
-    if is_refusal(error):
+    if is_out_of_resources(error):
         return 1
     if any(word.startswith("-vvv") for word in sys.argv):
         import traceback  # noqa: PLC0415  # as above

@@ -164,7 +164,7 @@ class _Reader:
             try:
                 yield from read(entry, path, depth)
             except ContentError as error:
-                self.faults.extend(error.placed(origin_of(entry) or Origin(str(path))).diagnostics)
+                self.faults.extend(error.with_origin(origin_of(entry) or Origin(str(path))).diagnostics)
 
     def collection(self, entry: Any, path: Path, _depth: int) -> Iterable[Requirement]:
         base, origin = path.parent, origin_of(entry) or Origin(str(path))

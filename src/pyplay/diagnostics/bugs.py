@@ -5,28 +5,28 @@ from __future__ import annotations
 import errno
 
 BUG_STATUS = 70
-REFUSED_STATUS = 71
+OUT_OF_RESOURCES_STATUS = 71
 """The exit codes of our processes that have no output. Source: EX_SOFTWARE and EX_OSERR of sysexits.h."""
 
 _REFUSALS = frozenset({errno.EAGAIN, errno.EMFILE, errno.ENFILE, errno.ENOMEM})
 
 
-def is_refusal(error: BaseException) -> bool:
+def is_out_of_resources(error: BaseException) -> bool:
     """Whether `error` says that the system has no more processes, open files or memory for us."""
     return isinstance(error, MemoryError) or (isinstance(error, OSError) and error.errno in _REFUSALS)
 
 
-def last_words(error: BaseException, directory: str | None = None) -> tuple[str, str]:
+def describe_crash(error: BaseException, directory: str | None = None) -> tuple[str, str]:
     """Return a one-line message for `error`, and advice for the user.
 
     The traceback of a bug goes to a new file in `directory`, by default the temporary directory.
     """
-    if is_refusal(error):
-        return refused((isinstance(error, OSError) and error.strerror) or "out of memory")
+    if is_out_of_resources(error):
+        return describe_out_of_resources((isinstance(error, OSError) and error.strerror) or "out of memory")
     return f"internal error in pyplay: {type(error).__name__}: {error}", _report(error, directory)
 
 
-def refused(what: str) -> tuple[str, str]:
+def describe_out_of_resources(what: str) -> tuple[str, str]:
     """Return the message and advice for a resource that the system refused with the error `what`."""
     return f"out of system resources: {what}", "raise the limits (see ulimit -a), or run on fewer hosts at once"
 

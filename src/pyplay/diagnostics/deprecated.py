@@ -66,10 +66,10 @@ SPELLINGS: Mapping[str, tuple[str, str]] = {
 
 """Each deprecated spelling and its replacement; the caller fills in the fields in braces."""
 
-ONCE = frozenset({"injected-fact"})
+ONCE_PER_RUN = frozenset({"injected-fact"})
 """Spellings so common that they are reported only once per run for each set of field values."""
 
-PER_PLACE = frozenset({"bool-coercion", "first-found-split", "from-yaml-object"})
+ONCE_PER_LOCATION = frozenset({"bool-coercion", "first-found-split", "from-yaml-object"})
 """Spellings whose fields vary between hosts, so they are reported once per location."""
 
 YAML_TAGS: Mapping[str, str] = {
@@ -159,5 +159,5 @@ def deprecated(code: str, words: Mapping[str, str], origin: Origin | None = None
         length=length,
         help=instead.format(**words),
         severity=Severity.DEPRECATION,
-        key=words.get("name", "") if code in ONCE else "",
+        key=words.get("name", "") if code in ONCE_PER_RUN else "",
     )

@@ -56,11 +56,11 @@ class AuthorError(PyplayError):
         """Return the error that holds one diagnostic made of these parts."""
         return cls([Diagnostic(code, message, origin, label=label, help=help, length=length)])
 
-    def placed(self, origin: Origin | None) -> Self:
+    def with_origin(self, origin: Origin | None) -> Self:
         """Return the same error with `origin` set on every diagnostic that has none."""
         return type(self)(d if d.origin is not None else replace(d, origin=origin) for d in self.diagnostics)
 
-    def led(self, lead: str) -> Self:
+    def with_prefix(self, lead: str) -> Self:
         """Return the same error with every message prefixed by the context `lead`, such as `KEYWORD:`."""
         return type(self)(replace(d, message=f"{lead} {d.message}") for d in self.diagnostics)
 

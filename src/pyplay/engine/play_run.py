@@ -99,7 +99,7 @@ class PlayRun:
         except AuthorError as error:
             goes_on = self.context.observer.defers_play(self.play, error)
             if not goes_on:
-                raise error.placed(self.play.origin) from error
+                raise error.with_origin(self.play.origin) from error
         self.context.observer.play_ended(failed_hosts.failed, failed_hosts.unreachable)
         return PlayOutcome(
             goes_on, frozenset(failed_hosts.failed - failed), frozenset(failed_hosts.unreachable - unreachable)

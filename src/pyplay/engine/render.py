@@ -70,7 +70,7 @@ class Renderer:
             value = self.value(raw, host, task)
             return 0 if value is OMIT else int(value)
         except AuthorError as error:
-            raise error.led(lead) from error
+            raise error.with_prefix(lead) from error
         except (TypeError, ValueError, OverflowError) as error:
             raise PlaybookError.of("not-number", f"{lead} {error}", origin_of(raw) or task.origin) from error
 
@@ -79,7 +79,7 @@ class Renderer:
         try:
             return self.value(raw, host, task)
         except AuthorError as error:
-            raise error.led(KEYWORD.format(keyword)) from error
+            raise error.with_prefix(KEYWORD.format(keyword)) from error
 
     def conditions(self, when: Iterable[Any], host: str, task: Task) -> bool:
         """Whether every condition holds on `host`. Raises TemplateError."""

@@ -51,7 +51,7 @@ class VarsFiles:
                 names = (name for choices in self._entries for name in choices)
                 if not host or self._awaits_apply(error) or not self._renderer.reads_data(names, host):
                     raise
-                for fault in error.led(f"{host} fails because its vars_files cannot be read:").diagnostics:
+                for fault in error.with_prefix(f"{host} fails because its vars_files cannot be read:").diagnostics:
                     self._context.reporter.warn(replace(fault, source=""))
                 self._context.stats.failed(host)
                 failed.append(host)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.cycles import arrows
+from pyplay.diagnostics.cycles import format_cycle
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.graph.algorithms import cycles
@@ -39,7 +39,7 @@ def _fault(graph: Graph, path: Sequence[int]) -> Diagnostic:
     fixed = any(edge.reason in (Reason.BARRIER, Reason.BLOCK) for edge in edges)
     return Diagnostic(
         "cycle",
-        f"Cycle: {arrows([graph.nodes[node].label for node in path])}",
+        f"Cycle: {format_cycle([graph.nodes[node].label for node in path])}",
         edges[0].origin,
         help="move the dependency above the task that needs it" if fixed else "remove one of these dependencies",
         notes=tuple(_steps(graph, path)),

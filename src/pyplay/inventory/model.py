@@ -10,7 +10,7 @@ import sys
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.cycles import arrows, places
+from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.hosts import Hosts, Kind
@@ -452,9 +452,9 @@ def cycle_fault(path: list[str], origins: list[Origin | None]) -> Diagnostic:
     message = (
         f"group '{path[0]}' cannot be its own child"
         if len(path) == 1
-        else f"groups contain each other: {arrows(names)}"
+        else f"groups contain each other: {format_cycle(names)}"
     )
-    notes = places(names, origins) if len(path) > 1 else ()
+    notes = cycle_notes(names, origins) if len(path) > 1 else ()
     return Diagnostic("group-cycle", message, origins[0], help="remove one of these children", notes=notes)
 
 

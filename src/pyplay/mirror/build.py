@@ -60,7 +60,7 @@ class ProviderBuild:
                 try:
                     self._add_to_plan(plan, each, frozen=frozen)
                 except ContentError as error:
-                    raise error.placed(each.origin) from error
+                    raise error.with_origin(each.origin) from error
             try:
                 self._download(plan)
             finally:

@@ -98,7 +98,7 @@ class ProviderLock:
                 entry = entries.get(platform) or LockedProvider(str(address), version, platform, mirror.url, ())
                 entries[platform] = replace(entry, hashes=tuple(sorted({*entry.hashes, *hashes})))
             if missing := [each for each in wanted.platforms if each not in entries]:
-                raise no_platform(address, version, missing[0], entries, mirror.shown).placed(wanted.origin)
+                raise no_platform(address, version, missing[0], entries, mirror.shown).with_origin(wanted.origin)
             yield from entries.values()
 
     def _entries_for(self, wanted: WantedProvider) -> Iterator[LockedProvider]:

@@ -133,7 +133,7 @@ class _Reader:
         try:
             return read(table.get(key))
         except ContentError as error:
-            self.faults.extend(error.placed(self.place(table, key)).diagnostics)
+            self.faults.extend(error.with_origin(self.place(table, key)).diagnostics)
         except ValueError as error:
             self.fault(str(error), self.place(table, key), "")
         return None

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.diagnostics.cycles import arrows, places
+from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.playbook import builtin, keywords
 from pyplay.playbook.arguments import RAW, check_options
 from pyplay.playbook.search import find_tasks_file, missing_tasks_file
@@ -108,7 +108,8 @@ class StaticImports:
 
     def _cycle(self, around: Cycle, use: ActionUse) -> None:
         self.space.fault(
-            "import-cycle", f"these files import each other: {arrows(around.names)}", use.origin, length=len(use.name),
+            "import-cycle", f"these files import each other: {format_cycle(around.names)}",
+            use.origin, length=len(use.name),
             hint="use 'include_tasks' for an import that depends on a condition",
-            notes=places(around.names, around.origins),
+            notes=cycle_notes(around.names, around.origins),
         )  # fmt: skip

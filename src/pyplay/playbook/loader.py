@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.cycles import arrows, places
+from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.playbook.addresses import AddressScope
 from pyplay.playbook.model import Block
 from pyplay.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
@@ -155,9 +155,9 @@ class PlaybookLoader:
         if around is None:
             return False
         self._space.fault(
-            "include-cycle", f"these files include each other endlessly: {arrows(around.names)}", parent.origin,
+            "include-cycle", f"these files include each other endlessly: {format_cycle(around.names)}", parent.origin,
             hint="add a 'when' condition to one of the includes to stop the recursion",
-            notes=places(around.names, around.origins),
+            notes=cycle_notes(around.names, around.origins),
         )  # fmt: skip
         return True
 

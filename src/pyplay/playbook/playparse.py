@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.cycles import arrows, places
+from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.diagnostics.model import Origin
 from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import keywords
@@ -151,8 +151,8 @@ class PlayParser:
                 return []
             if (around := chain.round_to(target, origin)) is not None:
                 self.space.fault(
-                    "import-cycle", f"these playbooks import each other: {arrows(around.names)}", origin,
-                    notes=places(around.names, around.origins),
+                    "import-cycle", f"these playbooks import each other: {format_cycle(around.names)}", origin,
+                    notes=cycle_notes(around.names, around.origins),
                 )  # fmt: skip
                 return []
             inner = {

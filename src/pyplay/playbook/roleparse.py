@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any
 
-from pyplay.diagnostics.cycles import arrows, places
+from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook import keywords
 from pyplay.playbook.addresses import AddressScope, file_step
@@ -217,9 +217,9 @@ class RoleParser:
         circle = chain[again::-1]
         names = [*(role.name for role in circle), use.name]
         self.space.fault(
-            "role-cycle", f"these roles depend on each other: {arrows(names)}", use.origin, length=len(use.name),
+            "role-cycle", f"these roles depend on each other: {format_cycle(names)}", use.origin, length=len(use.name),
             hint="remove one of the dependencies, or use 'include_role' with a condition",
-            notes=places(names, [*(role.origin for role in circle[1:]), use.origin]),
+            notes=cycle_notes(names, [*(role.origin for role in circle[1:]), use.origin]),
         )  # fmt: skip
         return True
 

@@ -64,7 +64,7 @@ def reconcile(
     try:
         generated = [generate(generator, context) for generator in playset.generators]
     except AuthorError as error:
-        raise PlaysetError(error.diagnostics).led(f"{playset.name}: generate:") from error
+        raise PlaysetError(error.diagnostics).with_prefix(f"{playset.name}: generate:") from error
     known = {name: member.desired for name, member in rollout.members.items()}
     owned = {name: application.spec for name, application in known.items()}
     empty = [number for number, sets in enumerate(generated, 1) if not sets]
@@ -80,7 +80,9 @@ def reconcile(
         _check_steps(playset, {each.name: spec for each in differences if (spec := each.spec or specs.get(each.name))})
     except AuthorError as error:
         raise (
-            PlaysetError(error.diagnostics).placed(origin_of(playset.template)).led(f"{playset.name}: render:")
+            PlaysetError(error.diagnostics)
+            .with_origin(origin_of(playset.template))
+            .with_prefix(f"{playset.name}: render:")
         ) from error
     differences = [
         _with_sources(each, known[each.name], applications[each.name]) if each.action is Action.NONE else each
@@ -94,7 +96,7 @@ def _resolved(name: str, spec: Spec, context: Context, snapshots: Snapshots, kno
         snapshot, commit = snapshots.take(spec)
         hosts = tuple(sorted(map(str, select_names(context.inventory(tuple(spec["inventory"])), spec["hosts"]))))
     except AuthorError as error:
-        raise error.led(f"{name}:") from error
+        raise error.with_prefix(f"{name}:") from error
     if known and known.spec is spec and (known.snapshot, known.hosts) == (snapshot, hosts):
         return known
     return Application(

@@ -57,7 +57,7 @@ def render(playset: Playset, generated: Sequence[Sequence[Parameters]], template
                 playbook = fixed or _playbook(template["playbook"], parameters, templates)
                 specs[name] = _spec(template, playbook, parameters, templates) | shared
             except AuthorError as error:
-                fault = error.placed(origin_of(playset.generators[index])).diagnostics[0]
+                fault = error.with_origin(origin_of(playset.generators[index])).diagnostics[0]
                 faults.setdefault(fault.message, replace(fault, notes=(source(index, number),)))
                 continue
             if (first := sources.setdefault(name, (index, number))) != (index, number):

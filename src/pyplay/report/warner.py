@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, cast
 
-from pyplay.diagnostics.deprecated import ONCE, PER_PLACE
+from pyplay.diagnostics.deprecated import ONCE_PER_LOCATION, ONCE_PER_RUN
 from pyplay.diagnostics.model import PLUGIN_MESSAGE, Diagnostic, Severity
 from pyplay.report.places import origin_at, without_password
 from pyplay.startup.late_modules import late_modules
@@ -31,7 +31,10 @@ def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
 
 
 class Warner:
-    """Writes warnings to standard error, once per message and place; see `ONCE` and `PER_PLACE` for exceptions."""
+    """Writes warnings to standard error, once per message and place.
+
+    `ONCE_PER_RUN` and `ONCE_PER_LOCATION` list the warnings that are repeated even less often.
+    """
 
     def __init__(self, output: Output) -> None:
         self._output = output
@@ -42,8 +45,8 @@ class Warner:
         if diagnostic.code == PLUGIN_MESSAGE:
             self._output.error(self._output.safe_error(diagnostic.message))
             return
-        what = diagnostic.code if diagnostic.code in PER_PLACE and diagnostic.origin else diagnostic.message
-        key = (what, "" if diagnostic.code in ONCE else str(diagnostic.origin or ""))
+        what = diagnostic.code if diagnostic.code in ONCE_PER_LOCATION and diagnostic.origin else diagnostic.message
+        key = (what, "" if diagnostic.code in ONCE_PER_RUN else str(diagnostic.origin or ""))
         if key in self._warned or not self._output.muted.isdisjoint((diagnostic.code, diagnostic.severity.value)):
             return
         if diagnostic.code != "ssh":  # the steps of logins repeat

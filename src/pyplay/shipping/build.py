@@ -32,16 +32,23 @@ PROCESS = OURS + ".process"
 
 @dataclass(frozen=True)
 class BuiltModule:
-    """A module ready to be shipped.
+    """A module that is ready to be sent to a host.
 
-    `style` says how it runs: `pyplay` and `python` inside a forked child of the Runner, the others as programs whose
-    first argument names a file of arguments (`want_json`, `binary`: JSON; `key_value`: key=value words; `json_args`:
-    the source itself holds them).
-    All get JSON on standard input. `imports` may be imported before the fork. `finish`: it must not be interrupted when
-    the connection is lost. `ours`: its body has only definitions, so it may run before the fork, too. `digest`
-    identifies the whole. `package` is the base for relative imports in its main source. `half` is the action plugin
-    that should do a part of the work, empty where there is none. `runs_with` is the program that the first line of a
-    `want_json`, `json_args` or `key_value` module names, without its directory; empty for none.
+    Attributes:
+        name: The module's name.
+        style: How the host runs it; see `module_text.find_style`.
+        main: The module's own source file.
+        parts: The `module_utils` files that it imports, directly or indirectly.
+        imports: The Python modules that the Runner may import before it forks, so that later calls start faster.
+        needs_site: Whether it needs the host's site-packages on `sys.path`.
+        finish: Whether it must run to completion even if the connection is lost.
+        digest: A hash that identifies the module together with all its parts.
+        builtin: Whether it is one of pyplay's own modules. Their top level contains only definitions, so the Runner
+            may execute that before it forks, too.
+        options: Its `OPTIONS` table, if it is written for pyplay and the table is a literal.
+        package: The package against which relative imports in `main` are resolved, or "".
+        action_plugin: The name of the action plugin that does part of the module's work, or "".
+        shebang_program: For a script, the interpreter in its `#!` line, such as `ruby`; otherwise "".
     """
 
     name: str
@@ -52,16 +59,16 @@ class BuiltModule:
     needs_site: bool
     finish: bool
     digest: str
-    ours: bool = False
-    options: dict[str, Any] | None = None  # the literal OPTIONS, for Python modules that declare them
+    builtin: bool = False
+    options: dict[str, Any] | None = None
     package: str = ""
-    half: str = ""
-    runs_with: str = ""
+    action_plugin: str = ""
+    shebang_program: str = ""
 
     @cached_property
-    def alone(self) -> tuple[str, ...] | None:
+    def unshared_options(self) -> tuple[str, ...] | None:
         """The options that require a dedicated process, or None if the module never uses the shared child."""
-        declared = (self.options or {}).get("shared") if self.ours else None
+        declared = (self.options or {}).get("shared") if self.builtin else None
         return None if declared is None else tuple(declared)
 
     @cached_property
@@ -102,7 +109,7 @@ class BuiltModule:
             "imports": self.imports,
             "needs_site": self.needs_site,
             "finish": self.finish,
-            "ours": self.ours,
+            "ours": self.builtin,
             "package": self.package,
         }
 
@@ -173,7 +180,7 @@ class ModuleBuilder:
             raise PlaybookError.of(
                 "windows-module", f"'{file.name}' is a Windows module, and pyplay does not support Windows"
             )
-        return replace(self._make_any(file), half=file.action.name if file.action else "")
+        return replace(self._make_any(file), action_plugin=file.action.name if file.action else "")
 
     def _make_any(self, file: ModuleFile) -> BuiltModule:
         source = outside.read_bytes(file.place)
@@ -182,7 +189,9 @@ class ModuleBuilder:
             main = Part.of("__main__", file.path.name, source)
             word = named_interpreter(source)
             return _finished(
-                BuiltModule(file.name, style, main, (), (), needs_site=False, finish=False, digest="", runs_with=word)
+                BuiltModule(
+                    file.name, style, main, (), (), needs_site=False, finish=False, digest="", shebang_program=word
+                )
             )
         return _finished(self._make_python(file, source, style))
 
@@ -213,7 +222,7 @@ class ModuleBuilder:
             needs_site=needs_site,
             finish=bool((options or {}).get("finish")),
             digest="",
-            ours=file.builtin and style == "pyplay",
+            builtin=file.builtin and style == "pyplay",
             options=options,
             package=package,
         )
@@ -301,7 +310,7 @@ def _read_foreign(file: ModuleFile, source: bytes) -> tuple[Part, list[Import], 
 
 def _read_builtin(file: ModuleFile) -> tuple[Part, list[Import], dict[str, Any] | None]:
     """Return the main part, the imports and the OPTIONS of a built-in module."""
-    main = Part.ours("__main__", _file_name(file), file.place)
+    main = Part.of_builtin("__main__", _file_name(file), file.place)
     ready = main.ready
     assert ready is not None  # noqa: S101  # of ours
     more = [Import(PROCESS, "", eager=True)] if ready.starts_programs else []
@@ -316,7 +325,7 @@ def _finished(module: BuiltModule) -> BuiltModule:
         module.main.digest,
         str(module.needs_site),
         str(module.finish),
-        str(module.ours),
+        str(module.builtin),
         module.package,
     ]
     words += [f"{part.name}={part.digest}" for part in module.parts]

@@ -12,10 +12,10 @@ from pyplay.diagnostics.errors import HostUnreachable, RunnerError
 from pyplay.shipping.bytecode import BYTECODE
 from pyplay.shipping.interpreter import (
     CANDIDATES,
-    explain_end,
+    explain_early_exit,
     explain_no_process,
     explain_refused,
-    has_no_process,
+    hit_process_limit,
     interpreter_command,
     never_ran,
     new_marker,
@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 
 START_TIMEOUT = 30.0
 SHARED = 1 << 14  # bytes of arguments; larger calls get their own process, which frees the memory
-RENEWALS = 8  # the number of consecutive Runners that may report being stale
+MAX_RENEWALS = 8  # the number of consecutive Runners that may report being stale
 FRESH = ("LD_", "PYTHON")  # these variables take effect only at program start
 
 
@@ -173,7 +173,7 @@ class RunnerClient:
         it an async job. `interpreters` overrides the shebang of programs in other languages (`ruby` → path). With
         `terms` the call is examined: a built-in module takes them itself, any other is wrapped.
         """
-        if terms is not None and module.ours:
+        if terms is not None and module.builtin:
             args = {**args, "_ansible_terms": terms}
         encoded = json.dumps({"ANSIBLE_MODULE_ARGS": args}).encode("utf-8", "surrogateescape")
         plain = _plain_arguments(module, args)
@@ -182,7 +182,7 @@ class RunnerClient:
             options["fresh"] = True
         if self._share and not environment and job is None and _may_share(module, args, len(encoded)):
             options["shared"] = True
-        if terms is not None and not module.ours:
+        if terms is not None and not module.builtin:
             options["terms"] = terms
             if plain:
                 options["plain_check"] = _plain_arguments(module, {**args, "_ansible_check_mode": True}).decode()
@@ -211,8 +211,8 @@ class RunnerClient:
 
         Raises RunnerError if there are too many, and the errors of `start`.
         """
-        if refusals >= RENEWALS:
-            raise RunnerError(f"the host did not start the call: {RENEWALS} Runners in a row asked to be restarted")
+        if refusals >= MAX_RENEWALS:
+            raise RunnerError(f"the host did not start the call: {MAX_RENEWALS} Runners in a row asked to be restarted")
         await self._renew(session)
 
     def renew(self) -> None:
@@ -254,11 +254,11 @@ class RunnerClient:
                 self._connection, self._become, argv, marker=marker, first=first, timeout=self._timeout
             )
         except NotStarted as error:
-            if has_no_process(error.output):
+            if hit_process_limit(error.output):
                 raise RunnerError(explain_no_process(error.output)) from error
             if error.status is not None and self._become is None and never_ran(self._wanted, error.status):
                 raise HostUnreachable(self._host, self._address, explain_refused(error.status, error.output)) from error
-            raise RunnerError(explain_end(self._wanted, error.status, error.output)) from error
+            raise RunnerError(explain_early_exit(self._wanted, error.status, error.output)) from error
         try:
             interpreter = parse_hello(started.line, self._wanted, self._candidates)
         except BaseException:
@@ -289,7 +289,11 @@ async def _retire(session: RunnerSession) -> None:
 
 def _may_share(module: BuiltModule, args: Mapping[str, Any], size: int) -> bool:
     """Whether a call may run in a process that others have used: see `remote.shared_child`."""
-    return module.alone is not None and size <= SHARED and not any(args.get(name) for name in module.alone)
+    return (
+        module.unshared_options is not None
+        and size <= SHARED
+        and not any(args.get(name) for name in module.unshared_options)
+    )
 
 
 def _plain_arguments(module: BuiltModule, args: Mapping[str, Any]) -> bytes:

@@ -19,7 +19,7 @@ MAX_ANSWER = 1 << 16  # bytes of a header from a host
 MAX_NAME = 1 << 12  # bytes in the name of a requested blob
 
 
-class Kind(IntEnum):
+class FrameKind(IntEnum):
     """The type of a frame."""
 
     SETUP = 1
@@ -48,7 +48,7 @@ class Frame:
     body: bytes
 
 
-def encode_frame(kind: Kind, call: int, header: Mapping[str, Any] | None = None, body: bytes = b"") -> bytes:
+def encode_frame(kind: FrameKind, call: int, header: Mapping[str, Any] | None = None, body: bytes = b"") -> bytes:
     """Return the bytes of a frame. Raises RunnerError if the other end would refuse its size."""
     head = b"" if header is None else json.dumps(header).encode()
     if len(head) > MAX_HEADER or len(body) > MAX_BODY:
@@ -58,24 +58,24 @@ def encode_frame(kind: Kind, call: int, header: Mapping[str, Any] | None = None,
 
 
 @dataclass(frozen=True, slots=True)
-class Shape:
+class FrameShape:
     """The valid shape of one kind of host frame: one of `headers` (types by key) or none, and a bounded `body`."""
 
     body: int = 0
     headers: tuple[Mapping[str, type], ...] = ()
 
 
-ANSWERS: Mapping[int, Shape] = {
-    Kind.PING: Shape(),
-    Kind.NEED: Shape(body=MAX_NAME),
-    Kind.RESULT: Shape(body=MAX_BODY, headers=({"rc": int, "out": int, "used": bool}, {"error": str})),
-    Kind.LINE: Shape(body=MAX_BODY),
-    Kind.ACK: Shape(),
-    Kind.OUT: Shape(body=MAX_BODY),
-    Kind.ERR: Shape(body=MAX_BODY),
-    Kind.STREAM: Shape(body=MAX_BODY),
-    Kind.RENEW: Shape(),
-    Kind.BARRED: Shape(),
+HOST_FRAMES: Mapping[int, FrameShape] = {
+    FrameKind.PING: FrameShape(),
+    FrameKind.NEED: FrameShape(body=MAX_NAME),
+    FrameKind.RESULT: FrameShape(body=MAX_BODY, headers=({"rc": int, "out": int, "used": bool}, {"error": str})),
+    FrameKind.LINE: FrameShape(body=MAX_BODY),
+    FrameKind.ACK: FrameShape(),
+    FrameKind.OUT: FrameShape(body=MAX_BODY),
+    FrameKind.ERR: FrameShape(body=MAX_BODY),
+    FrameKind.STREAM: FrameShape(body=MAX_BODY),
+    FrameKind.RENEW: FrameShape(),
+    FrameKind.BARRED: FrameShape(),
 }
 """The frames that a host may send. Anything else ends the Runner at once."""
 
@@ -95,7 +95,7 @@ class FrameSplitter:
             while len(buffer) - at >= HEAD:
                 sizes = int.from_bytes(buffer[at + 1 : at + HEAD], "big")
                 call, header_size, body_size = sizes >> 64, sizes >> 32 & 0xFFFFFFFF, sizes & 0xFFFFFFFF
-                shape = ANSWERS.get(buffer[at])
+                shape = HOST_FRAMES.get(buffer[at])
                 if shape is None or body_size > shape.body or header_size > (MAX_ANSWER if shape.headers else 0):
                     raise RunnerError(f"the host sent invalid data instead of frames: {bytes(buffer[at : at + 200])!r}")
                 middle = at + HEAD + header_size
@@ -109,7 +109,7 @@ class FrameSplitter:
             del buffer[:at]
 
 
-def _header(text: bytes, shape: Shape, body: int) -> dict[str, Any]:
+def _header(text: bytes, shape: FrameShape, body: int) -> dict[str, Any]:
     """Return the header of an answer. Raises RunnerError if it does not match its shape."""
     try:
         header: Any = json.loads(text)

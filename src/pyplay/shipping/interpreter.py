@@ -133,7 +133,7 @@ def never_ran(interpreter: str | None, status: int | None) -> bool:
     return status == 0 or (is_automatic(interpreter) and status not in _BY_SIGNAL)
 
 
-def has_no_process(output: str) -> bool:
+def hit_process_limit(output: str) -> bool:
     """Whether `output` indicates that the user or host has hit a process limit."""
     return _NO_PROCESS.search(output) is not None
 
@@ -155,7 +155,7 @@ def explain_refused(status: int, output: str) -> str:
     )
 
 
-def explain_end(interpreter: str | None, status: int | None, output: str) -> str:
+def explain_early_exit(interpreter: str | None, status: int | None, output: str) -> str:
     """Return the message for when a Python ended before it became a Runner."""
     name = interpreter or "Python"
     if status == TOO_OLD or (status == 2 and "nknown option" in output):

@@ -47,7 +47,7 @@ class Part:
         return cls(name, path, package, source, sha256(source).hexdigest()[:32], zlib.compress(source, 9))
 
     @classmethod
-    def ours(cls, name: str, path: str, file: str, *, package: bool = False) -> Part:
+    def of_builtin(cls, name: str, path: str, file: str, *, package: bool = False) -> Part:
         """Return the part for one of our files, without docstrings, which would be a quarter of its size."""
         source = _content(file)
         digest = sha256(source).hexdigest()[:32]
@@ -160,7 +160,7 @@ def _read_part(name: str, stem: str) -> Part | None:
     if not package and not outside.is_file(file):
         return None
     if name == OURS or name.startswith(OURS + "."):
-        return Part.ours(name, base + end, file, package=package)
+        return Part.of_builtin(name, base + end, file, package=package)
     return Part.of(name, base + end, _content(file), package=package)
 
 

@@ -11,7 +11,7 @@ from typing import Any
 
 from pyplay.shipping.bytecode import code_of
 from pyplay.shipping.bytecode_cache import cached
-from pyplay.shipping.prepared import FORMAT, LEVEL, lean
+from pyplay.shipping.prepared import FORMAT, LEVEL, strip_docs
 
 INIT = "/__init__.py"
 EMPTY = ("pyplay" + INIT, "pyplay/remote" + INIT)  # their contents are only for the controller
@@ -45,13 +45,13 @@ def runner_payload(*, compiled: bool = False) -> bytes:
 
 
 def _source_of(first: bytes, sources: dict[str, bytes]) -> bytes:
-    parts = {path: (lean(source), False) for path, source in sources.items()}
-    return _packed(marshal.dumps((lean(first), _table(sources, parts)), OLD_MARSHAL), 9)
+    parts = {path: (strip_docs(source), False) for path, source in sources.items()}
+    return _packed(marshal.dumps((strip_docs(first), _table(sources, parts)), OLD_MARSHAL), 9)
 
 
 def _code_of(first: bytes, sources: dict[str, bytes]) -> bytes:
-    parts = {path: (marshal.dumps(code_of(lean(source), path)), True) for path, source in sources.items()}
-    return _packed(marshal.dumps((code_of(lean(first), START), _table(sources, parts))), LEVEL)
+    parts = {path: (marshal.dumps(code_of(strip_docs(source), path)), True) for path, source in sources.items()}
+    return _packed(marshal.dumps((code_of(strip_docs(first), START), _table(sources, parts))), LEVEL)
 
 
 def _table(sources: dict[str, bytes], parts: dict[str, tuple[bytes, bool]]) -> dict[str, Any]:

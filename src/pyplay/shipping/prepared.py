@@ -38,7 +38,7 @@ class Prepared:
     starts_programs: bool
 
 
-def lean(source: bytes) -> bytes:
+def strip_docs(source: bytes) -> bytes:
     """Return `source` without docstrings and comment lines, preserving line numbers."""
     return _WORDS.sub(
         lambda match: (match[1] or b"") + b'""' * (match[1] is not None) + b"\n" * match[0].count(b"\n"), source
@@ -52,7 +52,7 @@ def prepared(file: str, source: bytes, digest: str, path: str, package: str) -> 
     """
 
     def make(*, with_code: bool = True) -> tuple[Any, ...]:
-        short, text = lean(source), source.decode()
+        short, text = strip_docs(source), source.decode()
         literal = LITERAL.search(text)
         return (
             zlib.compress(short, 9),

@@ -6,15 +6,15 @@ import json
 from itertools import islice
 from typing import Any, cast
 
-from pyplay.shipping.sanitizer import checked
+from pyplay.shipping.sanitizer import sanitize
 from pyplay.startup.dataclass import dataclass
 from pyplay.startup.patterns import late_pattern
 
 IN_VAIN = 8  # failed parsing may scan this many times the length of the output
 AT_LEAST = 1 << 20  # characters that failed parsing may always scan
-LEVELS = 100
+MAX_DEPTH = 100
 """The maximum nesting depth of a result. Consumers traverse it recursively and indent by level."""
-MEMBERS = 5_000_000
+MAX_VALUES = 5_000_000
 """How many values, or lines of output, a result may have: each takes about 70 bytes, in several processes."""
 _MEMBER = late_pattern(r"""(?:[^",\[{]++|"(?:[^"\\\n]++|\\.)*+"?)*+(?:[,\[{]|\Z)""")
 _LINE_ENDS = "\n\r\v\f\x1c\x1d\x1e\x85\u2028\u2029"
@@ -30,7 +30,7 @@ class CallResult:
     streamed: int = 0
 
 
-def parse_result(call: CallResult, limit: int = MEMBERS) -> dict[str, Any]:
+def parse_result(call: CallResult, limit: int = MAX_VALUES) -> dict[str, Any]:
     """Return the JSON object that a module wrote, or a failed result that shows what it wrote instead.
 
     Text around the object (a profile's greeting, a deprecation notice) is skipped with a warning. The object decides
@@ -45,10 +45,10 @@ def parse_result(call: CallResult, limit: int = MEMBERS) -> dict[str, Any]:
         return _no_answer(call, text)
     result, around = located
     if _too_deep(result, text):
-        return _refused(call, f"is nested more than {LEVELS} levels deep")
+        return _refused(call, f"is nested more than {MAX_DEPTH} levels deep")
     if has_too_many_lines(result, limit):
         return _refused(call, f"has more than {limit} lines of output")
-    checked(result)
+    sanitize(result)
     if around:
         _warn(result, f"the module printed extra output around its result: {_short(around)}")
     if call.rc and "failed" not in result and not result.get("rc"):
@@ -61,7 +61,7 @@ def parse_result(call: CallResult, limit: int = MEMBERS) -> dict[str, Any]:
     return result
 
 
-def has_too_many_lines(result: dict[str, Any], limit: int = MEMBERS) -> bool:
+def has_too_many_lines(result: dict[str, Any], limit: int = MAX_VALUES) -> bool:
     """Whether `stdout_lines` or `stderr_lines` of `result` would have more than `limit` members."""
     return any(
         isinstance(text, str) and len(text) > limit and sum(map(text.count, _LINE_ENDS)) > limit
@@ -123,10 +123,10 @@ def _decoded(decoder: json.JSONDecoder, text: str, at: int) -> tuple[object, int
 
 def _too_deep(result: dict[str, Any], text: str) -> bool:
     """Whether `result`, read from `text`, is nested more than LEVELS deep."""
-    if text.count("{") + text.count("[") <= LEVELS:
+    if text.count("{") + text.count("[") <= MAX_DEPTH:
         return False
     level: list[Any] = [result]
-    for _ in range(LEVELS):
+    for _ in range(MAX_DEPTH):
         deeper: list[Any] = []
         for one in level:
             deeper += [

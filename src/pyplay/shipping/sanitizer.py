@@ -16,9 +16,9 @@ if TYPE_CHECKING:
     from collections.abc import Container
 
 _PRIVATE = "_ansible_"
-NOTICES = 100
+MAX_NOTICES = 100
 """The maximum number of warnings, and of deprecations, shown per result (each with its task); the rest are counted."""
-FACTS = 50_000
+MAX_FACTS = 50_000
 """The maximum number of facts in a result. Each is a variable, and costs the worker and the controller time."""
 _DISCOVERED = ("discovered_interpreter_", "ansible_discovered_interpreter_")
 _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in (
@@ -30,7 +30,7 @@ _NAME_FACTS = frozenset(prefix + name for prefix in ("", "ansible_") for name in
 """The standard facts of which playbooks make file names. On an honest host, none of them is a path."""
 
 
-def checked(result: dict[str, Any]) -> dict[str, Any]:
+def sanitize(result: dict[str, Any]) -> dict[str, Any]:
     """Sanitize `result` in place and return it: drop private keys; normalize `diff`, `warnings`, `deprecations`.
 
     Empty ones are dropped, as in core. Notices that are not a list cause a warning.
@@ -39,9 +39,9 @@ def checked(result: dict[str, Any]) -> dict[str, Any]:
         del result[key]
     lost: list[str] = []
     facts: Any = result.get("ansible_facts")
-    if is_map(facts) and len(facts) > FACTS:
+    if is_map(facts) and len(facts) > MAX_FACTS:
         del result["ansible_facts"]
-        result.update(failed=True, msg=f"the module's result has more than {FACTS} facts")
+        result.update(failed=True, msg=f"the module's result has more than {MAX_FACTS} facts")
     elif isinstance(facts, dict):
         for name in [name for name in facts if name.startswith(_DISCOVERED)]:  # pyright: ignore[reportUnknownVariableType, reportUnknownMemberType]  # JSON
             del facts[name]
@@ -125,7 +125,11 @@ def _notices(value: Any) -> list[Any] | None:
 
 def _few(entries: list[Any], kind: str) -> list[Any]:
     """Return `entries`, truncated to NOTICES plus a count of the rest."""
-    return entries if len(entries) <= NOTICES else [*entries[:NOTICES], f"… and {len(entries) - NOTICES} more {kind}"]
+    return (
+        entries
+        if len(entries) <= MAX_NOTICES
+        else [*entries[:MAX_NOTICES], f"… and {len(entries) - MAX_NOTICES} more {kind}"]
+    )
 
 
 def _notice(entry: Any) -> Any:

@@ -89,7 +89,7 @@ class ModuleFile:
 
 
 @dataclass(frozen=True, slots=True)
-class Canonical:
+class CanonicalName:
     """The full name of a task's module, and the deprecations found while resolving it, without locations."""
 
     name: str
@@ -139,7 +139,7 @@ class ModuleSearch:
         self._action_folders: Sequence[str] = getattr(settings, "action_plugins", ())
         self._actions: dict[tuple[object, ...], ResolvedPlugin | None] = {}
         self._listings: dict[str, dict[str, str]] = {}
-        self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], Canonical] = {}
+        self._canonical: dict[tuple[str, tuple[str, ...], tuple[str, ...]], CanonicalName] = {}
         self._members: dict[str, frozenset[str]] = {}
 
     @property
@@ -181,7 +181,7 @@ class ModuleSearch:
             raise self._unknown(name, bare, roles)
         return file
 
-    def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> Canonical:
+    def canonical(self, name: str, *, roles: Sequence[str] = (), collections: Sequence[str] = ()) -> CanonicalName:
         """Return the full name of the module or action that a task calls `name`. Raises PlaybookError, as `find`."""
         key = (name, tuple(roles), tuple(collections))
         canonical = self._canonical.get(key)
@@ -232,16 +232,16 @@ class ModuleSearch:
             return name
         return resolved.name if resolved else name
 
-    def _resolve(self, name: str, roles: tuple[str, ...], collections: tuple[str, ...]) -> Canonical:
+    def _resolve(self, name: str, roles: tuple[str, ...], collections: tuple[str, ...]) -> CanonicalName:
         ours = resolve_action(name)
         if name == DATA:
-            return Canonical(name)
+            return CanonicalName(name)
         if is_builtin(name):
             for place in _places(collections) if name == short_name(name) else ():
                 file = None if place in CORE_COLLECTIONS else self._in_collection(f"{place}.{name}")
                 if place in CORE_COLLECTIONS or file is not None:
-                    return Canonical(ours) if file is None else _canonical(file, ours)
-            return Canonical(ours)
+                    return CanonicalName(ours) if file is None else _canonical(file, ours)
+            return CanonicalName(ours)
         return _canonical(self.find(name, roles=roles, collections=collections), ours)
 
     def _own(self, name: str, bare: str, roles: Sequence[str]) -> ModuleFile | None:
@@ -357,11 +357,11 @@ def _places(collections: Sequence[str]) -> Sequence[str]:
     return collections if any(place in CORE_COLLECTIONS for place in collections) else (*collections, LEGACY_COLLECTION)
 
 
-def _canonical(file: ModuleFile, ours: str) -> Canonical:
+def _canonical(file: ModuleFile, ours: str) -> CanonicalName:
     """Return the full name of a module's file; `ours` is the name to use for a built-in or user module."""
     if file.builtin:
-        return Canonical(resolve_action(file.name), file.notices)
-    return Canonical(file.name if split_name(file.name) else ours, file.notices)
+        return CanonicalName(resolve_action(file.name), file.notices)
+    return CanonicalName(file.name if split_name(file.name) else ours, file.notices)
 
 
 def _listed(folder: str) -> dict[str, str]:

@@ -8,7 +8,7 @@ from dataclasses import field
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import HostUnreachable, PyplayError, RunnerEnded, RunnerError
-from pyplay.shipping.frames import HEAD, FrameSplitter, Kind, encode_frame
+from pyplay.shipping.frames import HEAD, FrameKind, FrameSplitter, encode_frame
 from pyplay.shipping.result import CallResult
 from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
@@ -26,8 +26,8 @@ WINDOW = 16  # the maximum number of unacknowledged chunks per module
 SPARE = 16  # blob requests allowed beyond two per offered blob
 EAGER = 1 << 16
 MAX_OUTPUT = 1 << 28
-LEAST_FRAME = 64  # bytes that a frame of output counts for: keeping an empty one takes memory, too
-SMALL_PIECES = 100_000  # per call; a file in /proc may be read in short pieces
+MIN_FRAME_COST = 64  # bytes that a frame of output counts for: keeping an empty one takes memory, too
+MAX_TINY_PIECES = 100_000  # per call; a file in /proc may be read in short pieces
 MAX_ERRORS = 1 << 24  # bytes that a Runner may write to standard error, which is only for fatal errors
 
 Blob = bytes | str  # content, or the path of a local file
@@ -143,7 +143,7 @@ class RunnerSession:
         self._heard = self._wrote = loop.time()
         self._timer = loop.call_later(limits.heartbeat / 3, self._beat, loop.time())
         setup = {"heartbeat": limits.heartbeat, "grace": limits.grace, "become": become}
-        process.write(encode_frame(Kind.SETUP, 0, setup))
+        process.write(encode_frame(FrameKind.SETUP, 0, setup))
         self._tasks = [asyncio.create_task(self._listen(rest)), asyncio.create_task(self._listen_error())]
         self._tasks[0].add_done_callback(self._stopped)
 
@@ -187,7 +187,7 @@ class RunnerSession:
             return await call.answer
         except asyncio.CancelledError:
             if self._lost is None:
-                self._write(encode_frame(Kind.CANCEL, number))
+                self._write(encode_frame(FrameKind.CANCEL, number))
             raise
         finally:
             self._calls.pop(number, None)
@@ -198,7 +198,7 @@ class RunnerSession:
         """Close the Runner's input, which ends it, and release the process."""
         self._lost = self._lost or HostUnreachable(self._host, self._address, "the connection was closed")
         self._timer.cancel()
-        self._process.write(encode_frame(Kind.CANCEL, 0))  # a terminal does not forward end-of-file
+        self._process.write(encode_frame(FrameKind.CANCEL, 0))  # a terminal does not forward end-of-file
         self._process.write_eof()
         if self.idle:
             with suppress(TimeoutError, PyplayError):
@@ -240,7 +240,7 @@ class RunnerSession:
             along = self._along(call.blobs, everything="job" in options)
             header["blobs"] = [[name, len(content)] for name, content in along.items()]
             body += along.values()
-        return encode_frame(Kind.CALL, number, header, b"".join(body))
+        return encode_frame(FrameKind.CALL, number, header, b"".join(body))
 
     def _along(self, blobs: Mapping[str, Blob], *, everything: bool) -> dict[str, bytes]:
         """Return the blobs to send with the call: small ones, as long as modules keep requesting their blobs.
@@ -265,21 +265,21 @@ class RunnerSession:
         blob = call.blobs.get(name)
         if blob is None:
             call.pieces += 1
-            self._write(encode_frame(Kind.CHUNK, number, {"missing": True}))
+            self._write(encode_frame(FrameKind.CHUNK, number, {"missing": True}))
             return
         try:
             async for piece in _pieces(blob):
                 await call.window.acquire()
                 call.pieces += 1
-                self._write(encode_frame(Kind.CHUNK, number, None, piece))
+                self._write(encode_frame(FrameKind.CHUNK, number, None, piece))
                 await self._process.drain()
         except OSError as error:
             if not call.answer.done():
                 call.answer.set_exception(RunnerError(f"{blob!r}: {error.strerror}"))
-            self._write(encode_frame(Kind.CANCEL, number))
+            self._write(encode_frame(FrameKind.CANCEL, number))
             return
         call.pieces += 1
-        self._write(encode_frame(Kind.CHUNK, number))
+        self._write(encode_frame(FrameKind.CHUNK, number))
 
     def _beat(self, planned: float) -> None:
         """Send a heartbeat, and detect a Runner that has stopped responding."""
@@ -292,7 +292,7 @@ class RunnerSession:
             return
         if now - self._wrote >= every * 0.9 or now - self._heard >= every * 0.9:
             self._pings += 1
-            self._write(encode_frame(Kind.PING, 0))
+            self._write(encode_frame(FrameKind.PING, 0))
         self._timer = self._loop.call_later(every, self._beat, now)
 
     # -- receiving ----------------------------------------------------------------------------------------------
@@ -340,7 +340,7 @@ class RunnerSession:
                     self._act(call, frame)
                 except OSError as error:  # raised by the sink
                     call.answer.set_exception(error)
-            elif frame.kind == Kind.PING and self._pings:
+            elif frame.kind == FrameKind.PING and self._pings:
                 self._pings -= 1
             else:
                 self._pass_over(frame)
@@ -354,13 +354,13 @@ class RunnerSession:
     def _act(self, call: _Call, frame: Frame) -> None:
         """Handle a frame for a pending call. Raises RunnerError for an unexpected frame."""
         match frame.kind:
-            case Kind.RESULT:
+            case FrameKind.RESULT:
                 self._finish(call, frame)
-            case Kind.OUT | Kind.ERR:
+            case FrameKind.OUT | FrameKind.ERR:
                 self._collect(call, frame)
-            case Kind.LINE if call.on_line is not None:
+            case FrameKind.LINE if call.on_line is not None:
                 self._collect(call, frame)
-            case Kind.NEED:
+            case FrameKind.NEED:
                 call.needs += 1
                 if call.needs > 2 * len(call.blobs) + SPARE:
                     raise _unasked(frame)
@@ -368,36 +368,36 @@ class RunnerSession:
                 task = asyncio.create_task(self._feed(frame.call, call, name))
                 call.feeders.add(task)
                 task.add_done_callback(call.feeders.discard)
-            case Kind.ACK if call.pieces:
+            case FrameKind.ACK if call.pieces:
                 call.pieces -= 1
                 call.window.release()
-            case Kind.STREAM if call.sink is not None:
+            case FrameKind.STREAM if call.sink is not None:
                 self._stream(call, call.sink, frame)
-            case Kind.RENEW:
+            case FrameKind.RENEW:
                 self._sent.clear()
                 call.answer.set_exception(RunnerStale())
-            case Kind.BARRED if call.ahead:
+            case FrameKind.BARRED if call.ahead:
                 call.answer.set_exception(CallHeld())
             case _:
                 raise _unasked(frame)
 
     def _stream(self, call: _Call, sink: Callable[[bytes], None], frame: Frame) -> None:
         """Pass on a piece of a file. Raises RunnerError for endless tiny pieces, which a full disk would never stop."""
-        call.small += len(frame.body) < LEAST_FRAME
-        if call.small > SMALL_PIECES:
+        call.small += len(frame.body) < MIN_FRAME_COST
+        if call.small > MAX_TINY_PIECES:
             raise _unasked(frame)
         call.streamed += len(frame.body)
         sink(frame.body)
 
     def _collect(self, call: _Call, frame: Frame) -> None:
-        call.size += max(len(frame.body), LEAST_FRAME)
+        call.size += max(len(frame.body), MIN_FRAME_COST)
         if call.size > self._limits.output:
-            self._write(encode_frame(Kind.CANCEL, frame.call))
+            self._write(encode_frame(FrameKind.CANCEL, frame.call))
             call.answer.set_exception(RunnerError(f"the module wrote more than {self._limits.output} bytes"))
-        elif frame.kind == Kind.LINE and call.on_line is not None:
+        elif frame.kind == FrameKind.LINE and call.on_line is not None:
             call.on_line(frame.body.decode("utf-8", "replace"))
         else:
-            (call.out if frame.kind == Kind.OUT else call.err).append(frame.body)
+            (call.out if frame.kind == FrameKind.OUT else call.err).append(frame.body)
 
     def _finish(self, call: _Call, frame: Frame) -> None:
         if "error" in frame.header:
@@ -434,7 +434,7 @@ class RunnerSession:
 
 def _unasked(frame: Frame) -> RunnerError:
     """Return the error for an unsolicited frame."""
-    return RunnerError(f"the host sent an unexpected frame: {Kind(frame.kind).name} of call {frame.call}")
+    return RunnerError(f"the host sent an unexpected frame: {FrameKind(frame.kind).name} of call {frame.call}")
 
 
 async def _pieces(blob: Blob) -> AsyncIterator[bytes]:

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, cast
 from pyplay.diagnostics.errors import RunnerError
 from pyplay.remote.bootstrap import BOOTSTRAP, GREETING
 from pyplay.shipping.client import RunnerClient
-from pyplay.shipping.frames import Kind, encode_frame
-from pyplay.shipping.interpreter import Interpreter, explain_end, interpreter_command, new_marker, parse_hello
+from pyplay.shipping.frames import FrameKind, encode_frame
+from pyplay.shipping.interpreter import Interpreter, explain_early_exit, interpreter_command, new_marker, parse_hello
 from pyplay.shipping.payload import runner_payload
 from pyplay.shipping.session import Blob, CallHeld, LanePlace, ModuleCall, RunnerSession
 
@@ -47,7 +47,7 @@ class SingleCallClient(RunnerClient):
         done = await self._run([GREETING if word == BOOTSTRAP else word for word in words], b"")
         _, greeted, rest = f"\n{done.out.decode('utf-8', 'replace')}".partition(f"\n{self.marker}")
         if not greeted:
-            raise RunnerError(explain_end(self._wanted, done.status, _last_words(done)))
+            raise RunnerError(explain_early_exit(self._wanted, done.status, _last_words(done)))
         interpreter = parse_hello(rest.partition("\n")[0].strip(), self._wanted, self._candidates)
         return _SingleSession(self._execute, interpreter, self._host, self._address, become=bool(self._become))
 
@@ -117,7 +117,7 @@ class _SingleSession(RunnerSession):
         super().__init__(_Exchange(execute), interpreter, host, address, become=become, compiled=False, rest=b"")
         self._timer.cancel()
         self._tasks[0].cancel()  # stop listening: nothing arrives before the call, and `send` listens again
-        self._write(encode_frame(Kind.SETUP, 0, {"heartbeat": _WEEK}))
+        self._write(encode_frame(FrameKind.SETUP, 0, {"heartbeat": _WEEK}))
 
     async def send(self, request: ModuleCall, place: LanePlace | None = None) -> CallResult:
         if place is not None and place.follows is not None:

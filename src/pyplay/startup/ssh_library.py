@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from types import ModuleType
 
 DIRECTORIES = ("/usr/local/lib", "/lib", "/usr/lib", "/lib64", "/usr/lib64")
-LIST = "/etc/ld.so.cache"
+LD_CACHE = "/etc/ld.so.cache"
 
 
 def load_asyncssh() -> None:
@@ -72,7 +72,7 @@ def _stand_ins(modules: Mapping[str, ModuleType | None]) -> Generator[None]:
             sys.modules.pop(name, None)
 
 
-def find_library(name: str, *_: Any, system: tuple[str, ...] = DIRECTORIES, cache: str = LIST) -> str | None:
+def find_library(name: str, *_: Any, system: tuple[str, ...] = DIRECTORIES, cache: str = LD_CACHE) -> str | None:
     """Return the file name of the shared library `name` (`oqs` for liboqs.so.5).
 
     Returns None if no loader's directory has it. `system` are the standard directories, `cache` is ldconfig's list.

@@ -148,7 +148,7 @@ class InstallPlaces:
             try:
                 servers = [self.mirror(entry.place, unverified=entry.unverified)]
             except ContentError as error:
-                raise error.placed(entry.origin) from error
+                raise error.with_origin(entry.origin) from error
         elif entry.place:
             servers = [self.server(entry.place)]
         else:

@@ -89,7 +89,7 @@ def find_module(params: Mapping[str, Any], settings: Settings) -> BuiltModule:
         if find_action(name) is None:
             raise
         raise _only_action(name) from error
-    if module.half or (module.ours and find_action(name) is not None):
+    if module.action_plugin or (module.builtin and find_action(name) is not None):
         raise _only_action(name)
     return module
 

@@ -44,7 +44,7 @@ def generate(generator: Mapping[str, Any], context: Context) -> list[Parameters]
             sets = [merge(each, {"values": render(generator["values"], context.outer | each)}) for each in sets]
         return [each for each in sets if selector.matches(each)]
     except AuthorError as error:
-        raise error.placed(origin_of(generator)) from error
+        raise error.with_origin(origin_of(generator)) from error
 
 
 def describe(value: Any) -> str:

@@ -47,7 +47,7 @@ def _sets_in(content: bytes, source: str, limits: Limits) -> list[Parameters]:
     except UnicodeDecodeError as error:
         raise PlaysetError.of("playset-generator", f"{source} is not UTF-8 text", help="narrow `files`") from error
     except AuthorError as error:
-        raise error.led(f"{source}:") from error
+        raise error.with_prefix(f"{source}:") from error
     return checked_sets([{}] if document is None else as_list(document), source, limits)
 
 

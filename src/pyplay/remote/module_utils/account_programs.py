@@ -52,7 +52,7 @@ class ShadowUtils:
         self.module = module
         self.args = module.args
         self.out, self.err = "", ""
-        self.view = None  # see `pinning.view`
+        self.view = None  # see `pinning.enforcer`
 
     def run(self, program: str, *words: str, **how: object) -> None:
         """Run a program that makes a change; fail if it does."""

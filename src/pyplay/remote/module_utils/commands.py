@@ -4,7 +4,7 @@ import os
 import time
 
 from pyplay.remote.module_utils import process
-from pyplay.remote.module_utils.module import gone
+from pyplay.remote.module_utils.module import missing_path
 
 
 def run(module: object, shown: object, words: object, executable: object = None) -> dict:
@@ -22,8 +22,8 @@ def run(module: object, shown: object, words: object, executable: object = None)
             reason = error.strerror or error
             del result["msg"], result["rc"]
             text = "Unable to change directory to %s: %s" % (args["chdir"], reason)
-            module.fail(text, lacks=gone(error, args["chdir"]), **result)
-    reason = not_needed(args)
+            module.fail(text, lacks=missing_path(error, args["chdir"]), **result)
+    reason = reason_to_skip(args)
     if reason:
         verdict = "would not run" if module.check_mode else "did not run"
         result.update(rc=0, stdout="skipped, since %s" % reason, msg="%s, since %s" % (verdict, reason))
@@ -36,7 +36,7 @@ def run(module: object, shown: object, words: object, executable: object = None)
     return _execute(module, result, words, executable)
 
 
-def not_needed(args: dict) -> str:
+def reason_to_skip(args: dict) -> str:
     """Return why the command need not run, or "" if it must."""
     if args["creates"] and _there(args["creates"]):
         return "%s exists" % args["creates"]
@@ -83,7 +83,7 @@ def _execute(module: object, result: dict, words: object, executable: object) ->
     if args["strip_empty_ends"]:
         out, err = out.rstrip("\r\n"), err.rstrip("\r\n")
     result.update(changed=True, rc=rc, stdout=out, stderr=err)
-    result.update(start=_clock(start), end=_clock(end), delta=_span(seconds))
+    result.update(start=_clock(start), end=_clock(end), delta=_format_duration(seconds))
     if rc != 0:
         result.pop("msg")
         module.fail("the command exited with status %d (non-zero return code)" % rc, **result)
@@ -95,7 +95,7 @@ def _clock(moment: float) -> str:
     return "%s.%06d" % (time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(moment)), moment % 1 * 1000000)
 
 
-def _span(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     """Format a duration like `datetime.timedelta`, which takes 2 ms to import."""
     rest, micro = divmod(round(seconds * 1000000), 1000000)
     minutes, seconds = divmod(rest, 60)

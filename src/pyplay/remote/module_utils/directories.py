@@ -43,13 +43,13 @@ class UserDirectory:
     """
 
     def __init__(self, path: str, create: object = None) -> None:
-        """Open `path`; with `create`, a `files.Wanted`, create any missing directories.
+        """Open `path`; with `create`, a `files.WantedAttributes`, create any missing directories.
 
         Raises OSError, ModuleFailed.
         """
         self._links = {}  # {user who controls a link that was followed: its path}
         self._path = "/" if os.path.isabs(path) else "."
-        self.descriptor = files.hold_directory(self._path)
+        self.descriptor = files.open_directory(self._path)
         try:
             self._walk(path.split("/"), create)
         except BaseException as error:
@@ -76,12 +76,14 @@ class UserDirectory:
             status = files.lstat(part, self.descriptor)
             if status is None and create is not None:
                 self._check()
-                files.make_directories(os.path.join(files.name_of(self.descriptor, self._path), part), 0o700, create)
+                files.make_directories(
+                    os.path.join(files.descriptor_path(self.descriptor, self._path), part), 0o700, create
+                )
             if status is None or not stat.S_ISLNK(status.st_mode):
                 self._enter(part)
                 continue
             followed += 1
-            if followed > trees.LINKS:
+            if followed > trees.MAX_LINKS:
                 raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
             for user in {status.st_uid, os.fstat(self.descriptor).st_uid} - {0}:
                 self._links[user] = os.path.normpath(os.path.join(self._path, part))

@@ -12,7 +12,7 @@ import stat
 import sys
 import time
 
-from pyplay.remote.module_utils.modes import ModeError, current_umask, parse_mode, spell_mode
+from pyplay.remote.module_utils.modes import ModeError, current_umask, format_mode, parse_mode
 from pyplay.remote.module_utils.module import ModuleFailed, lacking
 
 CHUNK = 1 << 18
@@ -124,7 +124,7 @@ def describe(path: str) -> dict:
         "gid": status.st_gid,
         "owner": user_name(status.st_uid),
         "group": group_name(status.st_gid),
-        "mode": spell_mode(status.st_mode),
+        "mode": format_mode(status.st_mode),
         "state": kind_of(status),
         "size": status.st_size,
     }
@@ -177,7 +177,7 @@ def default_context(path: str) -> object:
 # Holding
 
 
-class Held:
+class FileHandle:
     """A file held by a descriptor, so that it cannot be swapped for another; a context manager.
 
     A link is held itself, not followed. `status` is its lstat, and `name` is the path to pass to calls that change it.
@@ -196,9 +196,9 @@ class Held:
             return
         self.descriptor = os.open(path, os.O_PATH | os.O_NOFOLLOW, dir_fd=directory)
         self.status = os.fstat(self.descriptor)
-        self.name = name_of(self.descriptor, self.name)
+        self.name = descriptor_path(self.descriptor, self.name)
 
-    def __enter__(self) -> "Held":
+    def __enter__(self) -> "FileHandle":
         return self
 
     def __exit__(self, *about: object) -> None:
@@ -206,7 +206,7 @@ class Held:
             os.close(self.descriptor)
 
 
-def name_of(descriptor: int, path: str) -> str:
+def descriptor_path(descriptor: int, path: str) -> str:
     """Return a path that refers to the open `descriptor`, or `path` if there is no /proc."""
     name = "%s%d" % (_DESCRIPTORS, descriptor)
     return name if os.path.lexists(name) else path
@@ -230,7 +230,7 @@ class Original:
         self.target = os.path.realpath(path) if follow else os.path.abspath(path)
         parent, self.base = os.path.split(self.target)
         try:
-            self.place = hold_directory(parent) if directory is None else os.dup(directory)
+            self.place = open_directory(parent) if directory is None else os.dup(directory)
             flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
             self.descriptor = os.open(self.base or ".", flags, dir_fd=self.place)
         except FileNotFoundError:
@@ -253,7 +253,7 @@ class Original:
         """Return the content as text, with undecodable bytes as surrogates; "" if there is no file."""
         return (self.data or b"").decode("utf-8", "surrogateescape")
 
-    def apply(self, path: str, wanted: "Wanted", check: bool) -> "Changes":
+    def apply(self, path: str, wanted: "WantedAttributes", check: bool) -> "Changes":
         """Apply the wanted attributes to the file; `path` is its name in messages. See `apply`."""
         if self.place < 0:
             return apply(self.target, wanted, check, path)
@@ -263,7 +263,7 @@ class Original:
 # Attributes
 
 
-class Wanted:
+class WantedAttributes:
     """The attributes that a task asks for; None if it does not care."""
 
     __slots__ = ("attributes", "context", "group", "mode", "owner", "unsafe")
@@ -286,7 +286,7 @@ class Wanted:
         self.unsafe = unsafe
 
     @classmethod
-    def from_args(cls, args: dict) -> "Wanted":
+    def from_args(cls, args: dict) -> "WantedAttributes":
         """Take the common file options from a module's arguments."""
         return cls(
             args.get("owner"),
@@ -297,11 +297,11 @@ class Wanted:
             bool(args.get("unsafe_writes")),
         )
 
-    def but(self, **changes: object) -> "Wanted":
+    def copy_with(self, **changes: object) -> "WantedAttributes":
         """Return a copy with some attributes changed."""
         values = {name: getattr(self, name) for name in self.__slots__}
         values.update(changes)
-        return Wanted(**values)
+        return WantedAttributes(**values)
 
 
 def user_id(owner: object, path: str, lenient: bool) -> object:
@@ -382,7 +382,7 @@ class Changes:
         return bool(self.after)
 
 
-def apply(path: str, wanted: Wanted, check: bool, shown: str = "", directory: object = None) -> Changes:
+def apply(path: str, wanted: WantedAttributes, check: bool, shown: str = "", directory: object = None) -> Changes:
     """Apply the wanted attributes to a file and return the changes.
 
     `path` itself is changed, not a link's target; a link's mode is left alone. With `check` nothing is written; if the
@@ -392,7 +392,7 @@ def apply(path: str, wanted: Wanted, check: bool, shown: str = "", directory: ob
     changes = Changes()
     shown = shown or path
     try:
-        with Held(path, directory, shown) as held:
+        with FileHandle(path, directory, shown) as held:
             _apply_all(held.name, held.status, wanted, changes, check, shown)
     except (FileNotFoundError, NotADirectoryError):
         return changes
@@ -401,7 +401,7 @@ def apply(path: str, wanted: Wanted, check: bool, shown: str = "", directory: ob
     return changes
 
 
-def _apply_all(name: str, status: object, wanted: Wanted, changes: Changes, check: bool, shown: str) -> None:
+def _apply_all(name: str, status: object, wanted: WantedAttributes, changes: Changes, check: bool, shown: str) -> None:
     _apply_owner(name, wanted, status, changes, check, shown)
     _apply_mode(name, wanted, status, changes, check, shown)
     if wanted.attributes:
@@ -410,7 +410,7 @@ def _apply_all(name: str, status: object, wanted: Wanted, changes: Changes, chec
         _apply_context(name, wanted.context, changes, check, shown)
 
 
-def predict(status: object, wanted: Wanted, path: str) -> Changes:
+def predict(status: object, wanted: WantedAttributes, path: str) -> Changes:
     """Return the changes that `apply` would make to a new file that starts with the mode of `status`."""
     changes = Changes()
     _apply_owner(path, wanted, status, changes, True, path, lenient=True)
@@ -419,7 +419,13 @@ def predict(status: object, wanted: Wanted, path: str) -> Changes:
 
 
 def _apply_owner(
-    path: str, wanted: Wanted, status: object, changes: Changes, check: bool, shown: str, lenient: bool = False
+    path: str,
+    wanted: WantedAttributes,
+    status: object,
+    changes: Changes,
+    check: bool,
+    shown: str,
+    lenient: bool = False,
 ) -> None:
     uid = gid = -1
     if wanted.owner is not None:
@@ -434,13 +440,13 @@ def _apply_owner(
         os.chown(path, uid, gid, follow_symlinks=path.startswith(_DESCRIPTORS))
 
 
-def _apply_mode(path: str, wanted: Wanted, status: object, changes: Changes, check: bool, shown: str) -> None:
+def _apply_mode(path: str, wanted: WantedAttributes, status: object, changes: Changes, check: bool, shown: str) -> None:
     if wanted.mode is None or stat.S_ISLNK(status.st_mode):
         return
     mode = _mode(wanted, status, shown)
     had = stat.S_IMODE(status.st_mode)
     if mode != had:
-        changes.add("mode", spell_mode(had), spell_mode(mode))
+        changes.add("mode", format_mode(had), format_mode(mode))
     lost = mode & (stat.S_ISUID | stat.S_ISGID) and set(changes.after) & {"owner", "group"}  # chown clears them
     if not check and (mode != had or lost):
         os.chmod(path, mode)
@@ -452,7 +458,7 @@ def _status_now(path: str) -> object:
     return os.stat(path) if path.startswith(_DESCRIPTORS) else os.lstat(path)
 
 
-def _mode(wanted: Wanted, status: object, shown: str) -> int:
+def _mode(wanted: WantedAttributes, status: object, shown: str) -> int:
     """Return the wanted permissions for a file with `status`, or else its current ones. Raises ModuleFailed."""
     if wanted.mode is None:
         return stat.S_IMODE(status.st_mode)
@@ -542,17 +548,17 @@ def copy_with_attributes(source: str, target: str, beside: str = "") -> None:
     with open(handle, "rb", buffering=0) as old:
         status = os.fstat(old.fileno())
         with Replacement(target, follow=False, beside=beside) as new:
-            pass_on(old, new)
-            new.commit_as(name_of(old.fileno(), real), status)
+            copy_stream(old, new)
+            new.commit_as(descriptor_path(old.fileno(), real), status)
 
 
 def copy_into(source: str, new: "Replacement") -> None:
     """Write the content of `source` into a replacement; raises OSError."""
     with open(source, "rb", buffering=0) as stream:
-        pass_on(stream, new)
+        copy_stream(stream, new)
 
 
-def pass_on(stream: object, new: "Replacement") -> None:
+def copy_stream(stream: object, new: "Replacement") -> None:
     """Copy a stream into a replacement. Raises OSError."""
     for block in iter(lambda: stream.read(CHUNK), b""):
         new.write(block)
@@ -576,7 +582,7 @@ def _copy_xattrs(source: str, target: str, mode: int) -> None:
                 continue
 
 
-def take_attributes(source: int, target: int, status: object) -> None:
+def copy_attributes(source: int, target: int, status: object) -> None:
     """Copy the owner, mode, times and extended attributes of `source`, with `status`, to the descriptor `target`.
 
     Raises OSError.
@@ -585,7 +591,7 @@ def take_attributes(source: int, target: int, status: object) -> None:
     if (mine.st_uid, mine.st_gid) != (status.st_uid, status.st_gid):
         _try_chown(target, status.st_uid, status.st_gid)
     mode = stat.S_IMODE(status.st_mode)
-    _copy_xattrs(name_of(source, "."), name_of(target, "."), mode)
+    _copy_xattrs(descriptor_path(source, "."), descriptor_path(target, "."), mode)
     os.fchmod(target, mode)
     os.utime(target, ns=(status.st_atime_ns, status.st_mtime_ns))
 
@@ -625,12 +631,12 @@ def _sweep(directory: int, prefix: str) -> None:
                 os.close(descriptor)
 
 
-def hold_directory(path: str, directory: object = None) -> int:
+def open_directory(path: str, directory: object = None) -> int:
     """Return a directory descriptor for use as `dir_fd`. Raises OSError."""
     return os.open(path or ".", getattr(os, "O_PATH", os.O_RDONLY) | os.O_DIRECTORY, dir_fd=directory)
 
 
-def put_link(path: str, make: object, source: str) -> None:
+def replace_with_link(path: str, make: object, source: str) -> None:
     """Put a link at `path`, made by `make` (`os.symlink`, `os.link`) of `source`.
 
     It replaces a file, a link or an empty directory. It is made under another name and renamed, so that the path never
@@ -697,7 +703,7 @@ class Replacement:
     def __init__(
         self,
         path: str,
-        wanted: Wanted = None,
+        wanted: WantedAttributes = None,
         follow: bool = True,
         original: Original = None,
         directory: object = None,
@@ -718,7 +724,7 @@ class Replacement:
             self.target = os.path.realpath(path) if follow else os.path.abspath(path)
         else:
             self.target = original.target
-        self.wanted = wanted or Wanted()
+        self.wanted = wanted or WantedAttributes()
         self.digest = None
         self.size = 0
         self.temporary = ""
@@ -795,7 +801,7 @@ class Replacement:
         """Copy the content written so far into another replacement. Raises OSError."""
         os.lseek(self.descriptor, 0, os.SEEK_SET)
         with open(self.descriptor, "rb", buffering=0, closefd=False) as stream:
-            pass_on(stream, other)
+            copy_stream(stream, other)
 
     @property
     def checksum(self) -> str:
@@ -836,7 +842,7 @@ class Replacement:
             )
         return {"rc": rc, "stdout": out, "stderr": err}
 
-    def _prepare(self, keep: object, gid: object, changes: Changes) -> None:
+    def _prepare(self, initial_mode: object, gid: object, changes: Changes) -> None:
         """Set the final attributes on the temporary file.
 
         They are the replaced file's, or a new file's, overridden by the wanted ones. The file never has other
@@ -844,24 +850,24 @@ class Replacement:
         """
         if self.original is not None and self.original.data is not None:
             held = self.original.descriptor
-            self._take_on(name_of(held, self.target), os.fstat(held), keep, changes)
+            self._take_on(descriptor_path(held, self.target), os.fstat(held), initial_mode, changes)
             return
         try:
-            with Held(self.base, self.place, self.target) if self.beside else Held(self.target) as old:
+            with FileHandle(self.base, self.place, self.target) if self.beside else FileHandle(self.target) as old:
                 if stat.S_ISREG(old.status.st_mode):
-                    self._take_on(old.name, old.status, keep, changes)
+                    self._take_on(old.name, old.status, initial_mode, changes)
                     return
         except (FileNotFoundError, NotADirectoryError):
             pass
         mine = os.fstat(self.descriptor)
-        mode = 0o666 & ~current_umask() if keep is None else keep
+        mode = 0o666 & ~current_umask() if initial_mode is None else initial_mode
         group = mine.st_gid if gid is None else gid
-        self._take_on("", os.stat_result((mode, 0, 0, 1, mine.st_uid, group, 0, 0, 0, 0)), keep, changes)
+        self._take_on("", os.stat_result((mode, 0, 0, 1, mine.st_uid, group, 0, 0, 0, 0)), initial_mode, changes)
 
-    def _take_on(self, source: str, status: object, keep: object, changes: Changes) -> None:
+    def _take_on(self, source: str, status: object, initial_mode: object, changes: Changes) -> None:
         """Copy extended attributes from `source`, and owner, group and mode from `status`; wanted values win."""
         wanted, mine = self.wanted, os.fstat(self.descriptor)
-        mode = stat.S_IMODE(status.st_mode) if keep is None else keep
+        mode = stat.S_IMODE(status.st_mode) if initial_mode is None else initial_mode
         before = os.stat_result((stat.S_IFREG | mode, 0, 0, 1, *self._owner_before(status, mine), 0, 0, 0, 0))
         _apply_owner(self.path, wanted, before, changes, True, self.path)
         _apply_mode(self.path, wanted, before, changes, True, self.path)
@@ -876,7 +882,7 @@ class Replacement:
             asked[1] = group_id(wanted.group, self.path, False)
         if asked[0] not in (-1, mine.st_uid) or asked[1] not in (-1, mine.st_gid):
             os.fchown(self.descriptor, *asked)
-        name = name_of(self.descriptor, self.temporary)
+        name = descriptor_path(self.descriptor, self.temporary)
         if source:
             _copy_xattrs(source, name, mode)
         if any(wanted.context) and selinux_enabled():
@@ -890,20 +896,22 @@ class Replacement:
         """Return the default user and group of the file. Only root can assign it to another user."""
         return (status.st_uid if mine.st_uid == 0 or os.geteuid() == 0 else mine.st_uid), status.st_gid
 
-    def commit(self, keep: object = None, gid: object = None) -> Changes:
+    def commit(self, mode: object = None, gid: object = None) -> Changes:
         """Put the new content in place, with the old file's attributes or the wanted ones; return the changes.
 
-        `keep` is the mode to begin with in place of the old file's or the default, `gid` the group of a new file.
+        `mode` is the mode to begin with in place of the old file's or the default, `gid` the group of a new file.
         Raises ModuleFailed.
         """
         changes = Changes()
         try:
-            self._prepare(keep, gid, changes)
+            self._prepare(mode, gid, changes)
             if self.original is not None:
                 self.original.close()  # file systems remove a replaced file faster if it is not open
             self._move()
             if self.wanted.attributes:
-                self._attributes(self.descriptor, self.target, Wanted(attributes=self.wanted.attributes), changes)
+                self._attributes(
+                    self.descriptor, self.target, WantedAttributes(attributes=self.wanted.attributes), changes
+                )
         except OSError as error:
             fail(self.path, "cannot replace %s: %s" % (self.path, error.strerror or error))
         return changes
@@ -917,9 +925,9 @@ class Replacement:
         os.utime(self.descriptor, ns=(status.st_atime_ns, status.st_mtime_ns))
         self._move()
 
-    def _attributes(self, descriptor: int, path: str, wanted: Wanted, changes: Changes) -> None:
+    def _attributes(self, descriptor: int, path: str, wanted: WantedAttributes, changes: Changes) -> None:
         """Apply the wanted attributes to the open file `descriptor`, which is at `path`."""
-        _apply_all(name_of(descriptor, path), os.fstat(descriptor), wanted, changes, False, self.path)
+        _apply_all(descriptor_path(descriptor, path), os.fstat(descriptor), wanted, changes, False, self.path)
 
     def _move(self) -> None:
         try:
@@ -944,7 +952,7 @@ class Replacement:
                 view = memoryview(block)
                 while view:
                     view = view[target.write(view) :]
-            self._attributes(target.fileno(), self.target, self.wanted.but(attributes=None), Changes())
+            self._attributes(target.fileno(), self.target, self.wanted.copy_with(attributes=None), Changes())
 
 
 def _try_chown(descriptor: int, uid: int, gid: int) -> None:
@@ -958,7 +966,7 @@ def _try_chown(descriptor: int, uid: int, gid: int) -> None:
 
 
 def replace_content(
-    path: str, data: bytes, wanted: Wanted = None, validate: object = None, original: Original = None
+    path: str, data: bytes, wanted: WantedAttributes = None, validate: object = None, original: Original = None
 ) -> Changes:
     """Replace a file's whole content by `data` atomically; return the attribute changes. Raises ModuleFailed.
 
@@ -975,7 +983,9 @@ def replace_content(
     return changes
 
 
-def make_directories(path: str, mode: int = 0o777, wanted: Wanted = None, last: Wanted = None) -> list:
+def make_directories(
+    path: str, mode: int = 0o777, wanted: WantedAttributes = None, last: WantedAttributes = None
+) -> list:
     """Create a directory and its missing parents; return the new ones, outermost first. Raises OSError, ModuleFailed.
 
     They get the attributes `wanted`, and the innermost gets `last` if given. Each is created through its parent's
@@ -992,7 +1002,7 @@ def make_directories(path: str, mode: int = 0o777, wanted: Wanted = None, last: 
     made = []
     if not missing:
         return made
-    place = hold_directory(current)
+    place = open_directory(current)
     try:
         for directory in reversed(missing):
             name = os.path.basename(directory)
@@ -1028,6 +1038,6 @@ def _apply_attributes(descriptor: int, path: str, wanted: object) -> None:
     if wanted is None:
         return
     try:
-        _apply_all(name_of(descriptor, path), os.fstat(descriptor), wanted, Changes(), False, path)
+        _apply_all(descriptor_path(descriptor, path), os.fstat(descriptor), wanted, Changes(), False, path)
     except OSError as error:
         fail(path, "cannot change the attributes of %s: %s" % (path, error.strerror or error))

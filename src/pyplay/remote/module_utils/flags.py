@@ -41,7 +41,7 @@ def _number(read: bool, kind: str, index: int) -> int:
 def _open(path: str) -> object:
     """Return a descriptor of a regular file or directory, or None for other or unreadable files.
 
-    A link is followed only where it is the name of a descriptor (`files.name_of`).
+    A link is followed only where it is the name of a descriptor (`files.descriptor_path`).
     """
     held = path.startswith("/proc/self/fd/")
     try:

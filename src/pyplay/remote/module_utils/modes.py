@@ -99,6 +99,6 @@ def _wanted(mode: int, names: str, permissions: str, directory: bool) -> int:
     return special
 
 
-def spell_mode(mode: int) -> str:
+def format_mode(mode: int) -> str:
     """Return permission bits as results show them: '0644', '01777'."""
     return "0%03o" % stat.S_IMODE(mode)

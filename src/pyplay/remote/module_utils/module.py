@@ -82,7 +82,7 @@ class Module:
         if self.check_mode and spec.get("check_mode", "full") == "none":
             raise ModuleSkipped("%s does not support check mode" % self.name, {})
 
-    def but(self, **args: object) -> "Module":
+    def copy_with(self, **args: object) -> "Module":
         """Return a copy with its own arguments and notes, and with `args` changed."""
         other = object.__new__(Module)
         vars(other).update(vars(self), args=dict(self.args, **args), notes={})
@@ -163,7 +163,7 @@ def _not_started(error: OSError, argv: object) -> object:
     return ("program", name) if error.filename in (None, name) else ("path", error.filename)
 
 
-def gone(error: OSError, path: str) -> object:
+def missing_path(error: OSError, path: str) -> object:
     """Return the `lacks` argument of `fail` for an unreadable file: its path, if it does not exist."""
     return ("path", path) if isinstance(error, (FileNotFoundError, NotADirectoryError)) else None
 

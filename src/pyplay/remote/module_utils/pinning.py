@@ -49,7 +49,7 @@ class Pin:
 
     def __init__(self, path: str) -> None:
         """Resolve `path`. Raises ModuleFailed if another user's link points outside that user's directories."""
-        self.descriptor, self.path, self.steps = files.hold_directory("/"), "/", []
+        self.descriptor, self.path, self.steps = files.open_directory("/"), "/", []
         self.missing, self._owners, self.links = "", set(), {}
         try:
             self._walk(os.path.join(os.getcwd(), path) if not os.path.isabs(path) else path)
@@ -57,7 +57,7 @@ class Pin:
         except OSError:
             self.complete = False
         is_root = os.geteuid() == 0
-        self.name = files.name_of(self.descriptor, self.path)
+        self.name = files.descriptor_path(self.descriptor, self.path)
         self.blocks_links = self.shared = is_root and self.path != "/" and is_shared(os.fstat(self.descriptor))
         self.swappable = is_root and any(step[-1] for step in self.steps)
         for user, link in self.links.items():
@@ -92,7 +92,7 @@ class Pin:
     def _step(self, name: str) -> object:
         """Enter the directory `name`, or return the target of the link of that name."""
         directory, above, path = self.path, os.fstat(self.descriptor), os.path.join(self.path, name)
-        with files.Held(name, self.descriptor, path) as held:
+        with files.FileHandle(name, self.descriptor, path) as held:
             status, target = held.status, None
             if stat.S_ISLNK(status.st_mode):
                 is_open = held.descriptor >= 0  # then owner and target are surely those of one link
@@ -128,7 +128,7 @@ class Pin:
         return False
 
 
-class Workplace(Pin):
+class ScratchDirectory(Pin):
     """A new private directory inside a pinned one; a context manager that moves its content up at the end."""
 
     def __init__(self, outer: Pin) -> None:
@@ -142,7 +142,7 @@ class Workplace(Pin):
         finally:
             os.close(private)
 
-    def __enter__(self) -> "Workplace":
+    def __enter__(self) -> "ScratchDirectory":
         return self
 
     def __exit__(self, *about: object) -> None:
@@ -159,7 +159,7 @@ def remove_if_empty(path: str, directory: object = None) -> None:
         pass
 
 
-def made(path: str) -> Pin:
+def pin_or_create(path: str) -> Pin:
     """Return the pin of `path`; if others could plant that directory, create it first. Raises ModuleFailed."""
     pin = Pin(path)
     if pin.complete or not (pin.shared or pin.swappable):
@@ -179,7 +179,7 @@ def made(path: str) -> Pin:
     return pin
 
 
-def view(pins: list) -> object:
+def enforcer(pins: list) -> object:
     """Return the `prepare` argument of `process.run` that enforces `pins`, or None if there is no need or no way.
 
     Raises ModuleFailed if another user's link leads to a directory on the way. The program writes there, so that
@@ -258,7 +258,7 @@ class _View:
             self._restrict(directory, _READ_ONLY)
 
     def _copy_entry(self, name: str, real: int, path: str) -> None:
-        with files.Held(name, real, path) as held:
+        with files.FileHandle(name, real, path) as held:
             if stat.S_ISLNK(held.status.st_mode):
                 os.symlink(os.readlink("", dir_fd=held.descriptor), path)
                 os.lchown(path, held.status.st_uid, held.status.st_gid)

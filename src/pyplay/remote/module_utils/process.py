@@ -55,19 +55,31 @@ def run(
     pass_fds: tuple = (),
     started: object = None,
     prompt: object = None,
-    most: object = None,
+    max_output: object = None,
     prepare: object = None,
 ) -> tuple:
-    r"""Run a program and return (exit status, stdout, stderr).
+    r"""Run a program and return (exit status, stdout, stderr). A program killed by signal N has the status -N.
 
-    `argv` is a list of words, or a text for the shell (`executable`, else /bin/sh). `stdin` is bytes or text. The
-    environment is this process's with `environment` on top, and the C locale unless `plain` is false. Output is text
-    (bytes that are not UTF-8 shown as \xNN) unless `binary`. A program killed by signal N has status -N.
+    This returns when the program exits, not when its output is closed, because a daemon that the program started may
+    keep the output open forever.
 
-    The call ends when the program itself has ended, not when its output is closed: a daemon that it started may hold
-    that open for ever. `started` is called with the Popen object. Raises OSError if it cannot be started, TimedOut
-    after `timeout` seconds, Prompted where its standard output matches `prompt` (a pattern of bytes) and there is no
-    `stdin`, OSError once it has written more than `most` bytes. `prepare` is called with `cwd` in the new process.
+    Args:
+        argv: A list of arguments, or a command line for the shell.
+        stdin: The program's input, as bytes or text.
+        cwd: The program's working directory.
+        environment: Variables to set in addition to those of this process.
+        executable: The shell that runs a command line; /bin/sh by default.
+        umask: The program's umask.
+        binary: Return the output as bytes. By default it is decoded, and bytes that are not UTF-8 appear as \xNN.
+        plain: Use the C locale, so that the output can be parsed.
+        timeout: Raise TimedOut after this many seconds.
+        pass_fds: Descriptors that the program inherits.
+        started: A function that is called with the Popen object once the program has started.
+        prompt: A compiled bytes pattern. If stdout matches it and there is no `stdin`, Prompted is raised.
+        max_output: Raise OSError if the program writes more than this many bytes.
+        prepare: A function that is called with `cwd` in the new process, just before the program starts.
+
+    Raises OSError if the program cannot be started.
     """
     env = plain_environment() if plain else dict(os.environ)
     env.update(environment or {})
@@ -77,13 +89,13 @@ def run(
         child = spawn.start(words, words[0], env, feeds)
     else:
         first = None if umask is None and prepare is None else lambda: _before_start(umask, prepare, cwd)
-        child = spawn.start_with_all(words, feeds, cwd=cwd, env=env, preexec_fn=first, pass_fds=pass_fds)
+        child = spawn.start_with_subprocess(words, feeds, cwd=cwd, env=env, preexec_fn=first, pass_fds=pass_fds)
     if isinstance(stdin, str):
         stdin = stdin.encode("utf-8", "surrogateescape")
     try:
         if started is not None:
             started(child.popen)
-        out, err = _talk(child, stdin, timeout, prompt if stdin is None else None, most)
+        out, err = _talk(child, stdin, timeout, prompt if stdin is None else None, max_output)
     except BaseException:
         child.kill()
         child.wait()
@@ -102,7 +114,7 @@ def _before_start(umask: object, prepare: object, cwd: object) -> None:
         os.umask(umask)
 
 
-def _talk(child: object, stdin: object, timeout: object, prompt: object, most: object) -> tuple:
+def _talk(child: object, stdin: object, timeout: object, prompt: object, max_output: object) -> tuple:
     """Feed `stdin`, collect both outputs until the child has ended; returns them as bytes."""
     parts = {child.stdout: bytearray(), child.stderr: bytearray()}
     pending = memoryview(stdin or b"")
@@ -133,7 +145,7 @@ def _talk(child: object, stdin: object, timeout: object, prompt: object, most: o
             if ended:
                 break
             ended = child.poll() is not None
-        _check_output(parts[child.stdout], parts[child.stderr], prompt, most)
+        _check_output(parts[child.stdout], parts[child.stderr], prompt, max_output)
         if limit is not None and time.monotonic() > limit:
             raise TimedOut(110, "still running after %s seconds" % timeout)
     if limit is None:
@@ -145,12 +157,12 @@ def _talk(child: object, stdin: object, timeout: object, prompt: object, most: o
     return bytes(parts[child.stdout]), bytes(parts[child.stderr])
 
 
-def _check_output(out: bytearray, err: bytearray, prompt: object, most: object) -> None:
-    """Raise Prompted if the program asks for input, OSError if it has written more than `most` bytes."""
+def _check_output(out: bytearray, err: bytearray, prompt: object, max_output: object) -> None:
+    """Raise Prompted if the program asks for input, OSError if it has written more than `max_output` bytes."""
     if prompt is not None and prompt.search(out):
         raise Prompted(bytes(out))
-    if most is not None and len(out) + len(err) > most:
-        raise OSError(27, "it wrote more than %d bytes" % most)
+    if max_output is not None and len(out) + len(err) > max_output:
+        raise OSError(27, "it wrote more than %d bytes" % max_output)
 
 
 def _feed(number: int, pending: memoryview) -> memoryview:

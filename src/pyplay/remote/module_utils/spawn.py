@@ -86,8 +86,8 @@ class Child:
 
 def start(words: list, executable: str, env: dict, feeds: bool) -> object:
     """Start `executable` with the arguments `words`; with `feeds`, its input is a pipe from us. Raises OSError."""
-    if not _tells_why():
-        return start_with_all(words, feeds, executable=executable, env=env)
+    if not _can_use_posix_spawn():
+        return start_with_subprocess(words, feeds, executable=executable, env=env)
     path = _resolve(executable, env)
     pipes = [os.pipe(), os.pipe()] + ([os.pipe()] if feeds else [])
     actions = [(os.POSIX_SPAWN_DUP2, pipes[0][1], 1), (os.POSIX_SPAWN_DUP2, pipes[1][1], 2)]
@@ -114,7 +114,7 @@ def start(words: list, executable: str, env: dict, feeds: bool) -> object:
     return Program(pid, ours[2] if feeds else None, ours[0], ours[1])
 
 
-def start_with_all(words: list, feeds: bool, **how: object) -> Child:
+def start_with_subprocess(words: list, feeds: bool, **how: object) -> Child:
     """Start a program as `subprocess.Popen` does with `how`. Raises OSError."""
     import subprocess  # noqa: PLC0415  # see above
 
@@ -122,7 +122,7 @@ def start_with_all(words: list, feeds: bool, **how: object) -> Child:
     return Child(subprocess.Popen(words, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, **how))
 
 
-def _tells_why() -> bool:
+def _can_use_posix_spawn() -> bool:
     """Whether `posix_spawn` is available and reports why a program could not be started."""
     try:
         name, version = os.confstr("CS_GNU_LIBC_VERSION").split()

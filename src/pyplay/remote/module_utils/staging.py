@@ -13,7 +13,7 @@ _ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 _ELSEWHERE = (errno.EACCES, errno.EPERM, errno.EROFS)
 
 
-def sweep(directory: int) -> None:
+def remove_abandoned(directory: int) -> None:
     """Remove the unlocked stages that killed runs left in a directory."""
     for name in os.listdir(directory):
         if not name.startswith(PREFIX):
@@ -70,7 +70,7 @@ class Stage:
         os.mkdir("d", 0o700, dir_fd=self.outer)
         self.descriptor = os.open("d", _ENTER, dir_fd=self.outer)
         above = tree.path if self.foreign is None else tempfile.gettempdir()
-        self.path = files.name_of(self.descriptor, os.path.join(above, self.name, "d"))
+        self.path = files.descriptor_path(self.descriptor, os.path.join(above, self.name, "d"))
         self.directories["."] = None
 
     def _make(self, place: int) -> str:
@@ -136,7 +136,7 @@ class Stage:
                     return
                 text = self._mirror_link(part, held[-1], inner, len(trail), bool(parts))
                 links += 1
-                if text is None or links > trees.LINKS:
+                if text is None or links > trees.MAX_LINKS:
                     return
                 parts = _parts(text) + parts
         finally:
@@ -202,7 +202,7 @@ class Stage:
         above, name = os.path.split(path)
         stage = trees.Tree(self.path, True, self.descriptor)
         try:
-            with stage, trees.Entered(stage, above) as target, trees.Entered(self.tree, above) as source:
+            with stage, trees.Subdirectory(stage, above) as target, trees.Subdirectory(self.tree, above) as source:
                 _copy(name, source, target)
         except FileNotFoundError:
             return False
@@ -218,13 +218,13 @@ class Stage:
         With `occupied`, non-empty directories get non-empty mirrors, which matters to some tar options.
         """
         for inner in sorted(self.directories, key=len, reverse=True):
-            with trees.Entered(self.tree, inner) as real:
+            with trees.Subdirectory(self.tree, inner) as real:
                 status = os.fstat(real)
                 copy = os.open(inner, _ENTER, dir_fd=self.descriptor)
                 try:
                     if occupied and inner != "." and os.listdir(real):
                         self._place(os.path.join(inner, PREFIX), status)
-                    files.take_attributes(real, copy, status)
+                    files.copy_attributes(real, copy, status)
                     self.directories[inner] = os.fstat(copy)
                 finally:
                     os.close(copy)
@@ -295,8 +295,8 @@ class Stage:
         if stat.S_ISDIR(status.st_mode):
             os.mkdir(name, 0o700, dir_fd=target)
             self._into(name, source, target, "/", self._merge)
-            with trees.Entered(source, name) as old, trees.Entered(target, name) as new:
-                files.take_attributes(old, new, status)
+            with trees.Subdirectory(source, name) as old, trees.Subdirectory(target, name) as new:
+                files.copy_attributes(old, new, status)
             return
         if stat.S_ISREG(status.st_mode):
             _copy(name, source, target)
@@ -340,8 +340,8 @@ def _copy(name: str, source: int, target: int) -> None:
             raise OSError(errno.EINVAL, "%s is not a regular file" % name)
         beside = files.Replacement(name, follow=False, directory=target)
         with open(held, "rb", buffering=0, closefd=False) as stream, beside as new:
-            files.pass_on(stream, new)
-            new.commit_as(files.name_of(held, ""), status)
+            files.copy_stream(stream, new)
+            new.commit_as(files.descriptor_path(held, ""), status)
     finally:
         os.close(held)
 

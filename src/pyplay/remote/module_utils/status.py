@@ -33,7 +33,7 @@ def status_facts(path: str, status: object) -> dict:
     mode = status.st_mode
     facts = {
         "path": path,
-        "mode": modes.spell_mode(mode),
+        "mode": modes.format_mode(mode),
         "uid": status.st_uid,
         "gid": status.st_gid,
         "size": status.st_size,

@@ -5,8 +5,8 @@ import re
 
 from pyplay.remote.module_utils import quoted
 
-LIST = ("--verbose", "--block-number", "--numeric-owner", "--show-transformed-names", "--quoting-style=c")
-"""Options that make `tar -t` print the format that `listed` parses."""
+LIST_OPTIONS = ("--verbose", "--block-number", "--numeric-owner", "--show-transformed-names", "--quoting-style=c")
+"""Options that make `tar -t` print the format that `parse_listing` parses."""
 
 _DIRECTORY = re.compile(r"(?:-C|--dir[a-z]*=?)(.*)", re.DOTALL)
 _IN_PLACE = re.compile(r"-[a-z]*[CPGg]|--(dir|ab|listed|inc|to-c|ba|su|recursive)")
@@ -39,7 +39,7 @@ def works_in_place(words: list) -> bool:
     return any(_IN_PLACE.match(word) for word in words)
 
 
-def listed(output: bytes) -> list:
+def parse_listing(output: bytes) -> list:
     """Return (offset in the archive, name, link target or None) of each member in the output of `tar -t` with LIST."""
     members = []
     for line in output.split(b"\n"):

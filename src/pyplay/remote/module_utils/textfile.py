@@ -24,7 +24,7 @@ def finish(
     args = module.args
     path, before = args["path"], original.data
     encoding = args.get("encoding") or "utf-8"
-    wanted = files.Wanted.from_args(args)
+    wanted = files.WantedAttributes.from_args(args)
     module.notes["content"] = after
     changed = before is None or before != after
     if changed and not module.check_mode:

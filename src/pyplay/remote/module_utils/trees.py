@@ -6,7 +6,7 @@ import stat
 
 from pyplay.remote.module_utils import files
 
-LINKS = 40
+MAX_LINKS = 40
 """As in Linux, more links than this in one path count as a loop."""
 _ENTER = os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW
 
@@ -17,7 +17,7 @@ def remove(path: str, directory: object = None) -> None:
     A relative path counts from the descriptor `directory`, if given.
     """
     above, name = os.path.split(path.rstrip("/"))
-    place = files.hold_directory(above, directory)
+    place = files.open_directory(above, directory)
     try:
         _remove(name, place)
     finally:
@@ -88,7 +88,7 @@ class Tree:
                     if error.errno not in (errno.ELOOP, errno.ENOTDIR):
                         raise
                 links += 1
-                if links > LINKS:
+                if links > MAX_LINKS:
                     raise OSError(errno.ELOOP, os.strerror(errno.ELOOP))
                 text = _read_link(part, held[-1])
                 inside = self.inside(text)
@@ -122,14 +122,14 @@ class Tree:
         return True
 
     def _outside(self, name: str, place: int) -> int:
-        with files.Held(name, place) as link:
+        with files.FileHandle(name, place) as link:
             if self.strict or link.status.st_uid not in (0, os.geteuid()):
                 raise OSError(errno.EXDEV, "its link %s points outside it and belongs to another user" % name)
             this = ("", link.descriptor) if link.descriptor >= 0 else (name, place)
             return os.open(os.readlink(this[0], dir_fd=this[1]), os.O_RDONLY | os.O_DIRECTORY, dir_fd=place)
 
 
-class Entered:
+class Subdirectory:
     """The descriptor of a directory below a tree, or below a descriptor; a context manager. Raises OSError."""
 
     def __init__(self, above: object, path: str) -> None:

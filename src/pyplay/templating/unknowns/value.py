@@ -74,12 +74,12 @@ class UnknownUseError(TemplateError):
         self.unknown = unknown
         super().__init__([Diagnostic("unknown-value", f"{unknown.reason} is known only after apply")])
 
-    def placed(self, origin: Origin | None) -> Self:
+    def with_origin(self, origin: Origin | None) -> Self:
         """Return the error unchanged, since it is not the user's mistake."""
         del origin
         return self
 
-    def led(self, lead: str) -> Self:
+    def with_prefix(self, lead: str) -> Self:
         """Return the error unchanged."""
         del lead
         return self

@@ -27,7 +27,7 @@ def resolve_keyword(templar: Templar, raw: Any, keyword: str) -> Any:
     try:
         return templar.resolve(raw)
     except AuthorError as error:
-        raise error.led(KEYWORD.format(keyword)) from error
+        raise error.with_prefix(KEYWORD.format(keyword)) from error
 
 
 def truth(value: Any, keyword: str, origin: Origin | None = None) -> bool:

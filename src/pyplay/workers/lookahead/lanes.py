@@ -165,7 +165,7 @@ class Lane:
         if not is_ahead():
             return
         near = destination.connection.kind in LOCAL_KINDS  # the next item may read files that this one changes
-        if near or not module.ours or module.name != self._module or destination != self._destination:
+        if near or not module.builtin or module.name != self._module or destination != self._destination:
             raise NotAhead
 
     def goes(self, way: RunnerSession, *, ahead: bool) -> bool:

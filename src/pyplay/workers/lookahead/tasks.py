@@ -183,7 +183,7 @@ class TaskTurn(CallTurn, TaskGate):
         `again` means that the call's task or item has sent a call before.
         """
         lane = self.of
-        fits = module.ours and module.name == traits_of(self._task.resolved_action).ahead and not again
+        fits = module.builtin and module.name == traits_of(self._task.resolved_action).ahead and not again
         if opens:
             lane.open_to(destination, fits=fits)
         elif not (fits and lane.open and destination == lane.destination):

@@ -27,7 +27,7 @@ Check: TypeAlias = "Callable[[tuple[Resource, ...], Mapping[str, Any]], tuple[Re
 JOB_STATUS = "async_status"
 _EXAMINERS = "pyplay.remote.module_utils.examining."
 _SURVEYS = "pyplay.remote.module_utils.resources."
-_FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.keeping"  # `examination` loads them late
+_FOR_CHANGES = _EXAMINERS + "approval", "pyplay.remote.module_utils.undo.recorder"  # `examination` loads them late
 _AS_APPROVED, _NOT_RUN = "as approved", "not run"  # as on the host
 _RESOURCES, _CONTRADICTED, _UNSURE, _MACHINE = "_resources", "_contradicted", "_unsure", "_machine"  # as on the host
 
@@ -143,7 +143,7 @@ class _Examiner:
 
     def __call__(self, module: BuiltModule, builder: ModuleBuilder) -> tuple[BuiltModule, dict[str, Any] | None]:
         self.expect(module)
-        if not module.ours:
+        if not module.builtin:
             return builder.with_parts(module, _EXAMINERS + "wrapper"), self._for_wrapper(module, builder)
         survey = "observation.Observation" if OBSERVE in self._args else self._table.get("resource", {}).get("survey")
         if survey is None:
@@ -154,7 +154,7 @@ class _Examiner:
 
     def expect(self, module: BuiltModule) -> None:
         """Use the option table of `module` to validate the answer."""
-        self._table, self._builtin = module.options or {}, module.name.rpartition(".")[2] if module.ours else ""
+        self._table, self._builtin = module.options or {}, module.name.rpartition(".")[2] if module.builtin else ""
         self._secret_options = module.secret_options
 
     def _for_wrapper(self, module: BuiltModule, builder: ModuleBuilder) -> dict[str, Any]:

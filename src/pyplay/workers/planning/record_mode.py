@@ -80,7 +80,7 @@ _examiner = cache(RecordedCalls)
 
 
 def _has_survey(module: BuiltModule) -> bool:
-    return module.ours and "resource" in (module.options or ())
+    return module.builtin and "resource" in (module.options or ())
 
 
 class _PlainTask(TaskRun):

@@ -78,7 +78,7 @@ class TaskHost:
             args = {key: args[key] for key in args.keys() & names_in(options_in(module.options)).keys()}
         elif lenient:
             args["_ansible_ignore_unknown_opts"] = True
-        if module.ours and module.name == "copy":
+        if module.builtin and module.name == "copy":
             basename = args.pop("_original_basename", None) or Path(args.get("src") or "").name
             content = self._sent.get(args.get("src", ""))
             if content is not None and (isinstance(content.source, bytes) or Path(content.source).exists()):  # noqa: ASYNC240

@@ -14,7 +14,7 @@ from pyplay.actions.base import HIDES, NO_JOB, ActionCall, ActionFailed, ActionR
 from pyplay.connection.base import BecomeOptions, ConnectionOptions
 from pyplay.diagnostics.errors import AuthorError, HostUnreachable, PlaybookError, PyplayError
 from pyplay.playbook.action_table import traits_of
-from pyplay.shipping.sanitizer import checked
+from pyplay.shipping.sanitizer import sanitize
 from pyplay.source.shapes import is_map
 from pyplay.templating.bases.managers import VariableManager
 from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
@@ -191,4 +191,4 @@ def _shown(printed: str) -> str:
 def _sanitized(result: Any) -> dict[str, Any]:
     data = {str(key): value for key, value in as_data(result).items()}
     flags = {key: True for key in _FOR_PLUGINS if data.get(key)}
-    return checked(data) | flags
+    return sanitize(data) | flags

@@ -8,7 +8,7 @@ import traceback
 from typing import TYPE_CHECKING, Any, Literal
 
 from pyplay.actions.base import ActionFailed
-from pyplay.diagnostics.bugs import last_words
+from pyplay.diagnostics.bugs import describe_crash
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.executor import Progress
@@ -79,7 +79,7 @@ async def _received(reader: asyncio.StreamReader) -> bytes:
 
 async def end_by_bug(outbox: Outbox, error: BaseException, verbosity: int) -> None:
     """Exit after an internal error. The controller gets the report's path; the traceback is printed only at -vvv."""
-    outbox.put(Bug("; ".join(last_words(error))))
+    outbox.put(Bug("; ".join(describe_crash(error))))
     if verbosity >= 3:
         traceback.print_exception(error)
     await outbox.close()

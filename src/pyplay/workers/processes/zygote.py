@@ -18,7 +18,13 @@ import time
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.diagnostics.bugs import BUG_STATUS, REFUSED_STATUS, is_refusal, last_words, refused
+from pyplay.diagnostics.bugs import (
+    BUG_STATUS,
+    OUT_OF_RESOURCES_STATUS,
+    describe_crash,
+    describe_out_of_resources,
+    is_out_of_resources,
+)
 from pyplay.diagnostics.errors import WorkerError
 
 if TYPE_CHECKING:
@@ -168,7 +174,7 @@ def _pair(kind: socket.SocketKind) -> tuple[socket.socket, socket.socket]:
 
 
 def _refusal(error: OSError) -> WorkerError:
-    message, help_ = refused(f"cannot start a worker process ({error.strerror})")
+    message, help_ = describe_out_of_resources(f"cannot start a worker process ({error.strerror})")
     return WorkerError(f"{message}\n  = help: {help_}")
 
 
@@ -193,8 +199,8 @@ def _leave(work: Callable[[], None]) -> None:
     except KeyboardInterrupt:  # arrived before SIGINT was ignored; the controller got it too
         status = 1
     except BaseException as error:  # noqa: BLE001  # the process's top-level handler
-        sys.stderr.write(f"error[bug]: {'; '.join(last_words(error))}\n")
-        status = REFUSED_STATUS if is_refusal(error) else BUG_STATUS
+        sys.stderr.write(f"error[bug]: {'; '.join(describe_crash(error))}\n")
+        status = OUT_OF_RESOURCES_STATUS if is_out_of_resources(error) else BUG_STATUS
     finally:
         _flush()
         os._exit(status)

@@ -90,7 +90,7 @@ def check_values(templar: Templar, task: Task) -> None:
         try:
             environment_of(templar, task)
         except AuthorError as error:
-            raise error.led(KEYWORD.format("environment")) from error
+            raise error.with_prefix(KEYWORD.format("environment")) from error
     for name in _TEXTS:
         raw = getattr(task, name)
         if isinstance(raw, str) and is_template(raw):
@@ -124,7 +124,7 @@ def first_false(templar: Templar, conditions: Sequence[Any], keyword: str) -> Re
         try:
             verdict = templar.check(condition)
         except AuthorError as error:
-            raise error.led(f"{keyword}:") from error
+            raise error.with_prefix(f"{keyword}:") from error
         if not verdict.holds:
             return Refused(verdict.condition)
     return None

@@ -15,7 +15,7 @@ from pyplay.connection.kinds import LOGIN_KINDS
 from pyplay.diagnostics.errors import PyplayError, RunnerEnded, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.fact_rules import FactRule, third_party_rule
-from pyplay.shipping.result import MEMBERS, has_too_many_lines, parse_result
+from pyplay.shipping.result import MAX_VALUES, has_too_many_lines, parse_result
 from pyplay.shipping.sanitizer import limit_facts
 from pyplay.source.shapes import is_map
 from pyplay.source.text import may_be_evaluated
@@ -141,7 +141,7 @@ class TaskRemote:
         module_args = {**_for_json(args), **self._internal(module, destination, check_mode=check_mode)}
         interpreters = (
             await self._context.evaluator.run(self._interpreters, module, destination.connection.kind)
-            if module.runs_with
+            if module.shebang_program
             else None
         )
         background = self._request.background if main else None
@@ -181,7 +181,7 @@ class TaskRemote:
         detects = traits_of(self._request.task.resolved_action).detects
         if self._request.named_by_data or (detects and not may_be_evaluated(called_as)):  # no user wrote the name
             return FactRule(traits_of(name).facts) if name == "setup" else FactRule()  # setup detects the manager
-        if not module.ours:
+        if not module.builtin:
             return third_party_rule(module, self._request.task.args, args)
         if name == "async_status":
             return self._access.job_facts.get(str(args.get("jid")), FactRule())
@@ -205,7 +205,7 @@ class TaskRemote:
     def declares_resources(self, name: str) -> bool:
         """Whether the module `name`, or a `resources.yml`, says what it manages. Raises PlaybookError."""
         module = self.build(name)
-        declared = not module.ours and self._access.builder.declarations.get(module.name) is not None
+        declared = not module.builtin and self._access.builder.declarations.get(module.name) is not None
         return declared or "resource" in (module.options or {})
 
     def action_plugin(self) -> Action | None:
@@ -312,11 +312,11 @@ class TaskRemote:
         """Return the overrides for the module's interpreter, from `ansible_ruby_interpreter` and the like."""
         request = self._request
         there = self._context.variables.templar(request.target, request.play, request.task)
-        name, seen = f"ansible_{module.runs_with}_interpreter", there.with_vars(request.overlay)
+        name, seen = f"ansible_{module.shebang_program}_interpreter", there.with_vars(request.overlay)
         value = variable(seen, name)
         if value is not None:
             option_words.check_program(name, seen.scope.get(name), value, kind, request.target)
-        return None if value is None else {module.runs_with: str(value)}
+        return None if value is None else {module.shebang_program: str(value)}
 
     def _read(self) -> tuple[Destination, dict[str, str]]:
         request, context = self._request, self._context
@@ -406,7 +406,7 @@ def _raw_result(status: int, out: bytes, errors: bytes, destination: Destination
         "stderr": errors.decode("utf-8", "backslashreplace"),
     }
     if has_too_many_lines(result):
-        raise RunnerError(f"the command wrote more than {MEMBERS} lines")
+        raise RunnerError(f"the command wrote more than {MAX_VALUES} lines")
     _add_hint(result, destination)
     return result
 

@@ -68,7 +68,7 @@ class FileAttributes:
 
     def set_fs_attributes_if_different(self, file_args, changed, diff=None, expand=True):
         """Apply all attributes in `file_args`; return whether anything changed, or `changed` was already true."""
-        wanted = files.Wanted(
+        wanted = files.WantedAttributes(
             file_args.get("owner"),
             file_args.get("group"),
             file_args.get("mode"),
@@ -82,25 +82,29 @@ class FileAttributes:
 
     def set_owner_if_different(self, path, owner, changed, diff=None, expand=True):
         """Set a file's owner."""
-        return changed if owner is None else self._apply(path, files.Wanted(owner=owner), changed, diff, expand)
+        return (
+            changed if owner is None else self._apply(path, files.WantedAttributes(owner=owner), changed, diff, expand)
+        )
 
     def set_group_if_different(self, path, group, changed, diff=None, expand=True):
         """Set a file's group."""
-        return changed if group is None else self._apply(path, files.Wanted(group=group), changed, diff, expand)
+        return (
+            changed if group is None else self._apply(path, files.WantedAttributes(group=group), changed, diff, expand)
+        )
 
     def set_mode_if_different(self, path, mode, changed, diff=None, expand=True):
         """Set a file's mode."""
-        return changed if mode is None else self._apply(path, files.Wanted(mode=mode), changed, diff, expand)
+        return changed if mode is None else self._apply(path, files.WantedAttributes(mode=mode), changed, diff, expand)
 
     def set_attributes_if_different(self, path, attributes, changed, diff=None, expand=True):
         """Set a file's flags."""
         if attributes is None:
             return changed
-        return self._apply(path, files.Wanted(attributes=attributes), changed, diff, expand)
+        return self._apply(path, files.WantedAttributes(attributes=attributes), changed, diff, expand)
 
     def set_context_if_different(self, path, context, changed, diff=None):
         """Set a file's SELinux context."""
-        wanted = files.Wanted(context=tuple((list(context) + [None] * 4)[:4]))
+        wanted = files.WantedAttributes(context=tuple((list(context) + [None] * 4)[:4]))
         return self._apply(path, wanted, changed, diff, expand=False)
 
     def set_default_selinux_context(self, path, changed):
@@ -262,18 +266,18 @@ class FileAttributes:
 
     def _replace(self, src, dest, unsafe_writes, keep_dest_attrs):
         if os.path.islink(src):  # like rename, do not read the link's target
-            files.put_link(dest, os.symlink, os.readlink(src))
+            files.replace_with_link(dest, os.symlink, os.readlink(src))
             os.unlink(src)
             return
         held = os.open(src, os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK)
         with open(held, "rb", buffering=0) as source:
             status = os.fstat(held)
-            with files.Replacement(dest, files.Wanted(unsafe=unsafe_writes), follow=False) as new:
-                files.pass_on(source, new)
+            with files.Replacement(dest, files.WantedAttributes(unsafe=unsafe_writes), follow=False) as new:
+                files.copy_stream(source, new)
                 if keep_dest_attrs:
                     new.commit()
                 else:
-                    new.commit(keep=stat.S_IMODE(status.st_mode), gid=status.st_gid)
+                    new.commit(mode=stat.S_IMODE(status.st_mode), gid=status.st_gid)
         os.unlink(src)
 
     def _symbolic_mode_to_octal(self, path_stat, symbolic_mode):

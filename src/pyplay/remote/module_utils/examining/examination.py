@@ -10,7 +10,7 @@ class Pass:
     """One run of a module, with its own copy of the arguments: modules and surveys alter them."""
 
     def __init__(self, run, module, rehearsal=False, diff=False):
-        self.run, self.module = run, module.but()
+        self.run, self.module = run, module.copy_with()
         if rehearsal:
             self.module.check_mode, self.module.deprecations = True, []
             self.module.diff = module.diff or diff
@@ -52,7 +52,7 @@ class Pass:
         return result
 
     def _keeper(self):
-        from pyplay.remote.module_utils.undo.keeping import Keeper  # noqa: PLC0415  # most probes change nothing
+        from pyplay.remote.module_utils.undo.recorder import Keeper  # noqa: PLC0415  # most probes change nothing
 
         return self._safely(Keeper, self.survey, self.targets)
 

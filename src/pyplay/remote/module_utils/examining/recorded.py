@@ -26,7 +26,7 @@ def examine(run, module):
 
 def _unchanged(run, module):
     """Return the result of check mode if a real run would have the same, else None."""
-    rehearsal = module.but()
+    rehearsal = module.copy_with()
     rehearsal.check_mode, rehearsal.warnings, rehearsal.deprecations = True, [], []
     result = attempt(run, rehearsal)
     unusual = rehearsal.warnings or rehearsal.deprecations or any(map(result.get, ("changed", "failed", "skipped")))

@@ -145,7 +145,7 @@ class UnknownSubsetError(ValueError):
     """gather_subset names an unknown collector."""
 
 
-def chosen(subset: list) -> list:
+def select_collectors(subset: list) -> list:
     """Return the names of the collectors to run for gather_subset, in the table's order.
 
     The minimal set is always gathered and `all` or names add to it; `!name` removes collectors that are not also named
@@ -186,7 +186,7 @@ def collect(request: Request, root: object = None) -> dict:
     """
     root = root or Root()
     subset = list(request.subset) or ["all"]
-    names = set(chosen(subset))
+    names = set(select_collectors(subset))
     facts = {}
     for name, _, _, _, gather in _TABLE:
         if name not in names:

@@ -13,7 +13,7 @@ from pyplay.remote.module_utils import process
 
 LISTS = "/var/lib/apt/lists"
 STAMP = "/var/lib/apt/periodic/update-success-stamp"
-NOTHING = re.compile(r"^0 upgraded, 0 newly installed, (?:0 downgraded, )?0 to remove", re.MULTILINE)
+NOTHING_TO_DO = re.compile(r"^0 upgraded, 0 newly installed, (?:0 downgraded, )?0 to remove", re.MULTILINE)
 _LOCKED = re.compile(r"Could not get lock|Unable to lock|Unable to acquire the dpkg frontend lock|was locked by")
 ENVIRONMENT = {
     "DEBIAN_FRONTEND": "noninteractive",
@@ -163,7 +163,7 @@ def cache_time() -> int:
     return 0
 
 
-def patiently(argv: list, patience: float) -> tuple:
+def run_when_unlocked(argv: list, patience: float) -> tuple:
     """Run an APT program, again while another one holds the lock, for up to `patience` seconds."""
     limit = time.monotonic() + patience
     while True:

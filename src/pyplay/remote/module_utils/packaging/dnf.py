@@ -17,7 +17,7 @@ _REFUSED = re.compile(
 )
 
 
-def is_five(program: str) -> bool:
+def is_dnf5(program: str) -> bool:
     """Whether a program called dnf is dnf5."""
     return os.path.basename(os.path.realpath(program)).startswith("dnf5")
 

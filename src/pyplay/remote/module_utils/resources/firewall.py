@@ -21,7 +21,9 @@ class Rules(Survey):
         def ask(question, *words):
             if self.module.find_program(_PROGRAMS[version]) is None:
                 return None
-            return getattr(self.code["Tables"](self.module.but(numeric=True), _PROGRAMS[version]), question)(*words)
+            return getattr(self.code["Tables"](self.module.copy_with(numeric=True), _PROGRAMS[version]), question)(
+                *words
+            )
 
         if args["policy"]:
             return [

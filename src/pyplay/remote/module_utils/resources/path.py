@@ -22,7 +22,7 @@ def observe(real, content=True):
         return dict(attributes, target=os.readlink(real))
     if kind == "file" and content and os.access(real, os.R_OK):
         attributes["content"] = files.checksum(real)
-    return dict(attributes, mode=modes.spell_mode(status.st_mode))
+    return dict(attributes, mode=modes.format_mode(status.st_mode))
 
 
 def path_target(paths, real, wanted, content=True, **how):
@@ -55,7 +55,7 @@ def with_parents(paths, target, real=None, args=None):
 def need_owners(target, args):
     """Record that `target` needs the owner and the group that `args` name."""
     owner, group = args.get("owner"), args.get("group")
-    unknown = files.unknown_names(files.Wanted(owner, group)) if owner or group else ()
+    unknown = files.unknown_names(files.WantedAttributes(owner, group)) if owner or group else ()
     for kind, name in (("user", owner), ("group", group)):
         if name and not name.isdigit():
             target.need(kind, name, (kind, name) not in unknown)
@@ -78,9 +78,9 @@ def want_attributes(target, args):
     directory = kind == "directory"
     least = modes.parse_mode(mode, 0, directory)
     if least == modes.parse_mode(mode, 0o7777, directory):
-        target.wanted["mode"] = modes.spell_mode(least)
+        target.wanted["mode"] = modes.format_mode(least)
     elif "mode" in before:
-        target.foreseen["mode"] = modes.spell_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
+        target.foreseen["mode"] = modes.format_mode(modes.parse_mode(mode, int(before["mode"], 8), directory))
     else:
         target.unknown.append("mode")
 

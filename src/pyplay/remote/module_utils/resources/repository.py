@@ -18,7 +18,7 @@ class AptSource(Survey):
         """Return the source."""
         line, normal = self.args["repo"].strip(), self.code["normal"]
         if line.startswith("ppa:"):
-            line = self.code["ppa_line"](self.module.but(state="absent"))  # which fetches no key
+            line = self.code["ppa_line"](self.module.copy_with(state="absent"))  # which fetches no key
 
         def places():
             sources = self.code["sources"]().items()

@@ -30,7 +30,7 @@ def observe(module, identity):
     """Return the attributes of a unit of the system. Raises UnobservableError for other services."""
     if "/" in identity or not _has_systemd():
         raise UnobservableError
-    manager = systemd.Systemd(module.but(name=identity, **_DEFAULTS))
+    manager = systemd.Systemd(module.copy_with(name=identity, **_DEFAULTS))
     return _attributes(manager, manager.show())
 
 
@@ -60,7 +60,7 @@ class Service(Survey):
         return self.script(self.code["initscripts"].choose, wanted)
 
     def _unit(self, wanted):
-        module = self.module.but(**dict(_DEFAULTS, **self.args))
+        module = self.module.copy_with(**dict(_DEFAULTS, **self.args))
         manager, scope = systemd.Systemd(module), module.args["scope"]
         status = manager.show()
         if not self.args.get("daemon_reload") and not self.args.get("daemon_reexec"):

@@ -4,7 +4,7 @@ import os
 import stat
 
 from pyplay.remote.module_utils import pinning
-from pyplay.remote.module_utils.undo.world import CHANGED, DONE, GONE, LeftError, Place
+from pyplay.remote.module_utils.undo.host_state import CHANGED, DONE, GONE, LeftError, Place
 
 _LOCAL_WORK = ("commit", "merge", "rebase", "cherry-pick", "revert", "am:")
 """The prefixes of the reflog entries that create commits."""
@@ -35,7 +35,7 @@ def _ask(place, name, *words):
     if not os.path.samestat(os.fstat(pin.descriptor), place.status):
         raise LeftError(CHANGED)
     if program is not None and "." + name in place.members():
-        how = {"cwd": place.path, "environment": {"GIT_OPTIONAL_LOCKS": "0"}, "prepare": pinning.view([pin])}
+        how = {"cwd": place.path, "environment": {"GIT_OPTIONAL_LOCKS": "0"}, "prepare": pinning.enforcer([pin])}
         rc, out, _ = module.run_command([program, *words], **how)
         if rc == 0:
             return out

@@ -60,7 +60,7 @@ def _at(lines: list, index: int) -> object:
     return lines[index] if 0 <= index < len(lines) else None
 
 
-def take_back(text: str, edits: list) -> object:
+def revert(text: str, edits: list) -> object:
     """Return `text` without the edits of one call; None if one of them has since been changed."""
     lines, ended = lines_of(text), not text or text.endswith("\n")
     limit = len(lines)
@@ -100,7 +100,7 @@ def take_all_back(text: str, calls: list) -> object:
     first, and then the calls before it.
     """
     for index, edits in enumerate(calls):
-        earlier = take_back(text, edits)
+        earlier = revert(text, edits)
         if earlier is not None:
             earliest = take_all_back(earlier, calls[:index])
             return earlier if earliest is None else earliest

@@ -3,7 +3,7 @@
 import pwd
 
 from pyplay.remote.module_utils import accounts
-from pyplay.remote.module_utils.undo.world import DONE, GONE, LeftError
+from pyplay.remote.module_utils.undo.host_state import DONE, GONE, LeftError
 
 
 def take_back(_world, item):

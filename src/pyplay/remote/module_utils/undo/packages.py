@@ -10,7 +10,7 @@ from pyplay.remote.module_utils import files
 from pyplay.remote.module_utils.packaging import apt
 from pyplay.remote.module_utils.resources import deb
 from pyplay.remote.module_utils.undo import units
-from pyplay.remote.module_utils.undo.world import DONE, GONE, LeftError
+from pyplay.remote.module_utils.undo.host_state import DONE, GONE, LeftError
 
 _GENERATED = re.compile(r"^# Automatically added by .*?^# End automatically added section", re.MULTILINE | re.DOTALL)
 _NEEDED = re.compile(r"^\s+(\S+).* is needed by \(installed\) (\S+)-[^-]+-[^-]+\.(\w+)$", re.MULTILINE)
@@ -88,7 +88,7 @@ class Dpkg:
         for option, names in (("--remove", sorted(leaving)), ("--purge", purged)):
             if names and not self.world.check:
                 argv = ["dpkg", option, "--"] + [self.names[name] for name in names]
-                rc, _, err = apt.patiently(argv, 60)
+                rc, _, err = apt.run_when_unlocked(argv, 60)
                 if rc:
                     self.world.module.fail("dpkg %s failed: %s" % (option, " ".join(err.split())))
         return outcomes

@@ -6,8 +6,8 @@ import os
 from pyplay.remote.module_utils import files, json_text
 from pyplay.remote.module_utils.resources import mount, part, repository, schedule, ssh, sysctl
 from pyplay.remote.module_utils.undo import crontab, edits
+from pyplay.remote.module_utils.undo.host_state import CHANGED, DONE, GONE, LeftError, Place, mount_points
 from pyplay.remote.module_utils.undo.packing import decode, encode, unpack
-from pyplay.remote.module_utils.undo.world import CHANGED, DONE, GONE, LeftError, Place, mount_points
 
 SELECTS = {
     "authorized_key": ssh.select_key,

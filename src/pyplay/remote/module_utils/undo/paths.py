@@ -6,8 +6,8 @@ import stat
 from pyplay.remote.module_utils import files, modes
 from pyplay.remote.module_utils.resources.real_paths import type_of
 from pyplay.remote.module_utils.undo import units
+from pyplay.remote.module_utils.undo.host_state import CHANGED, DONE, GONE, LeftError, Place
 from pyplay.remote.module_utils.undo.packing import unpack
-from pyplay.remote.module_utils.undo.world import CHANGED, DONE, GONE, LeftError, Place
 
 _ATTRIBUTES = ("owner", "group", "mode")
 
@@ -36,7 +36,7 @@ def _observe(place):
         "target": os.readlink(place.name, dir_fd=place.parent) if stat.S_ISLNK(status.st_mode) else None,
         "owner": files.user_name(status.st_uid),
         "group": files.group_name(status.st_gid),
-        "mode": modes.spell_mode(status.st_mode),
+        "mode": modes.format_mode(status.st_mode),
     }
 
 
@@ -93,7 +93,7 @@ def _replace(place, item):
 
 
 def _write(place, former, data):
-    wanted = files.Wanted(*map(former.get, _ATTRIBUTES))
+    wanted = files.WantedAttributes(*map(former.get, _ATTRIBUTES))
     if place.status is not None:
         place.check_unchanged()
         if stat.S_ISDIR(place.status.st_mode):
@@ -106,7 +106,7 @@ def _write(place, former, data):
     beside = files.temporary_prefix(place.name) + os.urandom(6).hex()
     os.symlink(former["target"], beside, dir_fd=place.parent)
     os.rename(beside, place.name, src_dir_fd=place.parent, dst_dir_fd=place.parent)
-    with files.Held(place.name, place.parent, place.path) as link:
+    with files.FileHandle(place.name, place.parent, place.path) as link:
         if stat.S_ISLNK(link.status.st_mode):
             _chown(link, wanted, place.path)
 
@@ -122,7 +122,7 @@ def _restore_attributes(place, applied, former):
     if now["type"] == "file" and mode & 0o6000 and place.status.st_uid not in (0, os.geteuid()):
         raise LeftError("set-id bits are not restored on a file that another user could write")
     if not place.world.check:
-        _chown(place.held, files.Wanted(back.get("owner"), back.get("group")), place.path)
+        _chown(place.held, files.WantedAttributes(back.get("owner"), back.get("group")), place.path)
         if now["type"] != "link":
             os.chmod(place.held.name, mode)
     return DONE

@@ -10,7 +10,7 @@ import os
 
 from pyplay.remote.module_utils.module import ModuleFailed
 from pyplay.remote.module_utils.undo import checkouts, groups, packages, parts, paths
-from pyplay.remote.module_utils.undo.world import DONE, GONE, LeftError, World
+from pyplay.remote.module_utils.undo.host_state import DONE, GONE, LeftError, World
 
 OPTIONS = {
     "options": {"items": {"type": "raw", "hidden": True}, "state": {"type": "raw", "hidden": True}},

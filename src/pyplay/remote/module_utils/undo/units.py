@@ -2,7 +2,7 @@
 
 import os
 
-from pyplay.remote.module_utils.undo.world import LeftError
+from pyplay.remote.module_utils.undo.host_state import LeftError
 
 _FOLDERS = (
     "/etc/systemd/system/",

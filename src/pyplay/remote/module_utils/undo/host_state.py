@@ -65,7 +65,7 @@ class Place:
             raise LeftError("pyplay never removes this path")
         self.parent, self.held, self.status = _hold_parent(path), None, None
         if self.parent is not None and path not in world.gone and files.lstat(self.name, self.parent):
-            self.held = files.Held(self.name, self.parent, path)
+            self.held = files.FileHandle(self.name, self.parent, path)
             self.status = self.held.status
 
     def __enter__(self):
