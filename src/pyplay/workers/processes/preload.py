@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib
+import os
 from typing import TYPE_CHECKING
 
 from pyplay.startup.patterns import late_patterns
@@ -32,12 +33,13 @@ SHARED = (
 )
 """Modules that both the controller and workers need, imported once before the fork."""
 
+LEDGER = ("pyplay.ledger.key", "pyplay.ledger.store.connect", "pyplay.workers.planning.ledger.witness")
+"""Modules that the controller and the workers both need in a run with a ledger."""
+
 PLANNING = (
+    *LEDGER,
     "cryptography.hazmat.primitives.ciphers.aead",
     "tempfile",
-    "pyplay.ledger.key",
-    "pyplay.ledger.store.connect",
-    "pyplay.workers.planning.ledger.witness",
     "pyplay.workers.planning.lifecycle.records",
 )
 """What both also need in a plan or an apply."""
@@ -46,7 +48,23 @@ PLANNING = (
 def early_zygote() -> Zygote:
     """Return a zygote that imports the worker code and then waits for its inputs (see `send_inputs`)."""
     load_shared()
-    return Zygote(load, _unpack)
+    if not _may_record_plain_runs():
+        return Zygote(load, _unpack)
+    _import(*LEDGER)
+    return Zygote(_load_for_recording, _unpack)
+
+
+def _may_record_plain_runs() -> bool:
+    """Guess whether `ledger = always` is set, without parsing the settings. A wrong guess only costs time."""
+    from pyplay.source.config.settings_load import find_config  # noqa: PLC0415  # only after `load_shared`
+
+    if "PYPLAY_LEDGER" in os.environ:
+        return os.environ["PYPLAY_LEDGER"] == "always"
+    path, _ = find_config(os.environ, os.getcwd())  # noqa: PTH109  # importing pathlib takes 3 ms
+    if path is None:
+        return False
+    with open(path, "rb") as file:  # noqa: PTH123  # likewise
+        return b"\nledger=always" in file.read().replace(b" ", b"")
 
 
 def planning_zygote() -> Zygote:
@@ -71,6 +89,11 @@ def applying_zygote() -> Zygote:
 def _import(*names: str) -> None:
     for name in names:
         importlib.import_module(name)
+
+
+def _load_for_recording() -> None:
+    load()
+    _import("pyplay.workers.planning.record_mode")
 
 
 def _load_for_plan() -> None:
