@@ -42,7 +42,7 @@ USERS_TEXT = {
     "shipping/module_text.py": "modules' source",
     "shipping/prepared.py": "modules' source",
     "templating/conditional.py": "playbooks' conditions",
-    "templating/faults.py": "faults of playbooks' templates",
+    "templating/errors.py": "faults of playbooks' templates",
     "templating/filters/regex.py": "the pattern is the user's",
     "templating/compiler/lexer.py": "playbooks' templates",
     "templating/lookups/tables.py": "the pattern is the user's",

@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from pyplay.source.config.catalogue import BASE
+from pyplay.source.config.catalogue import BASE_SETTINGS
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.source.config.setting_names import ansible_name
 
@@ -33,14 +33,14 @@ def _shown(row: Setting) -> str:
 
 def _line(name: str, row: Setting) -> str:
     choices = f" ({', '.join(row.choices)})" if row.choices and len(row.choices) < 6 else ""
-    effect = f" *No effect on runs: {row.idle}.*" if row.idle else ""
+    effect = f" *No effect on runs: {row.no_effect}.*" if row.no_effect else ""
     return f"| {name} | {_shown(row)} | {_names(row)} | {row.doc}{choices}{effect} |"
 
 
 def tables() -> str:
     """Return the tables as Markdown."""
     head = "| name | default | set by | description |\n|---|---|---|---|\n"
-    base = "\n".join(_line(f"`{ansible_name(row)}`", row) for row in BASE)
+    base = "\n".join(_line(f"`{ansible_name(row)}`", row) for row in BASE_SETTINGS)
     chosen = {(option.type, option.plugin, option.name): option.rows[-1] for option in PLUGIN_OPTIONS}
     plugins = "\n".join(
         _line(f"{type_} {plugin} `{name}`", row) for (type_, plugin, name), row in sorted(chosen.items())
@@ -58,5 +58,5 @@ def test_the_table_is_that_of_the_settings() -> None:
 
 def test_every_name_in_the_text_is_one() -> None:
     text = DOCUMENT.read_text().partition(MARK)[0]
-    known = {name for row in BASE for name in row.env} | {"ANSIBLE_CONFIG"}
+    known = {name for row in BASE_SETTINGS for name in row.env} | {"ANSIBLE_CONFIG"}
     assert set(re.findall(r"ANSIBLE_[A-Z_]+\b", text)) <= known | {"ANSIBLE_HOME"}

@@ -30,9 +30,9 @@ from pyplay.report.names import LOOKALIKES, is_ours
 from pyplay.report.output import Output
 from pyplay.source.collections import Collections
 from pyplay.source.options import RunOptions
-from pyplay.source.plugin_refusals import refusal
+from pyplay.source.plugin_refusals import unsupported_reason
 from pyplay.source.settings import Settings
-from pyplay.templating.plugins.class_plugins import PLUGIN_FAILURES, PluginFile, describe
+from pyplay.templating.plugins.class_plugins import PLUGIN_FAILURES, PluginFile, describe_exception
 from pyplay.templating.plugins.user_plugins import UserPlugins
 from pyplay.templating.task_bases.action import ActionBase
 from pyplay.templating.task_bases.play_context import PlayContext
@@ -109,16 +109,16 @@ def is_built_in(file: PluginFile) -> bool:
 
 def state(file: PluginFile, plugins: UserPlugins) -> tuple[str, str]:
     """Return the state of a plugin that was not run, and the reason for it."""
-    if reason := refusal(file.kind, file.name):
+    if reason := unsupported_reason(file.kind, file.name):
         return "refused", reason
     try:
         if file.kind == "inventory":
-            plugins.world().importer.import_module(file.module)
+            plugins.plugin_env().importer.import_module(file.module)
         else:
             plugins.classes.load(file)
     except PLUGIN_FAILURES as error:
         cause = error.__cause__ if isinstance(error, PlaybookError) else None
-        return "does not load", re.split(r"; | \(|\n", describe(cause or error))[0]
+        return "does not load", re.split(r"; | \(|\n", describe_exception(cause or error))[0]
     return FAR if NEEDS_ACCOUNT_OR_DEVICE.search(file.name) else UNTRIED, ""
 
 

@@ -34,7 +34,11 @@ def world() -> Callable[[dict[str, Any]], Callable[[str], Any]]:
     settings = load_settings(os.environ, os.getcwd())  # noqa: PTH109
     plugins = UserPlugins(settings)
     environment = standard_environment(
-        settings, filters=plugins.filters, tests=plugins.tests, lookups=plugins.lookups, elsewhere=plugins.elsewhere
+        settings,
+        filters=plugins.filters,
+        tests=plugins.tests,
+        lookups=plugins.lookups,
+        short_name_finders=plugins.short_name_finders,
     )
 
     def evaluate(variables: dict[str, Any]) -> Callable[[str], Any]:

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.source.reads import By, set_by
+from pyplay.source.reads import SetBy, who_may_set
 
 if TYPE_CHECKING:
     from conftest import CommandLine
@@ -107,7 +107,7 @@ def test_nor_does_one_that_a_playbook_sets_by_the_hosts_names(pyplay: CommandLin
     tasks = f"  - set_fact: {{'{{{{ item.key }}}}': '{{{{ item.value }}}}'}}\n    loop: '{{{{ words }}}}'\n  - ping:\n{told}"
     shown, left = start(pyplay, facts, tasks)
     assert left == []
-    if any(set_by(name) is By.USERS for name in WAYS[way]) or way == "local":
+    if any(who_may_set(name) is SetBy.USERS for name in WAYS[way]) or way == "local":
         assert "its value is untrusted" in shown or "its value came from a result" in shown
 
 

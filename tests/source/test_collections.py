@@ -54,7 +54,7 @@ def test_plugins_have_names_and_files(installed: Collections) -> None:
     assert collection.plugins("modules")["new"].endswith("plugins/modules/new.py")
     assert collection.directory("roles") == f"{collection.path}/roles"
     assert installed.find("acme.none") is None
-    assert installed.holders("filter", "shout") == ["acme.tools.shout"]
+    assert installed.full_names_of("filter", "shout") == ["acme.tools.shout"]
 
 
 @pytest.mark.parametrize(
@@ -103,7 +103,7 @@ def test_beside_the_playbook_goes_first(tmp_path: Path) -> None:
     first = found.find("acme.tools")
     assert first is not None
     assert first.path.startswith(str(tmp_path / "home"))
-    found.add_beside(str(project))
+    found.add_base_directory(str(project))
     second = found.find("acme.tools")
     assert second is not None
     assert second.path == str(own)

@@ -10,7 +10,7 @@ from typing import Any
 
 import pytest
 
-from pyplay.source.config.catalogue import BASE, Catalogue, plain
+from pyplay.source.config.catalogue import BASE_SETTINGS, Catalogue, plain_value
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
 from pyplay.source.config.setting_names import ansible_name
 from pyplay.source.settings import load_settings
@@ -37,10 +37,10 @@ def _meaning(path: Path, project: Path) -> dict[str, Any]:
     (project / "ansible.cfg").write_text(path.read_text())
     environ, cwd = _environ(str(project.parent / "home")), str(project)
     catalogue = Catalogue(load_settings(environ, cwd), environ, cwd)
-    found = {entry.name: plain(entry.value) for entry in catalogue.base() if entry.changed}
+    found = {entry.name: plain_value(entry.value) for entry in catalogue.base() if entry.changed}
     for type_ in TYPES:
         for plugin, options in catalogue.plugins(type_).items():
-            found |= {f"{type_}.{plugin}.{e.name}": plain(e.value) for e in options if e.changed}
+            found |= {f"{type_}.{plugin}.{e.name}": plain_value(e.value) for e in options if e.changed}
     return _moved(found, project)
 
 
@@ -76,7 +76,7 @@ def oracle_meaning(binaries: str, path: Path, place: Path) -> dict[str, Any]:
         [f"{binaries}/ansible-config", "dump", "-t", "all", "--only-changed", "-f", "json"],
         capture_output=True, check=True, env=_environ(str(project.parent / "home")), cwd=project,
     )  # fmt: skip
-    base = {ansible_name(row) for row in BASE} - MERGED
+    base = {ansible_name(row) for row in BASE_SETTINGS} - MERGED
     known = {f"{option.type}.{option.plugin}.{option.name}" for option in PLUGIN_OPTIONS} - ELSEWHERE
     found: dict[str, Any] = {}
     for entry in json.loads(done.stdout):

@@ -16,9 +16,9 @@ from pyplay.connection.engines.registry import ALL
 from pyplay.connection.kinds import BECOME_METHODS
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.source import reads
-from pyplay.source.config.foreign_settings import FOREIGN
+from pyplay.source.config.foreign_settings import FOREIGN_SETTINGS
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.source.reads import By, check_words, is_data, set_by
+from pyplay.source.reads import SetBy, check_user_written, is_data, who_may_set
 from pyplay.source.settings import SETTINGS
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.variables.facts import may_be_injected
@@ -44,7 +44,7 @@ GENERAL = {
     "templating/context.py": "what templates name",
     "templating/shims/plugin_options.py": "options of users' plugins: facts do not count, see `option_variable`",
     "templating/templar.py": "what templates name",
-    "templating/watchful.py": "what templates name",
+    "templating/untrusted_templates.py": "what templates name",
     "templating/environment.py": "what templates name",
     "variables/magic.py": "the other name of the same thing",
     "templating/own_variables.py": "the accessor itself",
@@ -132,7 +132,7 @@ def test_calls_are_seen() -> None:
 
 @pytest.mark.parametrize(("place", "name"), READ_BY_NAME)
 def test_every_read_is_in_the_table(place: str, name: str) -> None:
-    assert set_by(name) is not None, f"{place} reads {name}: say in source/reads.py who may set it"
+    assert who_may_set(name) is not None, f"{place} reads {name}: say in source/reads.py who may set it"
 
 
 def option_names() -> Iterator[str]:
@@ -146,7 +146,7 @@ def option_names() -> Iterator[str]:
             yield from row.variables
     for option in PLUGIN_OPTIONS:
         yield from option.variables
-    for row in (*SETTINGS, *FOREIGN):
+    for row in (*SETTINGS, *FOREIGN_SETTINGS):
         yield from row.variables
     for file in ("ansible_connection_options.json", "ansible_engine_options.json"):
         for entry in json.loads((WORKERS / file).read_text()):
@@ -166,12 +166,12 @@ def test_no_fact_is_an_option(name: str) -> None:
     assert not may_be_injected(name)
 
 
-@pytest.mark.parametrize("name", sorted({*MAGIC, *HOST_MAGIC, *FALLBACKS, *reads.NEVER}))
+@pytest.mark.parametrize("name", sorted({*MAGIC, *HOST_MAGIC, *FALLBACKS, *reads.TEMPLATE_GLOBALS}))
 def test_no_fact_is_what_pyplay_says_itself(name: str) -> None:
     assert not may_be_injected(name)
 
 
-@given(st.sampled_from(reads.FAMILIES), st.from_regex(r"[a-z][a-z_]{0,12}", fullmatch=True))
+@given(st.sampled_from(reads.PLUGIN_NAMES), st.from_regex(r"[a-z][a-z_]{0,12}", fullmatch=True))
 def test_no_fact_is_an_option_of_a_known_plugin(family: str, option: str) -> None:
     name = f"ansible_{family}_{option}"
     assert may_be_injected(name) is name.startswith("ansible_ssh_host_key_")
@@ -208,15 +208,15 @@ WRITTEN: list[Any] = [Trusted("x"), "", 3, True, None, [], SourceList(["x"]), So
 def test_text_of_no_user_is_data(value: object) -> None:
     assert is_data(value)
     with pytest.raises(OptionsError, match="ansible_ssh_args"):
-        check_words("ansible_ssh_args", value)
-    check_words("ansible_host", value)
-    check_words("my_own", value)
+        check_user_written("ansible_ssh_args", value)
+    check_user_written("ansible_host", value)
+    check_user_written("my_own", value)
 
 
 @pytest.mark.parametrize("value", WRITTEN)
 def test_what_a_user_wrote_is_none(value: object) -> None:
     assert not is_data(value)
-    check_words("ansible_ssh_args", value)
+    check_user_written("ansible_ssh_args", value)
 
 
 PROGRAMS = re.compile(r"exe$|executable$|_args$|flags$|command$|_file$|_cert$|_key$|kubeconfig$|provider$|method$")
@@ -227,10 +227,10 @@ PROGRAMS = re.compile(r"exe$|executable$|_args$|flags$|command$|_file$|_cert$|_k
     "name", [name for name in OPTIONS if PROGRAMS.search(name) and not name.endswith("private_key")]
 )
 def test_what_chooses_programs_and_files_takes_what_users_wrote(name: str) -> None:
-    assert set_by(name) is By.USERS
+    assert who_may_set(name) is SetBy.USERS
 
 
 @pytest.mark.parametrize("name", ["ansible_host", "ansible_user", "ansible_port", "ansible_password", "ansible_become",
                                   "ansible_ssh_user", "ansible_kubectl_pod", "ansible_docker_user"])  # fmt: skip
 def test_where_and_as_whom_may_come_from_data(name: str) -> None:
-    assert set_by(name) is By.PLAYBOOKS
+    assert who_may_set(name) is SetBy.PLAYBOOKS

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.source.requires import fits, requirement
+from pyplay.source.requires import is_satisfied, read_requirement
 
 
 @pytest.mark.parametrize(
@@ -29,12 +29,12 @@ from pyplay.source.requires import fits, requirement
     ],
 )
 def test_every_clause_must_hold(text: str, version: str, *, met: bool) -> None:
-    assert fits(text, version) is met
+    assert is_satisfied(text, version) is met
 
 
 def test_what_is_no_comparison_is_said() -> None:
     with pytest.raises(ValueError, match="'newest' is not a version constraint"):
-        fits(">=2.9,newest")
+        is_satisfied(">=2.9,newest")
 
 
 @pytest.mark.parametrize(
@@ -47,5 +47,5 @@ def test_what_is_no_comparison_is_said() -> None:
     ],
 )
 def test_the_line_is_found_among_others(line: str) -> None:
-    assert requirement(f"---\nplugin_routing:\n  requires_ansible: no\n{line}\naction_groups: {{}}\n") == ">=2.9"
-    assert requirement("---\nplugin_routing: {}\n") == ""
+    assert read_requirement(f"---\nplugin_routing:\n  requires_ansible: no\n{line}\naction_groups: {{}}\n") == ">=2.9"
+    assert read_requirement("---\nplugin_routing: {}\n") == ""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.setting import Setting, SettingKind
 from pyplay.source.config.settings_load import read_settings
 from pyplay.source.settings import SETTINGS, Settings, load_settings
 
@@ -39,7 +39,7 @@ def test_every_row_has_a_name_of_its_own_and_a_doc() -> None:
     assert len(set(keys)) == len(keys)
     assert all(row.doc.endswith(".") for row in SETTINGS)
     fields = set(Settings.__annotations__)
-    assert fields - {row.name for row in SETTINGS} == {"config_file", "origins", "warnings", "idle"}
+    assert fields - {row.name for row in SETTINGS} == {"config_file", "origins", "warnings", "no_effect"}
 
 
 def test_without_anything_the_defaults_hold(place: Path) -> None:
@@ -148,9 +148,9 @@ def test_a_config_of_another_user_is_warned_of(place: Path, name: str) -> None:
 
 def test_who_sets_what_cannot_be_honoured_is_warned_and_the_rest_is_only_named(place: Path) -> None:
     table = [
-        Setting("harmful", Kind.INT, 1, "", ini=(("defaults", "harmful"),), idle="why", unmet=True),
-        Setting("harmless", Kind.INT, 1, "", env=("HARMLESS",), idle="why"),
-        Setting("as_ever", Kind.INT, 1, "", env=("AS_EVER",), idle="why", unmet=True),
+        Setting("harmful", SettingKind.INT, 1, "", ini=(("defaults", "harmful"),), no_effect="why", unmet=True),
+        Setting("harmless", SettingKind.INT, 1, "", env=("HARMLESS",), no_effect="why"),
+        Setting("as_ever", SettingKind.INT, 1, "", env=("AS_EVER",), no_effect="why", unmet=True),
     ]
     (place / "ansible.cfg").write_text("[defaults]\nforks = 3\nharmful = 2\n")
     found = read_settings(table, {"HARMLESS": "2", "AS_EVER": "1"}, str(place))
@@ -159,8 +159,8 @@ def test_who_sets_what_cannot_be_honoured_is_warned_and_the_rest_is_only_named(p
         "[defaults] harmful has no effect: why",
         f"{place}/ansible.cfg:3:1",
     )
-    assert found.idle == ("[defaults] harmful", "HARMLESS")
-    assert load(place, ANSIBLE_NOCOWS="1").idle == ("ANSIBLE_NOCOWS",)
+    assert found.no_effect == ("[defaults] harmful", "HARMLESS")
+    assert load(place, ANSIBLE_NOCOWS="1").no_effect == ("ANSIBLE_NOCOWS",)
 
 
 @pytest.mark.parametrize(

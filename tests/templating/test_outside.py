@@ -31,7 +31,7 @@ def test_it_is_told_before(expression: str, expected: str) -> None:
     told: list[str] = []
     of_the_user.__module__ = "plugin"
     environment = standard_environment(
-        load_settings({}, "/"), filters={"of_the_user": of_the_user}, outside=told.append
+        load_settings({}, "/"), filters={"of_the_user": of_the_user}, on_external_read=told.append
     )
     Templar(environment, MapScope({})).render(Trusted("{{ " + expression + " }}"))
     assert told == [expected] * bool(expected)

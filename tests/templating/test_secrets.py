@@ -17,11 +17,11 @@ from pyplay.diagnostics.errors import PlaybookError, TemplateError
 from pyplay.source.settings import Settings
 from pyplay.source.text import Trusted
 from pyplay.source.vault import Secret, VaultSecret, VaultSecrets, VaultText, encrypt
-from pyplay.templating.compiler.calls import guarded
+from pyplay.templating.compiler.calls import wrap_function
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.registry import FILTERS
-from pyplay.templating.secrecy.forms import SHORTEST
-from pyplay.templating.secrets import IN_PATTERN, MASK, PER_TEMPLATE, SecretTexts, Word
+from pyplay.templating.secrecy.forms import MIN_LENGTH
+from pyplay.templating.secrets import MASK, MAX_DERIVED_PER_TEMPLATE, MAX_PATTERN_SECRETS, SecretTexts, SecretWord
 from pyplay.templating.undefined import Undefined
 
 if TYPE_CHECKING:
@@ -125,7 +125,7 @@ def test_secrets_are_masked_whenever_they_became_known(added: list[str], shown_a
             texts.mask("before")
         texts.add(text)
     for text in added:
-        if len(text.strip()) >= SHORTEST:
+        if len(text.strip()) >= MIN_LENGTH:
             assert texts.mask(f"<{text.strip()}>") == f"<{MASK}>"
 
 
@@ -149,12 +149,14 @@ def test_what_did_not_come_of_a_secret_is_none() -> None:
 def test_any_number_of_derived_values_is_remembered() -> None:
     texts = SecretTexts()
     texts.add("wombat")
-    made = [f"made-{number:05}" + 'x"' * max(number - IN_PATTERN, 0) for number in range(IN_PATTERN + 50)]
+    made = [
+        f"made-{number:05}" + 'x"' * max(number - MAX_PATTERN_SECRETS, 0) for number in range(MAX_PATTERN_SECRETS + 50)
+    ]
     for text in made:
         texts.derive(["wombat"], text)
     texts.derive([f"<{made[-1]}>"], "made of the last")
-    texts.add(Word("8443"))
-    for text in (*made[IN_PATTERN:], json.dumps(made[-1])[1:-1], "made of the last", "8443"):
+    texts.add(SecretWord("8443"))
+    for text in (*made[MAX_PATTERN_SECRETS:], json.dumps(made[-1])[1:-1], "made of the last", "8443"):
         assert texts.mask(f"made-<{text}> 184433") == f"made-<{MASK}> 184433"
         assert texts.occur_in([text])
 
@@ -163,7 +165,7 @@ def test_any_number_of_derived_values_is_remembered() -> None:
 def test_a_host_that_knows_a_secret_fails_only_its_own_template(
     make_templar: Callable[..., Templar], between: str
 ) -> None:
-    many = between.join(f"v{number:05}\\u0041" for number in range(PER_TEMPLATE + 500))
+    many = between.join(f"v{number:05}\\u0041" for number in range(MAX_DERIVED_PER_TEMPLATE + 500))
     environment = TemplateEnvironment(Settings(), filters=FILTERS)
     one = make_templar(environment=environment, secret=sealed("wombat"), said=f"['{many}', 'wombat']".replace("'", '"'))
     with pytest.raises(TemplateError, match="too many to mask"):
@@ -236,6 +238,6 @@ def test_many_parts_of_an_output_with_a_secret_are_not_secrets() -> None:
 def test_what_a_plugin_filter_makes_of_a_secret_is_masked(others: list[Any]) -> None:
     texts = SecretTexts()
     texts.add("wombat")
-    mirror = guarded("filter", "mirror", lambda _, words: words[0][::-1], texts)
+    mirror = wrap_function("filter", "mirror", lambda _, words: words[0][::-1], texts)
     assert texts.mask(mirror("", words=["public", *others])) == "cilbup"
     assert texts.mask(mirror("", words=["wombat", *others])) == MASK

@@ -16,7 +16,7 @@ from pyplay.source.yaml import load_file
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.registry import FILTERS
 from pyplay.templating.omit import OMIT
-from pyplay.templating.rendering import MOST_FAILURES
+from pyplay.templating.rendering import MAX_FAILED_CALLS
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -407,12 +407,12 @@ def test_data_is_never_evaluated(templar: Templar, data: Any) -> None:
 def test_a_template_keeps_only_so_many_unused_failures(make_templar: Callable[..., Templar], template: str) -> None:
     environment = TemplateEnvironment(Settings(), filters=FILTERS)
     with pytest.raises(TemplateError, match="filter 'from_json'"):
-        make_templar(environment=environment, lines=["x"] * (MOST_FAILURES + 1)).resolve(Trusted(template))
-    assert int(make_templar(environment=environment, lines=["x"] * MOST_FAILURES).resolve(Trusted(template))) > 0
+        make_templar(environment=environment, lines=["x"] * (MAX_FAILED_CALLS + 1)).resolve(Trusted(template))
+    assert int(make_templar(environment=environment, lines=["x"] * MAX_FAILED_CALLS).resolve(Trusted(template))) > 0
 
 
 def test_a_template_file_counts_its_failures_across_the_variables_in_it(make_templar: Callable[..., Templar]) -> None:
     environment = TemplateEnvironment(Settings(), filters=FILTERS)
-    one = make_templar(environment=environment, lines=["x"] * (MOST_FAILURES + 1), inner=Trusted("{{ 1 + 1 }}"))
+    one = make_templar(environment=environment, lines=["x"] * (MAX_FAILED_CALLS + 1), inner=Trusted("{{ 1 + 1 }}"))
     with pytest.raises(TemplateError, match="filter 'from_json'"):
         one.render_text("{% for line in lines %}{% set _ = line | from_json %}{{ vars.inner }}{% endfor %}")

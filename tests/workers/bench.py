@@ -17,7 +17,7 @@ from pyplay.playbook.model import LoopControl, Play, Task, TaskKind
 from pyplay.shipping.build import ModuleBuilder
 from pyplay.shipping.search import ModuleSearch
 from pyplay.source.options import RunOptions
-from pyplay.source.reads import set_by
+from pyplay.source.reads import who_may_set
 from pyplay.source.settings import load_settings
 from pyplay.source.text import Trusted
 from pyplay.source.yaml import load_text
@@ -80,7 +80,9 @@ class WrittenScope(MapScope):
 
     def get(self, name: str, /) -> Any:
         value = super().get(name)
-        return trusted(value, None) if (name.startswith("ansible_") or set_by(name)) and name not in FACTS else value
+        return (
+            trusted(value, None) if (name.startswith("ansible_") or who_may_set(name)) and name not in FACTS else value
+        )
 
 
 FACTS = frozenset({"ansible_facts", "ansible_pkg_mgr", "ansible_service_mgr"})
@@ -108,7 +110,7 @@ class Bench:
             filters=FILTERS,
             tests=TESTS,
             lookups=GuardedLookups(LOOKUPS, refuse_ahead),
-            outside=refuse_outside,
+            on_external_read=refuse_outside,
         )
         self.builder = ModuleBuilder(ModuleSearch(settings, [self.basedir]))
         self.play = Play(id=1, path=f"{self.basedir}/site.yml", basedir=self.basedir, origin=Origin("site.yml", 1, 1))

@@ -191,7 +191,7 @@ def test_what_has_nothing_left_to_do_says_why(option: str) -> None:
     rows = [
         row for known in PLUGIN_OPTIONS if f"{known.type}.{known.plugin}.{known.name}" == option for row in known.rows
     ]
-    assert all(row.idle for row in rows)
+    assert all(row.no_effect for row in rows)
     known = next(known for known in KNOWN if known["option"] == option)
     assert rows or not known["env"]
     for name in known["vars"]:
@@ -204,7 +204,7 @@ def test_the_configuration_knows_the_settings_of_an_option(option: str) -> None:
     rows = [row for each in PLUGIN_OPTIONS if f"{each.type}.{each.plugin}.{each.name}" == option for row in each.rows]
     assert set(known["env"]) <= {name for row in rows for name in row.env}
     assert set(known["ini"]) <= {".".join(place) for row in rows for place in row.ini}
-    assert not any(row.idle for row in rows)
+    assert not any(row.no_effect for row in rows)
 
 
 def test_secrets_are_known_as_such() -> None:

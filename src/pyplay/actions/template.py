@@ -99,7 +99,7 @@ def rendered(call: ActionCall, path: str) -> bytes:
         raise ActionRefused(f"the template {path} is not UTF-8 text: {error}") from error
     src, dest = str(args["src"]), str(args["dest"])
     if RUN_DATE in content:
-        call.templar.environment.outside(CLOCK)
+        call.templar.environment.on_external_read(CLOCK)
     templar = call.templar.with_vars(file_variables(path, src, dest, call.templar.scope, call.settings))
     newline = _newline(args)
     output = templar.render_text(

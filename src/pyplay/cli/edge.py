@@ -116,7 +116,7 @@ def _code_of(error: PyplayError) -> str:
 
 
 def _author_code(error: AuthorError) -> int:
-    from pyplay.source.vault import FAULTS as VAULT_FAULTS  # noqa: PLC0415  # only needed for errors
+    from pyplay.source.vault import VAULT_ERROR_CODES as VAULT_FAULTS  # noqa: PLC0415  # only needed for errors
 
     if all(diagnostic.code in VAULT_FAULTS for diagnostic in error.diagnostics):
         return 1

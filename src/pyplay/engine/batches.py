@@ -29,7 +29,7 @@ def ordered(hosts: Sequence[str], order: Any) -> list[str]:
     if order in ("sorted", "reverse_sorted"):
         return sorted(hosts, reverse=order == "reverse_sorted")
     if order == "shuffle":
-        return outside.chance("order", hosts).sample(hosts, len(hosts))
+        return outside.random_source("order", hosts).sample(hosts, len(hosts))
     raise PlaybookError.of("bad-order", f"unknown order: {order}", origin_of(order), help="one of " + ", ".join(ORDERS))
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.templating.atoms import StandIn
+from pyplay.templating.atoms import Placeholder
 
 if TYPE_CHECKING:
     from collections.abc import Hashable
@@ -18,7 +18,7 @@ def frozen(value: Any) -> Hashable:
     if isinstance(value, (list, tuple)):
         parts = list[Any](value)  # pyright: ignore[reportUnknownArgumentType]  # items are of any type
         return "list", tuple(frozen(part) for part in parts)
-    if isinstance(value, StandIn):
+    if isinstance(value, Placeholder):
         return "stand-in", id(value)
     if isinstance(value, int):  # a host could choose numbers whose hashes collide; those of texts are salted
         return type(value).__name__, hex(value)

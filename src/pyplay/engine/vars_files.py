@@ -58,9 +58,9 @@ class VarsFiles:
         return failed
 
     def _awaits_apply(self, error: AuthorError) -> bool:
-        from pyplay.templating.unknowns.value import unknown_behind  # noqa: PLC0415  # only after a fault
+        from pyplay.templating.unknowns.value import find_causing_unknown  # noqa: PLC0415  # only after a fault
 
-        return unknown_behind(error) is not None
+        return find_causing_unknown(error) is not None
 
     def _read(self, host: str) -> None:
         paths = tuple(path for choices in self._entries if (path := self._path(choices, host)) is not None)

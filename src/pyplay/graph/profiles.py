@@ -123,7 +123,7 @@ class Profiles(dict[Task, Profile]):
             if path is None or (text := _template_text(path)) is None:
                 reads.give_up("its template cannot be read in advance")
             else:
-                templar = templar.searching_first(str(Path(path).parent))
+                templar = templar.with_search_directory(str(Path(path).parent))
                 self.variables.follow(Trusted(text, Origin(path)), task, reads)
 
 

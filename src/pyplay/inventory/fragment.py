@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.inventory.members import NO_VARS
 from pyplay.inventory.model import merge_vars
-from pyplay.source.reads import is_for_users, set_by
+from pyplay.source.reads import restricts_data, who_may_set
 from pyplay.source.reserved import RESERVED
-from pyplay.source.text import SourceMap, as_written, origin_of
+from pyplay.source.text import SourceMap, mark_trusted, origin_of
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -99,8 +99,10 @@ class Fragment:
         held_by_hosts = (held for held in self.hosts.values() if isinstance(held, SourceMap))
         for held in (*held_by_hosts, *(part.vars for part in self.groups.values())):
             for name in held:
-                if is_for_users(name) or (name.startswith("ansible_") and set_by(name) is None):  # a plugin may read it
-                    held[name] = as_written(held[name], origin_of(held[name]))
+                if restricts_data(name) or (
+                    name.startswith("ansible_") and who_may_set(name) is None
+                ):  # a plugin may read it
+                    held[name] = mark_trusted(held[name], origin_of(held[name]))
 
     def merge_into(self, inventory: Inventory, source: str | None) -> None:
         """Add all of this to `inventory`. Raises InventoryError for cycles of groups and bad priorities."""

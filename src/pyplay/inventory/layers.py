@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Protocol
 
-from pyplay.source.combining import combined
+from pyplay.source.combining import combine_layers
 
 if TYPE_CHECKING:
     from pyplay.inventory.members import Group, Host
@@ -97,4 +97,4 @@ def _by_group(groups: list[Group], files: list[VarsSource]) -> list[Layer | None
 
 def merged(layers: Sequence[Layer], *, merging: bool = False) -> dict[str, Any]:
     """Flatten `layers` into one mapping, the last one winning; with `merging`, nested mappings are merged."""
-    return combined(layers, merging=merging)
+    return combine_layers(layers, merging=merging)

@@ -21,9 +21,9 @@ from pyplay.plan.values import Pending
 from pyplay.source.text import Computed, SourceList, SourceMap, TemplateKey, Trusted
 from pyplay.source.vault import Secret, SecretDate, SecretDateTime, SecretFloat, SecretInt, VaultSecrets, VaultText
 from pyplay.startup.dataclass import dataclass
-from pyplay.templating.sealed import Opened
-from pyplay.templating.secrecy.short import Pair
-from pyplay.templating.secrets import Word
+from pyplay.templating.sealed import DecryptedText
+from pyplay.templating.secrecy.short import SecretPair
+from pyplay.templating.secrets import SecretWord
 
 _TAG, _ROW, _TUPLE = _MARKS = "$", "@", "()"
 _SCALARS = frozenset({str, int, float, bool, type(None)})
@@ -67,10 +67,10 @@ _FORMS: Mapping[type, _Form] = {
     SecretFloat: _Form("secret-float", lambda value: [float(value)], SecretFloat),
     SecretDate: _Form("secret-date", lambda value: [value.isoformat()], SecretDate.fromisoformat),
     SecretDateTime: _Form("secret-datetime", lambda value: [value.isoformat()], SecretDateTime.fromisoformat),
-    Word: _Form("secret-word", lambda value: [_text(value)], Word),
-    Pair: _Form("secret-pair", lambda value: [_text(value)], Pair),
+    SecretWord: _Form("secret-word", lambda value: [_text(value)], SecretWord),
+    SecretPair: _Form("secret-pair", lambda value: [_text(value)], SecretPair),
     VaultText: _Form("vault", lambda value: [_text(value), value.origin], VaultText),  # without its passwords
-    Opened: _Form("opened", lambda value: [_text(value), value.sealed], Opened),
+    DecryptedText: _Form("opened", lambda value: [_text(value), value.sealed], DecryptedText),
 }
 _MAKERS = {form.tag: form.make for form in _FORMS.values()}
 

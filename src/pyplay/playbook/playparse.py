@@ -92,7 +92,7 @@ class PlayParser:
         if not raw:
             self.space.fault("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
         if basedir:  # text without a file: the caller has already decided whether adjacent plugins apply
-            self.space.collections.add_beside(basedir)
+            self.space.collections.add_base_directory(basedir)
         else:
             basedir = os.path.dirname(outside.abspath(path))  # noqa: PTH120  # links stay as written
             self.space.add_playbook(basedir)

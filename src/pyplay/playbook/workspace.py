@@ -71,7 +71,7 @@ class Workspace:
 
     def add_playbook(self, directory: str) -> None:
         """Add the collections, plugins and modules in a playbook's `directory` to the search paths."""
-        self.collections.add_beside(directory)
+        self.collections.add_base_directory(directory)
         self.services.add_playbook(directory)
 
     # faults
@@ -128,7 +128,7 @@ class Workspace:
             from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers import this module but parse no YAML
 
             self._files[path] = load_file(
-                path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, judge=_objections
+                path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, scorer=_objections
             )
         return self._files[path]
 

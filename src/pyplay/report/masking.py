@@ -16,7 +16,7 @@ from pyplay.remote.module_utils.no_log import MASK
 from pyplay.report.events import Event, Subject, TaskStart
 from pyplay.startup.dataclass import replace
 from pyplay.templating.secrecy.short import pair_of
-from pyplay.templating.secrets import spelled
+from pyplay.templating.secrets import join_fragments
 from pyplay.workers.contract.messages import ItemResult, JobReport, TaskResult
 
 if TYPE_CHECKING:
@@ -83,7 +83,7 @@ def masked(value: Any, mask: Mask) -> Any:
         members = cast("dict[Any, Any]", value)
         shown = {masked(key, mask): _member(members, key, mask) for key in members}
         return _with_lines(members, shown)
-    if (letters := spelled(value)) and MASK in mask(letters):
+    if (letters := join_fragments(value)) and MASK in mask(letters):
         return [MASK]
     if isinstance(value, list | tuple):
         return [masked(member, mask) for member in cast("list[Any]", value)]

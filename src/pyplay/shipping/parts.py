@@ -12,7 +12,7 @@ from pyplay.shipping.imports import find_imports
 from pyplay.shipping.module_text import OURS
 from pyplay.shipping.prepared import prepared
 from pyplay.source import outside
-from pyplay.source.collections import HOME
+from pyplay.source.collections import COLLECTIONS_PACKAGE
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -103,7 +103,9 @@ class PartLibrary:
         return PartLibrary(merged, self._collections)
 
     def _read(self, name: str) -> Part | None:
-        if self._collections is not None and (name == HOME or name.startswith(HOME + ".")):
+        if self._collections is not None and (
+            name == COLLECTIONS_PACKAGE or name.startswith(COLLECTIONS_PACKAGE + ".")
+        ):
             return _read_collection(self._collections, name)
         for prefix, folders in self._packages.items():
             if name != prefix and not name.startswith(prefix + "."):
@@ -145,9 +147,9 @@ def _redirected(collection: Collection, name: str, inner: Sequence[str]) -> Part
     target = collection.route("module_utils", ".".join(inner[2:])).redirect
     if not target:
         return None
-    if not target.startswith(HOME + "."):
+    if not target.startswith(COLLECTIONS_PACKAGE + "."):
         namespace, home, *rest = target.split(".")
-        target = ".".join([HOME, namespace, home, "plugins", "module_utils", *rest])
+        target = ".".join([COLLECTIONS_PACKAGE, namespace, home, "plugins", "module_utils", *rest])
     source = f"import sys\nimport {target}\nsys.modules[__name__] = sys.modules['{target}']\n"
     return Part.of(name, name.replace(".", "/") + ".py", source.encode())
 

@@ -11,7 +11,7 @@ from pyplay.diagnostics.suggest import nearest
 from pyplay.playbook.action_table import DATA, traits_of
 from pyplay.playbook.builtin import is_builtin, resolve_action
 from pyplay.source import outside
-from pyplay.source.collection_homes import GROUPS, full_name, install_hint
+from pyplay.source.collection_homes import ACTION_GROUPS, full_name, install_hint
 from pyplay.source.collections import Collections, ResolvedPlugin, split_name
 from pyplay.source.paths import is_dir
 from pyplay.source.prefixes import (
@@ -214,9 +214,9 @@ class ModuleSearch:
         """
         members = self._members.get(group)
         if members is None:
-            full = GROUPS.get(group, group)
+            full = ACTION_GROUPS.get(group, group)
             written = self.collections.group_members(full)
-            if written is None and group in GROUPS:
+            if written is None and group in ACTION_GROUPS:
                 written = frozenset[str]()  # a legacy group whose collection is not installed
             if written is None:
                 known = self.collections.find(".".join(full.split(".")[:2]))
@@ -315,7 +315,7 @@ class ModuleSearch:
         known = full_name("modules", bare)
         if known and (file := self._in_collection(known)):
             return file
-        holders = self.collections.holders("modules", bare)
+        holders = self.collections.full_names_of("modules", bare)
         if len(holders) > 1:
             raise PlaybookError.of(
                 "ambiguous-module", f"several collections have a module '{bare}'",

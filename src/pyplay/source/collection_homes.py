@@ -10,7 +10,7 @@ from functools import cache
 
 from pyplay.source.prefixes import BUILTIN_PREFIX
 
-GROUPS = {
+ACTION_GROUPS = {
     "acme": "community.crypto.acme",
     "aws": "amazon.aws.aws",
     "azure": "azure.azcollection.azure",

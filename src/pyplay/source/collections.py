@@ -26,7 +26,7 @@ with late_modules("pyplay.source.requires"):
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
-HOME = "ansible_collections"
+COLLECTIONS_PACKAGE = "ansible_collections"
 """The directory that holds collections as NAMESPACE/NAME, and the Python package that they are in."""
 
 _DIRECTORIES = {"roles": "roles", "playbooks": "playbooks", "tasks": "tasks", "modules": "plugins/modules"}
@@ -122,9 +122,9 @@ class Collection:
         if not outside.is_file(path):
             return None
         with outside.open_text(path, encoding="utf-8", errors="replace") as stream:
-            wanted = requires.requirement(stream.read())
+            wanted = requires.read_requirement(stream.read())
         try:
-            if requires.fits(wanted, version):
+            if requires.is_satisfied(wanted, version):
                 return None
             text = f"it requires ansible-core {wanted}"
         except ValueError as error:
@@ -216,10 +216,10 @@ class Collections:
             on_warning=on_warning,
         )
         for directory in directories:
-            collections.add_beside(directory)
+            collections.add_base_directory(directory)
         return collections
 
-    def add_beside(self, directory: str) -> None:
+    def add_base_directory(self, directory: str) -> None:
         """Search the `collections` of a playbook's `directory`, after earlier playbooks' collections."""
         root = _root(os.path.join(directory, "collections"))
         if root in self.roots[: self._beside] or not outside.is_dir(root):
@@ -267,7 +267,7 @@ class Collections:
             self._installed = {name: collection for name, collection in by_name.items() if collection is not None}
         return self._installed
 
-    def holders(self, kind: str, name: str) -> list[str]:
+    def full_names_of(self, kind: str, name: str) -> list[str]:
         """Return the full names of the plugins of `kind` called `name`, in whichever collections they are."""
         return [f"{each.name}.{name}" for each in self.installed().values() if name in each.plugins(kind)]
 
@@ -330,14 +330,14 @@ def split_name(name: str) -> tuple[str, str] | None:
 def owner_of(path: str) -> str | None:
     """Return the name of the collection that the file at `path` belongs to, or None if it is in none."""
     parts = path.replace(os.sep, "/").split("/")
-    at = next((index for index, part in enumerate(parts) if part == HOME), None)
+    at = next((index for index, part in enumerate(parts) if part == COLLECTIONS_PACKAGE), None)
     if at is None or len(parts) < at + 4:
         return None
     return f"{parts[at + 1]}.{parts[at + 2]}"
 
 
 def _root(place: str) -> str:
-    return place if os.path.basename(place) == HOME else os.path.join(place, HOME)
+    return place if os.path.basename(place) == COLLECTIONS_PACKAGE else os.path.join(place, COLLECTIONS_PACKAGE)
 
 
 def _names(root: str) -> Iterator[str]:

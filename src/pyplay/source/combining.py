@@ -49,7 +49,7 @@ def _note_encrypted(target: dict[Any, Any], values: Mapping[Any, Any]) -> None:
         known.update({name: at for name, at in origins.items() if name in known or type(at.path) is VaultPath})
 
 
-def combined(layers: Iterable[Mapping[Any, Any]], *, merging: bool) -> dict[Any, Any]:
+def combine_layers(layers: Iterable[Mapping[Any, Any]], *, merging: bool) -> dict[Any, Any]:
     """Return one mapping of `layers`, lowest precedence first."""
     result = SourceMap()
     for layer in layers:

@@ -43,9 +43,9 @@ class JsonCache:
             try:
                 with open(path, encoding="utf-8", opener=_no_link) as stream:
                     status = os.fstat(stream.fileno())
-                    if not is_ours(status) or (self._timeout and self._is_stale(time.time() - status.st_mtime)):
+                    if not is_trusted_file(status) or (self._timeout and self._is_stale(time.time() - status.st_mtime)):
                         continue
-                    return unwrapped(json.load(stream))
+                    return unwrap_payload(json.load(stream))
             except (OSError, ValueError):
                 continue
         return None
@@ -56,7 +56,7 @@ class JsonCache:
 
     def save(self, key: str, value: Any) -> None:
         """Save the value of `key`, replacing the previous one atomically. Raises OSError."""
-        text = json.dumps(wrapped(value))
+        text = json.dumps(wrap_payload(value))
         os.makedirs(self.directory, mode=0o700, exist_ok=True)
         handle, temporary = tempfile.mkstemp(dir=self.directory, prefix=".pyplay-")
         try:
@@ -77,7 +77,7 @@ class JsonCache:
         return os.path.join(self.directory, self._prefix + schema + key.replace(os.sep, "_"))
 
 
-def wrapped(value: Any) -> dict[str, str]:
+def wrap_payload(value: Any) -> dict[str, str]:
     """Return `value` in the form in which caches hold it.
 
     Keys that would be read as a type tag are left out: a host could hide facts from all checks behind one.
@@ -88,7 +88,7 @@ def wrapped(value: Any) -> dict[str, str]:
     return {_PAYLOAD: json.dumps(_untagged(value), default=_simple, skipkeys=True)}
 
 
-def unwrapped(data: Any) -> Any:
+def unwrap_payload(data: Any) -> Any:
     """Return the value that a cache holds as `data`. Raises ValueError."""
     return _plain(json.loads(data[_PAYLOAD]) if is_map(data) and isinstance(data.get(_PAYLOAD), str) else data)
 
@@ -97,7 +97,7 @@ def _no_link(path: str, flags: int) -> int:
     return os.open(path, flags | os.O_NOFOLLOW | os.O_NONBLOCK)  # do not block on a pipe
 
 
-def is_ours(status: os.stat_result) -> bool:
+def is_trusted_file(status: os.stat_result) -> bool:
     """Whether this is a regular file that belongs to us or root, and that no other user can write."""
     mine = status.st_uid in (0, os.geteuid())
     return stat.S_ISREG(status.st_mode) and mine and not status.st_mode & stat.S_IWOTH

@@ -32,14 +32,14 @@ PASSWORD = "password"  # noqa: S105  # a word, not a password
 """The kind of question whose answers never go into a plan file."""
 
 
-class View:
+class InputView:
     """The controller as it is now. The functions of this module document the methods that they call."""
 
     is_live = True
     began: dt.datetime | None = None
     """When the plan was made, in its local time."""
 
-    def look(self, function: Callable[[Any], T], path: StrPath) -> T:
+    def query_path(self, function: Callable[[Any], T], path: StrPath) -> T:
         """Return `function(path)`, a question about a path such as `os.stat`. Raises OSError."""
         return function(path)
 
@@ -74,22 +74,22 @@ class View:
         """Return `function`, to be called in another thread on behalf of the current task."""
         return function
 
-    def take_news(self) -> Mapping[str, Any] | None:
+    def take_records(self) -> Mapping[str, Any] | None:
         """Return what this process has recorded since the last call."""
 
-    def add_news(self, news: Mapping[str, Any]) -> None:
+    def add_records(self, news: Mapping[str, Any]) -> None:
         """Add what a worker has recorded."""
 
 
-_view = View()
+_view = InputView()
 
 
-def view() -> View:
+def view() -> InputView:
     """Return the view of this process."""
     return _view
 
 
-def install(new: View) -> View:
+def install(new: InputView) -> InputView:
     """Make `new` the view of this process, and return the one before it."""
     global _view  # see the module's docstring
     old, _view = _view, new
@@ -106,7 +106,7 @@ def constant(question: Question, ask: Callable[[], T]) -> T:
     return _view.answer(question, ask, varies=False)
 
 
-def chance(*question: Any) -> Random:
+def random_source(*question: Any) -> Random:
     """Return the source of random numbers for one draw."""
     from random import Random, SystemRandom  # noqa: PLC0415  # few runs need it
 
@@ -139,22 +139,22 @@ def expanduser(path: str) -> str:
 
 def stat(path: StrPath) -> os.stat_result:
     """Return the mode, size, owner and modification time of `path`, following links. Raises OSError."""
-    return _view.look(os.stat, path)
+    return _view.query_path(os.stat, path)
 
 
 def listdir(path: StrPath) -> list[str]:
     """Return the names in a directory. Raises OSError."""
-    return _view.look(os.listdir, path)
+    return _view.query_path(os.listdir, path)
 
 
 def readlink(path: str) -> str:
     """Return the text of a symbolic link. Raises OSError."""
-    return _view.look(os.readlink, path)
+    return _view.query_path(os.readlink, path)
 
 
 def realpath(path: str) -> str:
     """Return `path` with all links resolved."""
-    return _view.look(os.path.realpath, path)
+    return _view.query_path(os.path.realpath, path)
 
 
 def access(path: str, mode: int) -> bool:
@@ -164,7 +164,7 @@ def access(path: str, mode: int) -> bool:
 
 def _mode(path: StrPath) -> int:
     try:
-        return _view.look(os.stat, path).st_mode
+        return _view.query_path(os.stat, path).st_mode
     except (OSError, ValueError):
         return 0
 
@@ -186,7 +186,7 @@ def is_dir(path: StrPath) -> bool:
 
 def is_link(path: StrPath) -> bool:
     """Whether `path` is a symbolic link."""
-    return _view.look(os.path.islink, path)
+    return _view.query_path(os.path.islink, path)
 
 
 def can_be_read(path: StrPath) -> bool:

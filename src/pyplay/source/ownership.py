@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 
-def anybody_may_write(path: str) -> bool:
+def is_world_writable(path: str) -> bool:
     """Whether every user of this system may write to the file or directory at `path`."""
     try:
         return bool(outside.stat(path).st_mode & stat.S_IWOTH)

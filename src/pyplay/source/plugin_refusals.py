@@ -22,7 +22,7 @@ _SHORT_NAMES = {
 _ON_THE_CONTROLLER = frozenset({"microsoft.ad.debug_ldap_client"})
 
 
-def refusal(kind: str, name: str, *, installed: bool = True) -> str:
+def unsupported_reason(kind: str, name: str, *, installed: bool = True) -> str:
     """Return why the plugin with the full name `name` is not run; an empty text if it is.
 
     A short name means a user's own plugin if one is `installed`, and otherwise Ansible's.
@@ -36,9 +36,11 @@ def refusal(kind: str, name: str, *, installed: bool = True) -> str:
     return _NETWORK if network_hint(name) else _COLLECTIONS.get(".".join(name.split(".")[:2]), "")
 
 
-def refused(kind: str, name: str, origin: Origin | None = None, *, installed: bool = True) -> Diagnostic | None:
+def diagnose_unsupported(
+    kind: str, name: str, origin: Origin | None = None, *, installed: bool = True
+) -> Diagnostic | None:
     """Return the error of using a plugin that is not run, None for one that is."""
-    reason = refusal(kind, name, installed=installed)
+    reason = unsupported_reason(kind, name, installed=installed)
     if not reason:
         return None
     message = f"the {kind} plugin '{name}' is not supported: {reason}"

@@ -1,11 +1,16 @@
-"""The variables that pyplay itself reads, and who may set each. A host must not choose controller programs or files.
+"""The variables that pyplay itself reads, such as `ansible_connection`, and who is allowed to set each of them.
 
-Every variable that our code reads by name is in `READS` or belongs to a plugin in `FAMILIES`; a test collects the names
-from the code and option tables and fails if one is missing. The table is enforced by `variables.facts.may_be_injected`,
-so that facts never become such variables, and by `check_words` wherever one is read.
+This is a security boundary. A managed host controls its facts and results. If it could set `ansible_ssh_executable`,
+for example, it could run any program on the controller. Here, *data* means any value that did not come from the user's
+own files or command line.
 
-The list of plugins comes from the documentation of Ansible and its collections, so that a host cannot set the options
-of plugins that pyplay lacks either.
+Every variable that our code reads by name is listed in `READS`, or is an option of a plugin in `PLUGIN_NAMES`. A test
+collects the names from the code and fails if one is missing. The rules are enforced in two places:
+`variables.facts.may_be_injected` keeps facts from becoming such variables, and `check_user_written` checks a value when
+it is read.
+
+The list of plugins comes from the documentation of Ansible and its collections. It includes plugins that pyplay does
+not implement, so that a host cannot set their options either.
 """
 
 from __future__ import annotations
@@ -23,7 +28,7 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
 
 
-class By(enum.Enum):
+class SetBy(enum.Enum):
     """Who may set a variable."""
 
     USERS = "users"
@@ -35,64 +40,106 @@ class By(enum.Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Read:
+class VariableRead:
     """Variables that one part of pyplay reads. `names` are separated by spaces; `*` matches one or more words."""
 
     names: str
     reader: str
-    by: By
+    by: SetBy
 
 
 READS = (
-    Read("ansible_connection", "workers.connection_options: the connection type", By.USERS),
-    Read("ansible_host ansible_ssh_host ansible_port ansible_ssh_port ansible_user ansible_ssh_user "
-         "ansible_password ansible_ssh_pass ansible_ssh_password", "workers.connection_options: the login",
-         By.PLAYBOOKS),
-    Read("ansible_timeout ansible_connection_timeout ansible_ssh_timeout ansible_ssh_retries",
-         "workers.connection_options: timeouts", By.PLAYBOOKS),
-    Read("ansible_host_key_checking ansible_ssh_host_key_checking", "workers.connection_options: host key checking",
-         By.USERS),
-    Read("ansible_private_key_file ansible_ssh_private_key_file ansible_ssh_pkcs11_provider",
-         "workers.connection_options: files on the controller", By.USERS),
-    Read("ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase "
-         "ansible_ssh_private_key_passphrase", "workers.connection_options: the content of a key", By.PLAYBOOKS),
-    Read("ansible_ssh_executable ansible_ssh_args ansible_ssh_common_args ansible_ssh_extra_args",
-         "workers.connection_options: the ssh program and its arguments", By.USERS),
-    Read("ansible_shell_executable ansible_executable", "workers.connection_options, workers.engine_options: the shell",
-         By.USERS),
-    Read("ansible_shell_type", "workers.connection_options: how the login shell quotes", By.USERS),
-    Read("ansible_python_interpreter ansible_*_interpreter",
-         "workers.connection_options, workers.remote: the interpreter; data may name only a program on the host",
-         By.PLAYBOOKS),
-    Read("ansible_interpreter_python_fallback", "workers.connection_options: where Python is searched", By.USERS),
-    Read("ansible_become ansible_become_user ansible_become_pass ansible_become_password",
-         "workers.become_options: the target user", By.PLAYBOOKS),
-    Read("ansible_become_method ansible_become_exe ansible_become_flags", "workers.become_options: the become program",
-         By.USERS),
-    Read("lxd_become_method incus_become_method", "workers.engine_options: the engine's program", By.USERS),
-    Read("ansible_facts_modules", "actions.gather_facts: built-in and custom modules", By.USERS),
-    Read("ansible_package_use", "actions.package: the module to run", By.USERS),
-    Read("ansible_pkg_mgr ansible_service_mgr", "actions.detect: one of MANAGERS", By.HOSTS),
-    Read("ansible_facts", "actions.detect, workers.remote, workers.facts, workers.stretch: the host's facts",
-         By.HOSTS),
-    Read("ansible_async_dir", "workers.background, actions.async_status: a directory on the host", By.PLAYBOOKS),
-    Read("ansible_inject_invocation", "workers.item_run: whether arguments are kept in results", By.USERS),
-    Read("ansible_managed", "templating.file_variables: the ansible_managed text", By.PLAYBOOKS),
-    Read("ansible_loop_var ansible_index_var ansible_loop ansible_delegated_vars item",
-         "workers.loops, workers.item_run: loop metadata", By.PLAYBOOKS),
-    Read("ansible_failed_task ansible_failed_result", "engine.results: the failure, for a rescue", By.PLAYBOOKS),
-    Read("ansible_group_priority", "inventory.model: read only from inventories", By.USERS),
-    Read("ansible_no_target_syslog ansible_target_log_info ansible_module_compression ansible_deprecation_warnings "
-         "ansible_win_async_startup_timeout ansible_python_module_rlimit_nofile ansible_worker_session_isolation "
-         "ansible_connection_path ansible_remote_tmp ansible_local_tmp ansible_pipelining "
-         "ansible_network_os ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
-         "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "
-         "ansible_sftp_batch_mode ansible_system_tmpdirs ansible_admin_users ansible_common_remote_group "
-         "ansible_remote_addr ansible_remote_user ansible_shell_allow_world_readable_temp ansible_sshpass_prompt",
-         "lookup 'config', and plugin options that pyplay ignores", By.USERS),
-)  # fmt: skip
+    VariableRead("ansible_connection", "workers.connection_options: the connection type", SetBy.USERS),
+    VariableRead(
+        "ansible_host ansible_ssh_host ansible_port ansible_ssh_port ansible_user ansible_ssh_user "
+        "ansible_password ansible_ssh_pass ansible_ssh_password",
+        "workers.connection_options: the login",
+        SetBy.PLAYBOOKS,
+    ),
+    VariableRead(
+        "ansible_timeout ansible_connection_timeout ansible_ssh_timeout ansible_ssh_retries",
+        "workers.connection_options: timeouts",
+        SetBy.PLAYBOOKS,
+    ),
+    VariableRead(
+        "ansible_host_key_checking ansible_ssh_host_key_checking",
+        "workers.connection_options: host key checking",
+        SetBy.USERS,
+    ),
+    VariableRead(
+        "ansible_private_key_file ansible_ssh_private_key_file ansible_ssh_pkcs11_provider",
+        "workers.connection_options: files on the controller",
+        SetBy.USERS,
+    ),
+    VariableRead(
+        "ansible_private_key ansible_ssh_private_key ansible_private_key_passphrase ansible_ssh_private_key_passphrase",
+        "workers.connection_options: the content of a key",
+        SetBy.PLAYBOOKS,
+    ),
+    VariableRead(
+        "ansible_ssh_executable ansible_ssh_args ansible_ssh_common_args ansible_ssh_extra_args",
+        "workers.connection_options: the ssh program and its arguments",
+        SetBy.USERS,
+    ),
+    VariableRead(
+        "ansible_shell_executable ansible_executable",
+        "workers.connection_options, workers.engine_options: the shell",
+        SetBy.USERS,
+    ),
+    VariableRead("ansible_shell_type", "workers.connection_options: how the login shell quotes", SetBy.USERS),
+    VariableRead(
+        "ansible_python_interpreter ansible_*_interpreter",
+        "workers.connection_options, workers.remote: the interpreter; data may name only a program on the host",
+        SetBy.PLAYBOOKS,
+    ),
+    VariableRead(
+        "ansible_interpreter_python_fallback", "workers.connection_options: where Python is searched", SetBy.USERS
+    ),
+    VariableRead(
+        "ansible_become ansible_become_user ansible_become_pass ansible_become_password",
+        "workers.become_options: the target user",
+        SetBy.PLAYBOOKS,
+    ),
+    VariableRead(
+        "ansible_become_method ansible_become_exe ansible_become_flags",
+        "workers.become_options: the become program",
+        SetBy.USERS,
+    ),
+    VariableRead("lxd_become_method incus_become_method", "workers.engine_options: the engine's program", SetBy.USERS),
+    VariableRead("ansible_facts_modules", "actions.gather_facts: built-in and custom modules", SetBy.USERS),
+    VariableRead("ansible_package_use", "actions.package: the module to run", SetBy.USERS),
+    VariableRead("ansible_pkg_mgr ansible_service_mgr", "actions.detect: one of MANAGERS", SetBy.HOSTS),
+    VariableRead(
+        "ansible_facts", "actions.detect, workers.remote, workers.facts, workers.stretch: the host's facts", SetBy.HOSTS
+    ),
+    VariableRead(
+        "ansible_async_dir", "workers.background, actions.async_status: a directory on the host", SetBy.PLAYBOOKS
+    ),
+    VariableRead("ansible_inject_invocation", "workers.item_run: whether arguments are kept in results", SetBy.USERS),
+    VariableRead("ansible_managed", "templating.file_variables: the ansible_managed text", SetBy.PLAYBOOKS),
+    VariableRead(
+        "ansible_loop_var ansible_index_var ansible_loop ansible_delegated_vars item",
+        "workers.loops, workers.item_run: loop metadata",
+        SetBy.PLAYBOOKS,
+    ),
+    VariableRead(
+        "ansible_failed_task ansible_failed_result", "engine.results: the failure, for a rescue", SetBy.PLAYBOOKS
+    ),
+    VariableRead("ansible_group_priority", "inventory.model: read only from inventories", SetBy.USERS),
+    VariableRead(
+        "ansible_no_target_syslog ansible_target_log_info ansible_module_compression ansible_deprecation_warnings "
+        "ansible_win_async_startup_timeout ansible_python_module_rlimit_nofile ansible_worker_session_isolation "
+        "ansible_connection_path ansible_remote_tmp ansible_local_tmp ansible_pipelining "
+        "ansible_network_os ansible_rsync_path ansible_control_path ansible_control_path_dir ansible_scp_if_ssh "
+        "ansible_scp_extra_args ansible_scp_executable ansible_sftp_extra_args ansible_sftp_executable "
+        "ansible_sftp_batch_mode ansible_system_tmpdirs ansible_admin_users ansible_common_remote_group "
+        "ansible_remote_addr ansible_remote_user ansible_shell_allow_world_readable_temp ansible_sshpass_prompt",
+        "lookup 'config', and plugin options that pyplay ignores",
+        SetBy.USERS,
+    ),
+)
 
-FAMILIES = (
+PLUGIN_NAMES = (
     *("become", "buildah", "chroot", "containerd", "doas", "docker", "docker_api", "dzdo"),
     *("enable", "funcd", "httpapi", "incus", "iocage", "jail", "ksu", "kubectl"),
     *("libssh", "libvirt_lxc", "local_become", "lookup_url", "lxc", "lxd", "machinectl", "napalm"),
@@ -114,18 +161,18 @@ _HARMLESS = frozenset((
 _NO_OPTIONS = late_pattern(r"ansible_ssh_host_key_\w+")
 """Facts whose names look like plugin options: the sshd host keys that `setup` reports."""
 
-NAMES_KEPT = 4096
+NAME_CACHE_SIZE = 4096
 """The cache size. It is bounded because hosts may send any number of names."""
 
-NEVER = frozenset((
+TEMPLATE_GLOBALS = frozenset((
     *("vars", "omit", "environment", "lookup", "query", "q", "now"),
     *("undef", "range", "dict", "lipsum", "cycler", "joiner", "namespace"),
 ))  # fmt: skip
 """Names that templates know without any variable: no fact hides them."""
 
 
-@lru_cache(NAMES_KEPT)
-def set_by(name: str) -> By | None:
+@lru_cache(NAME_CACHE_SIZE)
+def who_may_set(name: str) -> SetBy | None:
     """Return who may set the variable `name`, or None if pyplay itself does not read it."""
     row = _ROWS.get(name)
     if row is not None:
@@ -135,30 +182,32 @@ def set_by(name: str) -> By | None:
     if name.endswith("_interpreter"):
         return _ROWS["ansible_python_interpreter"]
     if _NO_OPTIONS.fullmatch(name):
-        return By.HOSTS
+        return SetBy.HOSTS
     bare = name.removeprefix("ansible_")
-    options = [bare.removeprefix(family + "_") for family in FAMILIES if bare.startswith(family + "_")]
+    options = [bare.removeprefix(family + "_") for family in PLUGIN_NAMES if bare.startswith(family + "_")]
     if not options:
         return None
-    return By.PLAYBOOKS if any(option in _HARMLESS for option in options) else By.USERS
+    return SetBy.PLAYBOOKS if any(option in _HARMLESS for option in options) else SetBy.USERS
 
 
-def set_by_for_plugin(name: str, option: str) -> By:
+def who_may_set_plugin_option(name: str, option: str) -> SetBy:
     """Return who may set the variable `name`, from which a become or connection plugin reads its `option`."""
-    known = set_by(name)
-    if known is not None and known is not By.HOSTS:
+    known = who_may_set(name)
+    if known is not None and known is not SetBy.HOSTS:
         return known
-    return By.PLAYBOOKS if option.removeprefix("become_") in _HARMLESS else By.USERS
+    return SetBy.PLAYBOOKS if option.removeprefix("become_") in _HARMLESS else SetBy.USERS
 
 
-def is_for_users(name: str) -> bool:
+def restricts_data(name: str) -> bool:
     """Whether the variable `name` rejects or restricts values that the user did not write."""
-    return set_by(name) is By.USERS or name.endswith("_interpreter")
+    return who_may_set(name) is SetBy.USERS or name.endswith("_interpreter")
 
 
 def may_be_fact(name: str) -> bool:
     """Whether a fact may become a variable of this name: not if pyplay reads it and does not expect host data."""
-    return name not in NEVER and not name.startswith("_ansible_") and set_by(name) in (None, By.HOSTS)
+    return (
+        name not in TEMPLATE_GLOBALS and not name.startswith("_ansible_") and who_may_set(name) in (None, SetBy.HOSTS)
+    )
 
 
 def is_data(value: object) -> bool:
@@ -170,13 +219,13 @@ def is_data(value: object) -> bool:
     return isinstance(value, (list, tuple)) and not isinstance(value, SourceList) and any(map(is_data, value))  # pyright: ignore[reportUnknownArgumentType]  # any
 
 
-def check_words(name: str, raw: object, origin: Origin | None = None) -> None:
+def check_user_written(name: str, raw: object, origin: Origin | None = None) -> None:
     """Raise OptionsError if `raw` is data and `name` accepts only user-written values."""
-    if is_data(raw) and set_by(name) is By.USERS:
-        raise data_as_option(name, origin)
+    if is_data(raw) and who_may_set(name) is SetBy.USERS:
+        raise data_as_option_error(name, origin)
 
 
-def data_as_option(name: str, origin: Origin | None) -> OptionsError:
+def data_as_option_error(name: str, origin: Origin | None) -> OptionsError:
     """Return the error for data in a variable that accepts only user-written values."""
     return OptionsError.of(
         "data-as-option",

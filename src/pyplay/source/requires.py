@@ -26,7 +26,7 @@ _COMPARE: dict[str, Callable[[_Key, _Key], bool]] = {
 }  # fmt: skip
 
 
-def requirement(runtime: str) -> str:
+def read_requirement(runtime: str) -> str:
     """Return the value of `requires_ansible` in the text of a `meta/runtime.yml`, or "" if it has none.
 
     Only that line is read: the rest of the file may be thousands of lines that a run does not need.
@@ -35,7 +35,7 @@ def requirement(runtime: str) -> str:
     return next((value.strip() for value in match.groups() if value), "") if match else ""
 
 
-def fits(requirement: str, version: str = COMPATIBLE) -> bool:
+def is_satisfied(requirement: str, version: str = COMPATIBLE) -> bool:
     """Whether `version` meets every clause of `requirement`. Raises ValueError for a malformed requirement."""
     return all(_holds(clause.strip(), version) for clause in requirement.split(",") if clause.strip())
 

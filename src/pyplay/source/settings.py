@@ -9,7 +9,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.remote.module_utils.core_version import COMPATIBLE
-from pyplay.source.config.setting import Kind, setting, table_of
+from pyplay.source.config.setting import SettingKind, setting, table_of
 from pyplay.source.config.settings_load import read_settings
 
 if TYPE_CHECKING:
@@ -40,7 +40,7 @@ class Settings:
     """The settings of a run, read-only. `origins` holds the source of each non-default value.
 
     Not a dataclass, because generating 200 fields is slow. Paths are absolute. `config_file` is the ansible.cfg that
-    was read; `warnings` are for the caller to show; `idle` names the settings that are set but have no effect
+    was read; `warnings` are for the caller to show; `no_effect` names the settings that are set but have no effect
     (`ANSIBLE_PIPELINING`, `[ssh_connection] control_path`).
     """
 
@@ -50,28 +50,28 @@ class Settings:
         "Base directory for per-user files.",
         env="ANSIBLE_HOME",
         ini="defaults.home",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     inventory: tuple[str, ...] = setting(
         ("/etc/ansible/hosts",),
         "Inventory sources used when none are given.",
         env="ANSIBLE_INVENTORY",
         ini="defaults.inventory",
-        kind=Kind.PATH_LIST,
+        kind=SettingKind.PATH_LIST,
     )
     roles_path: tuple[str, ...] = setting(
         ("{{ANSIBLE_HOME}}/roles", f"{_SHARE}/roles", "/etc/ansible/roles"),
         "Search path for roles.",
         env="ANSIBLE_ROLES_PATH",
         ini="defaults.roles_path",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     collections_path: tuple[str, ...] = setting(
         ("{{ANSIBLE_HOME}}/collections", f"{_SHARE}/collections"),
         "Search path for collections.",
         env="ANSIBLE_COLLECTIONS_PATH",
         ini="defaults.collections_path",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     collections_on_ansible_version_mismatch: str = setting(
         "warning",
@@ -91,99 +91,99 @@ class Settings:
         "Search path for modules.",
         env="ANSIBLE_LIBRARY",
         ini="defaults.library",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     module_utils: tuple[str, ...] = setting(
         _plugins("module_utils"),
         "Search path for module_utils.",
         env="ANSIBLE_MODULE_UTILS",
         ini="defaults.module_utils",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     filter_plugins: tuple[str, ...] = setting(
         _plugins("filter"),
         "Search path for filters.",
         env="ANSIBLE_FILTER_PLUGINS",
         ini="defaults.filter_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     test_plugins: tuple[str, ...] = setting(
         _plugins("test"),
         "Search path for tests.",
         env="ANSIBLE_TEST_PLUGINS",
         ini="defaults.test_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     lookup_plugins: tuple[str, ...] = setting(
         _plugins("lookup"),
         "Search path for lookups.",
         env="ANSIBLE_LOOKUP_PLUGINS",
         ini="defaults.lookup_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     inventory_plugins: tuple[str, ...] = setting(
         _plugins("inventory"),
         "Search path for inventory plugins.",
         env="ANSIBLE_INVENTORY_PLUGINS",
         ini="defaults.inventory_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     action_plugins: tuple[str, ...] = setting(
         _plugins("action"),
         "Search path for action plugins.",
         env="ANSIBLE_ACTION_PLUGINS",
         ini="defaults.action_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     vars_plugins: tuple[str, ...] = setting(
         _plugins("vars"),
         "Search path for vars plugins.",
         env="ANSIBLE_VARS_PLUGINS",
         ini="defaults.vars_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     callback_plugins: tuple[str, ...] = setting(
         _plugins("callback"),
         "Search path for callbacks.",
         env="ANSIBLE_CALLBACK_PLUGINS",
         ini="defaults.callback_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     connection_plugins: tuple[str, ...] = setting(
         _plugins("connection"),
         "Search path for connections.",
         env="ANSIBLE_CONNECTION_PLUGINS",
         ini="defaults.connection_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     become_plugins: tuple[str, ...] = setting(
         _plugins("become"),
         "Search path for become methods.",
         env="ANSIBLE_BECOME_PLUGINS",
         ini="defaults.become_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     strategy_plugins: tuple[str, ...] = setting(
         _plugins("strategy"),
         "Search path for strategies.",
         env="ANSIBLE_STRATEGY_PLUGINS",
         ini="defaults.strategy_plugins",
-        kind=Kind.PATHS,
-        idle=_STATIC,
+        kind=SettingKind.PATHS,
+        no_effect=_STATIC,
     )
     cache_plugins: tuple[str, ...] = setting(
         _plugins("cache"),
         "Search path for cache plugins.",
         env="ANSIBLE_CACHE_PLUGINS",
         ini="defaults.cache_plugins",
-        kind=Kind.PATHS,
+        kind=SettingKind.PATHS,
     )
     playbook_dir: str | None = setting(
         None,
         "The playbook directory for commands that have no playbook.",
         env="ANSIBLE_PLAYBOOK_DIR",
         ini="defaults.playbook_dir",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     playbook_vars_root: str = setting(
         "top",
@@ -197,22 +197,22 @@ class Settings:
         "Directory for temporary files on the controller.",
         env="ANSIBLE_LOCAL_TEMP",
         ini="defaults.local_tmp",
-        kind=Kind.PATH,
-        idle="temporary files are created beside their destination, or in TMPDIR",
+        kind=SettingKind.PATH,
+        no_effect="temporary files are created beside their destination, or in TMPDIR",
     )
     remote_tmp: str = setting(
         "~/.ansible/tmp",
         "Directory for temporary files on the host.",
         env="ANSIBLE_REMOTE_TEMP ANSIBLE_REMOTE_TMP",
         ini="defaults.remote_tmp",
-        idle=_MEMORY,
+        no_effect=_MEMORY,
     )
     log_path: str | None = setting(
         None,
         "File to append all output to.",
         env="ANSIBLE_LOG_PATH",
         ini="defaults.log_path",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     retry_files_enabled: bool = setting(
         False,
@@ -225,7 +225,7 @@ class Settings:
         "Directory of the retry files; beside the playbook if not set.",
         env="ANSIBLE_RETRY_FILES_SAVE_PATH",
         ini="defaults.retry_files_save_path",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     ledger: str = setting(
         "apply",
@@ -259,7 +259,7 @@ class Settings:
     compatible_version: str = setting(
         COMPATIBLE,
         "The ansible-core version reported to playbooks, modules, collections and other tools.",
-        kind=Kind.VERSION,
+        kind=SettingKind.VERSION,
     )
     strategy: str = setting("linear", "Default strategy.", env="ANSIBLE_STRATEGY", ini="defaults.strategy")
     gathering: str = setting(
@@ -273,12 +273,12 @@ class Settings:
         ("smart",),
         "Modules that gather facts.",
         env="ANSIBLE_FACTS_MODULES",
-        by="ansible_facts_modules",
+        variables="ansible_facts_modules",
         ini="defaults.facts_modules",
     )
     gather_subset: tuple[str, ...] = setting((), "Default fact subsets.", ini="defaults.gather_subset")
     gather_timeout: int | None = setting(
-        None, "Seconds that one fact collector may take.", ini="defaults.gather_timeout", kind=Kind.INT
+        None, "Seconds that one fact collector may take.", ini="defaults.gather_timeout", kind=SettingKind.INT
     )
     fact_path: str | None = setting(None, "Directory of local facts on the host.", ini="defaults.fact_path")
     inject_facts_as_vars: bool = setting(
@@ -360,7 +360,7 @@ class Settings:
         "Undefined variables are errors.",
         env="ANSIBLE_ERROR_ON_UNDEFINED_VARS",
         ini="defaults.error_on_undefined_vars",
-        idle="an undefined variable is always an error, as in ansible-core",
+        no_effect="an undefined variable is always an error, as in ansible-core",
     )
     invalid_task_attribute_failed: bool = setting(
         True,
@@ -397,7 +397,7 @@ class Settings:
         "Templates return native types.",
         env="ANSIBLE_JINJA2_NATIVE",
         ini="defaults.jinja2_native",
-        idle="templates always return native types",
+        no_effect="templates always return native types",
     )
     ansible_managed: str = setting(
         "Ansible managed", "Value of the variable ansible_managed.", ini="defaults.ansible_managed"
@@ -438,14 +438,14 @@ class Settings:
         False,
         "Keep modules from writing to the host's syslog.",
         env="ANSIBLE_NO_TARGET_SYSLOG",
-        by="ansible_no_target_syslog",
+        variables="ansible_no_target_syslog",
         ini="defaults.no_target_syslog",
     )
     target_log_info: str | None = setting(
         None,
         "Prefix for the syslog messages of modules.",
         env="ANSIBLE_TARGET_LOG_INFO",
-        by="ansible_target_log_info",
+        variables="ansible_target_log_info",
         ini="defaults.target_log_info",
     )
     syslog_facility: str = setting(
@@ -478,16 +478,16 @@ class Settings:
     module_compression: str = setting(
         "ZIP_DEFLATED",
         "How modules are compressed.",
-        by="ansible_module_compression",
+        variables="ansible_module_compression",
         ini="defaults.module_compression",
-        idle="modules are sent once per connection",
+        no_effect="modules are sent once per connection",
     )
     module_strict_utf8_response: bool = setting(
         True,
         "Require module output to be UTF-8.",
         env="ANSIBLE_MODULE_STRICT_UTF8_RESPONSE",
         ini="defaults.module_strict_utf8_response",
-        idle="bytes that are not UTF-8 are preserved",
+        no_effect="bytes that are not UTF-8 are preserved",
     )
     special_context_filesystems: tuple[str, ...] = setting(
         ("fuse", "nfs", "vboxsf", "ramfs", "9p", "vfat"),
@@ -500,20 +500,20 @@ class Settings:
         "Leave modules on the host.",
         env="ANSIBLE_KEEP_REMOTE_FILES",
         ini="defaults.keep_remote_files",
-        idle=_MEMORY,
+        no_effect=_MEMORY,
     )
     # how hosts are reached
     transport: str = setting("ssh", "Default connection type.", env="ANSIBLE_TRANSPORT", ini="defaults.transport")
     remote_user: str | None = setting(None, "User to log in as.", env="ANSIBLE_REMOTE_USER", ini="defaults.remote_user")
     remote_port: int | None = setting(
-        None, "Port to connect to.", env="ANSIBLE_REMOTE_PORT", ini="defaults.remote_port", kind=Kind.INT
+        None, "Port to connect to.", env="ANSIBLE_REMOTE_PORT", ini="defaults.remote_port", kind=SettingKind.INT
     )
     private_key_file: str | None = setting(
         None,
         "Private key to log in with.",
         env="ANSIBLE_PRIVATE_KEY_FILE",
         ini="defaults.private_key_file",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     host_key_checking: bool = setting(
         True,
@@ -533,14 +533,14 @@ class Settings:
         "File or program that supplies the login password.",
         env="ANSIBLE_CONNECTION_PASSWORD_FILE",
         ini="defaults.connection_password_file",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     executable: str = setting("/bin/sh", "Shell on the host.", env="ANSIBLE_EXECUTABLE", ini="defaults.executable")
     interpreter_python: str = setting(
         "auto",
         "Python on the host: a path, or auto to search for it.",
         env="ANSIBLE_PYTHON_INTERPRETER",
-        by="ansible_python_interpreter",
+        variables="ansible_python_interpreter",
         ini="defaults.interpreter_python",
     )
     ssh_args: str | None = setting(None, "Options for ssh.", env="ANSIBLE_SSH_ARGS", ini="ssh_connection.ssh_args")
@@ -579,49 +579,49 @@ class Settings:
         "The SSH agent that receives keys from variables.",
         env="ANSIBLE_SSH_AGENT",
         ini="connection.ssh_agent",
-        idle="pyplay uses a running agent, but never starts one",
+        no_effect="pyplay uses a running agent, but never starts one",
     )
     pipelining: bool = setting(
         False,
         "Run modules without temporary files on the host.",
         env="ANSIBLE_PIPELINING ANSIBLE_SSH_PIPELINING",
         ini="defaults.pipelining connection.pipelining ssh_connection.pipelining",
-        idle=_MEMORY,
+        no_effect=_MEMORY,
     )
     ssh_control_path: str | None = setting(
         None,
         "Control socket of a shared SSH connection.",
         env="ANSIBLE_SSH_CONTROL_PATH",
         ini="ssh_connection.control_path",
-        idle=_REUSED,
+        no_effect=_REUSED,
     )
     ssh_control_path_dir: str | None = setting(
         None,
         "Directory for SSH control sockets.",
         env="ANSIBLE_SSH_CONTROL_PATH_DIR",
         ini="ssh_connection.control_path_dir",
-        idle=_REUSED,
+        no_effect=_REUSED,
     )
     ssh_transfer_method: str | None = setting(
         None,
         "How files are copied.",
         env="ANSIBLE_SSH_TRANSFER_METHOD",
         ini="ssh_connection.transfer_method",
-        idle="files are transferred over the existing connection",
+        no_effect="files are transferred over the existing connection",
     )
     scp_if_ssh: str | None = setting(
         None,
         "Whether scp copies files.",
         env="ANSIBLE_SCP_IF_SSH",
         ini="ssh_connection.scp_if_ssh",
-        idle="files are transferred over the existing connection",
+        no_effect="files are transferred over the existing connection",
     )
     ssh_use_tty: bool = setting(
         True,
         "Request a terminal on the host.",
         env="ANSIBLE_SSH_USETTY",
         ini="ssh_connection.usetty",
-        idle="a terminal is requested when sudo needs one",
+        no_effect="a terminal is requested when sudo needs one",
     )
     # become
     become: bool = setting(False, "Become another user.", env="ANSIBLE_BECOME", ini="privilege_escalation.become")
@@ -654,14 +654,14 @@ class Settings:
         "File or program that supplies the become password.",
         env="ANSIBLE_BECOME_PASSWORD_FILE",
         ini="defaults.become_password_file",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     agnostic_become_prompt: bool = setting(
         True,
         "Use the same prompt for every become method.",
         env="ANSIBLE_AGNOSTIC_BECOME_PROMPT",
         ini="privilege_escalation.agnostic_become_prompt",
-        idle="pyplay recognizes the prompts of every method",
+        no_effect="pyplay recognizes the prompts of every method",
     )
     become_pass: str | None = setting(None, "The become password.", env="ANSIBLE_BECOME_PASS", secret=True)
     sudo_pass: str | None = setting(
@@ -700,7 +700,7 @@ class Settings:
         "File or program that supplies the vault password.",
         env="ANSIBLE_VAULT_PASSWORD_FILE",
         ini="defaults.vault_password_file",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     vault_identity: str = setting(
         "default", "Default label for vault passwords.", env="ANSIBLE_VAULT_IDENTITY", ini="defaults.vault_identity"
@@ -872,7 +872,7 @@ class Settings:
         "Whether results are shown over several lines.",
         env="ANSIBLE_CALLBACK_FORMAT_PRETTY",
         ini="defaults.callback_format_pretty",
-        kind=Kind.BOOL,
+        kind=SettingKind.BOOL,
     )
     callback_result_indentation: int = setting(
         4,
@@ -907,7 +907,7 @@ class Settings:
         "Output directory of the tree reporter.",
         env="ANSIBLE_CALLBACK_TREE_DIR",
         ini="callback_tree.directory",
-        kind=Kind.PATH,
+        kind=SettingKind.PATH,
     )
     profile_tasks_output_limit: str = setting(
         "20",
@@ -941,17 +941,17 @@ class Settings:
         ini="callback_profile_roles.summary_only",
     )
     junit_output_dir: str = setting(
-        "~/.ansible.log", "Output directory of the junit reporter.", env="JUNIT_OUTPUT_DIR", kind=Kind.PATH
+        "~/.ansible.log", "Output directory of the junit reporter.", env="JUNIT_OUTPUT_DIR", kind=SettingKind.PATH
     )
     junit_task_class: bool = setting(False, "Use the task's file as the JUnit class name.", env="JUNIT_TASK_CLASS")
     junit_task_relative_path: str | None = setting(
-        None, "Make JUnit paths relative to this directory.", env="JUNIT_TASK_RELATIVE_PATH", kind=Kind.TEXT
+        None, "Make JUnit paths relative to this directory.", env="JUNIT_TASK_RELATIVE_PATH", kind=SettingKind.TEXT
     )
     junit_replace_out_of_tree_path: str | None = setting(
         None,
         "Text that replaces directories outside the JUnit base path.",
         env="JUNIT_REPLACE_OUT_OF_TREE_PATH",
-        kind=Kind.TEXT,
+        kind=SettingKind.TEXT,
     )
     junit_fail_on_change: bool = setting(False, "Whether a change counts as a failure.", env="JUNIT_FAIL_ON_CHANGE")
     junit_fail_on_ignore: bool = setting(
@@ -1012,7 +1012,7 @@ class Settings:
         False,
         "Show a module's arguments in every result.",
         env="ANSIBLE_INJECT_INVOCATION",
-        by="ansible_inject_invocation",
+        variables="ansible_inject_invocation",
         ini="defaults.inject_invocation",
     )
     action_warnings: bool = setting(
@@ -1025,7 +1025,7 @@ class Settings:
         True,
         "Show deprecations.",
         env="ANSIBLE_DEPRECATION_WARNINGS",
-        by="ansible_deprecation_warnings",
+        variables="ansible_deprecation_warnings",
         ini="defaults.deprecation_warnings",
     )
     system_warnings: bool = setting(
@@ -1040,13 +1040,13 @@ class Settings:
         "Write verbose output to standard error.",
         env="ANSIBLE_VERBOSE_TO_STDERR",
         ini="defaults.verbose_to_stderr",
-        idle="verbose output other than results always goes to standard error",
+        no_effect="verbose output other than results always goes to standard error",
     )
     force_color: bool = setting(
         False, "Use colours even without a terminal.", env="ANSIBLE_FORCE_COLOR", ini="defaults.force_color"
     )
     nocolor: bool = setting(False, "No colours.", env="ANSIBLE_NOCOLOR NO_COLOR", ini="defaults.nocolor")
-    nocows: bool = setting(False, "No cows.", env="ANSIBLE_NOCOWS", ini="defaults.nocows", idle=_NO_COWS)
+    nocows: bool = setting(False, "No cows.", env="ANSIBLE_NOCOWS", ini="defaults.nocows", no_effect=_NO_COWS)
     color_changed: str = setting(
         "yellow",
         "Colour of changed results.",
@@ -1070,24 +1070,24 @@ class Settings:
         "Colour of included files.",
         env="ANSIBLE_COLOR_INCLUDED",
         ini="colors.included",
-        idle=_COLOURS,
+        no_effect=_COLOURS,
     )
     cow_selection: str = setting(
         "default",
         "The cowsay figure for banners.",
         env="ANSIBLE_COW_SELECTION",
         ini="defaults.cow_selection",
-        idle=_NO_COWS,
+        no_effect=_NO_COWS,
     )
     cowpath: str | None = setting(
-        None, "The cowsay program.", env="ANSIBLE_COW_PATH", ini="defaults.cowpath", idle=_NO_COWS
+        None, "The cowsay program.", env="ANSIBLE_COW_PATH", ini="defaults.cowpath", no_effect=_NO_COWS
     )
     cowsay_enabled_stencils: tuple[str, ...] = setting(
         _COWS,
         "Cows to choose from.",
         env="ANSIBLE_COW_ACCEPTLIST",
         ini="defaults.cowsay_enabled_stencils",
-        idle=_NO_COWS,
+        no_effect=_NO_COWS,
     )
     color_error: str = setting(
         "red",
@@ -1124,7 +1124,7 @@ class Settings:
         "Colour of debug output.",
         env="ANSIBLE_COLOR_DEBUG",
         ini="colors.debug",
-        idle=_COLOURS,
+        no_effect=_COLOURS,
     )
     color_highlight: str = setting(
         "white",
@@ -1156,13 +1156,13 @@ class Settings:
         "The pager program.",
         env="ANSIBLE_PAGER PAGER",
         ini="defaults.pager",
-        idle="output is never paged",
+        no_effect="output is never paged",
     )
     # metadata about how the settings were loaded
     config_file: str | None = None
     origins: Mapping[str, str]
     warnings: tuple[Diagnostic, ...] = ()
-    idle: tuple[str, ...] = ()
+    no_effect: tuple[str, ...] = ()
 
     def __init__(self, **values: Any) -> None:
         """Set the given values; the rest keep their defaults. Raises TypeError for an unknown setting."""
@@ -1199,5 +1199,5 @@ def load_settings(environ: Mapping[str, str], cwd: str) -> Settings:
         config_file=loaded.config_file,
         origins=loaded.origins,
         warnings=loaded.warnings,
-        idle=loaded.idle,
+        no_effect=loaded.no_effect,
     )

@@ -127,13 +127,13 @@ def origin_of(value: object) -> Origin | None:
     return getattr(value, "origin", None)
 
 
-def as_written(value: Any, origin: Origin | None = None, kind: type[Trusted] = Trusted) -> Any:
+def mark_trusted(value: Any, origin: Origin | None = None, kind: type[Trusted] = Trusted) -> Any:
     """Mark `value`, derived only from user input, as user-written. Strings that look like templates stay unchanged."""
     if isinstance(value, str):
         is_template = "{{" in value or "{%" in value or "{#" in value
         return value if is_template or isinstance(value, Trusted) else kind(value, origin)
     if isinstance(value, dict):
-        return SourceMap({key: as_written(member, origin, kind) for key, member in value.items()}, origin)  # pyright: ignore[reportUnknownVariableType]  # any
+        return SourceMap({key: mark_trusted(member, origin, kind) for key, member in value.items()}, origin)  # pyright: ignore[reportUnknownVariableType]  # any
     if isinstance(value, list):
-        return SourceList([as_written(member, origin, kind) for member in value], origin)  # pyright: ignore[reportUnknownVariableType]  # any
+        return SourceList([mark_trusted(member, origin, kind) for member in value], origin)  # pyright: ignore[reportUnknownVariableType]  # any
     return value

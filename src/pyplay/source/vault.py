@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 HEADER = "$ANSIBLE_VAULT"
 WIDTH = 80
 DEFAULT_LABEL = "default"
-FAULTS = frozenset({"no-vault-password", "wrong-vault-password", "bad-vault"})
+VAULT_ERROR_CODES = frozenset({"no-vault-password", "wrong-vault-password", "bad-vault"})
 """The diagnostic codes for failed decryption and unavailable passwords."""
 
 

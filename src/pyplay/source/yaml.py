@@ -20,8 +20,8 @@ from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain, as_
 from pyplay.startup.late_modules import late_modules
 from pyplay.startup.yaml_library import yaml
 
-with late_modules("pyplay.source.yaml_faults"):
-    from pyplay.source import yaml_faults
+with late_modules("pyplay.source.yaml_errors"):
+    from pyplay.source import yaml_errors
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from typing import Literal
 
     from pyplay.source.vault import VaultSecrets
-    from pyplay.source.yaml_fixes import Judge
+    from pyplay.source.yaml_fixes import NodeScorer
 
     OnWarning = Callable[[Diagnostic], None]
     Duplicates = Literal["warn", "error", "ignore"]
@@ -52,17 +52,19 @@ def load_file(
     vault: VaultSecrets | None = None,
     on_warning: OnWarning | None = None,
     duplicates: Duplicates = "warn",
-    judge: Judge | None = None,
+    scorer: NodeScorer | None = None,
 ) -> Any:
     """Return the one document of the YAML or JSON file at `path`, or None if it is empty.
 
     A file that is encrypted as a whole is decrypted with `vault`; all its strings are `Secret` then. Raises
-    PlaybookError for a file that cannot be read, decrypted or parsed. `judge` ranks the suggested fixes by the content
+    PlaybookError for a file that cannot be read, decrypted or parsed. `scorer` ranks the suggested fixes by the content
     expected in the file.
     """
     name = str(path)
     text, secret = read_text(name, vault=vault)
-    return load_text(text, name, vault=vault, on_warning=on_warning, duplicates=duplicates, secret=secret, judge=judge)
+    return load_text(
+        text, name, vault=vault, on_warning=on_warning, duplicates=duplicates, secret=secret, scorer=scorer
+    )
 
 
 def read_text(path: str, *, vault: VaultSecrets | None = None) -> tuple[str, bool]:
@@ -100,7 +102,7 @@ def load_text(
     duplicates: Duplicates = "warn",
     secret: bool = False,
     trusted: bool = True,
-    judge: Judge | None = None,
+    scorer: NodeScorer | None = None,
     parser: Any = PARSER,
 ) -> Any:
     """Return the one document in `text`, or None if it holds none; origins are in file `name`, counted from `line`.
@@ -109,7 +111,7 @@ def load_text(
     YAML, or that holds several documents.
     """
     builder = _Builder(
-        text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, judge=judge, parser=parser
+        text, name, line, vault, on_warning, duplicates, secret=secret, trusted=trusted, scorer=scorer, parser=parser
     )
     documents = builder.documents()
     if len(documents) > 1:
@@ -137,7 +139,7 @@ class _Builder:
         *,
         secret: bool = False,
         trusted: bool = True,
-        judge: Judge | None = None,
+        scorer: NodeScorer | None = None,
         parser: Any = PARSER,
     ) -> None:
         self.make_parser = parser
@@ -145,7 +147,7 @@ class _Builder:
         self.vault, self.on_warning, self.duplicates = vault, on_warning, duplicates
         self.make_text: Any = Secret if secret else Trusted
         self.secret = secret
-        self.judge = judge
+        self.scorer = scorer
         self.plain = not trusted
         self.scalars = scalars.ScalarReader()
         self.plain_keys: dict[str, Any] = {}  # cache of resolved plain keys
@@ -165,12 +167,12 @@ class _Builder:
                     return [self._from_json(json.loads(self.text))]
                 except (ValueError, RecursionError):
                     pass  # then it was meant as YAML
-            fault = yaml_faults.explain(
-                error, self.text, self.name, self.first_line, judge=self.judge, secret=self.secret
+            fault = yaml_errors.explain(
+                error, self.text, self.name, self.first_line, scorer=self.scorer, secret=self.secret
             )
             raise PlaybookError([fault]) from error
         except RecursionError as error:
-            message, hint = "the YAML is nested too deeply", yaml_faults.DEPTH_HINT
+            message, hint = "the YAML is nested too deeply", yaml_errors.DEPTH_HINT
             raise PlaybookError.of("nested-too-deep", message, self._where_it_stopped(), help=hint) from error
 
     def _where_it_stopped(self) -> Origin:
@@ -408,11 +410,11 @@ class _Builder:
         flow = getattr(event, "flow_style", False)
         starts: Any = key.start_mark
         if flow and type(key) is yaml.MappingStartEvent and starts.index == event.start_mark.index + 1:
-            return PlaybookError([yaml_faults.unquoted_template(self._origin(event), self.text, self.first_line)])
+            return PlaybookError([yaml_errors.unquoted_template(self._origin(event), self.text, self.first_line)])
         origin = self._origin(key)
         source = self.text.split("\n")[origin.line - self.first_line]
         if source[origin.column - 1 :].startswith("{{"):
-            return PlaybookError([yaml_faults.unquoted_template(origin, self.text, self.first_line)])
+            return PlaybookError([yaml_errors.unquoted_template(origin, self.text, self.first_line)])
         return self._fault("unusable-key", "a list or mapping cannot be a key", key)
 
     def _duplicate(self, key: Any, event: Any, first: Origin) -> None:

@@ -2,7 +2,7 @@
 
 The parser rarely stops where the mistake is. So common mistakes (indentation, quotes, colons, dashes, brackets) are
 undone one at a time in the preceding lines, and the text is parsed again. The most plausible successful edit wins:
-`judge` scores the nodes that PyYAML composes from each candidate.
+`scorer` scores the nodes that PyYAML composes from each candidate.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from pyplay.startup.yaml_library import yaml
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
 
-    Judge = Callable[[Any], float]
+    NodeScorer = Callable[[Any], float]
     """Returns a penalty for how unlike the expected content a composed node is; 0 is a perfect fit."""
 
 _BEFORE, _AFTER = 400, 80
@@ -66,7 +66,7 @@ class Edit(NamedTuple):
     line: str
 
 
-def find_edit(lines: Sequence[str], row: int, context_row: int, judge: Judge | None = None) -> Edit | None:
+def find_edit(lines: Sequence[str], row: int, context_row: int, scorer: NodeScorer | None = None) -> Edit | None:
     """Return an edit that makes `lines` valid YAML, or None.
 
     The parser stopped at `row` while reading the construct that starts at `context_row`; both count from 0.
@@ -82,7 +82,7 @@ def find_edit(lines: Sequence[str], row: int, context_row: int, judge: Judge | N
         node = _composed([*lines[start : edit.row], edit.line, *_below(lines[edit.row + 1 : end], edit)])
         if node is None:
             continue
-        cost += judge(node) if judge is not None else 0.0
+        cost += scorer(node) if scorer is not None else 0.0
         if best is None or cost < best[0]:
             best = cost, edit
     return best[1] if best else None
@@ -215,10 +215,10 @@ def _quoted(line: str) -> Iterator[tuple[Typo, int, str]]:
     if match := _VALUE.match(bare):
         head, value = match.groups()
         if not value.startswith(("#", "|", ">", "&", "*", "!", "[")) and (value[0] != "{" or value[:2] == "{{"):
-            yield Typo.UNQUOTED, len(head), head + requoted(value)
+            yield Typo.UNQUOTED, len(head), head + requote(value)
 
 
-def requoted(value: str) -> str:
+def requote(value: str) -> str:
     """Quote `value` so that every character is preserved, replacing any existing outer quotes."""
     value = value.strip()
     for quote in "\"'":

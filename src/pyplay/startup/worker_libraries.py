@@ -25,7 +25,7 @@ def load_quickly(*libraries: Literal["asyncio", "jinja2"]) -> None:
     """Import `libraries` the quick way. If that fails for one, the next ordinary import loads it.
 
     Jinja, asyncio and what they import have patterns that take 4 ms to compile; those that templates need are compiled
-    later (`TemplateEnvironment.make_ready`). Jinja has annotations whose types take as long.
+    later (`TemplateEnvironment.warm_up`). Jinja has annotations whose types take as long.
     """
     with (
         late_patterns(),

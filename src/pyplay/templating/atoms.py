@@ -19,7 +19,7 @@ class AtomList(list[Any]):
     __slots__ = ()
 
 
-class StandIn:
+class Placeholder:
     """A placeholder for a value that is not known yet. It passes unchanged through templates and into variables."""
 
     __slots__ = ()

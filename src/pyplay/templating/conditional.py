@@ -17,8 +17,8 @@ from pyplay.diagnostics.errors import TemplateError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.splitter import is_one_template
 from pyplay.source.text import Trusted, may_be_evaluated, origin_of
-from pyplay.templating import faults
-from pyplay.templating.atoms import StandIn
+from pyplay.templating import errors
+from pyplay.templating.atoms import Placeholder
 from pyplay.templating.omit import OMIT
 from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import Undefined, UndefinedUse
@@ -73,7 +73,7 @@ def holds(templar: Renderer, condition: Any) -> bool:
             result.fail()
         return _boolean(templar, result, condition, origin)
     except UndefinedUse as error:
-        raise faults.undefined_error(error.undefined, templar, origin) from error
+        raise errors.undefined_error(error.undefined, templar, origin) from error
 
 
 def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
@@ -94,7 +94,7 @@ def _evaluate(templar: Renderer, condition: Trusted, text: str) -> Any:
 
 
 def _boolean(templar: Renderer, result: Any, condition: Any, origin: Origin | None) -> bool:
-    if isinstance(result, (bool, StandIn)):
+    if isinstance(result, (bool, Placeholder)):
         return bool(result)  # a stand-in refuses
     if result is OMIT:
         raise TemplateError.of("omitted-condition", f"the condition '{_shorten(condition)}' evaluates to omit", origin)

@@ -15,7 +15,7 @@ from jinja2.nodes import EvalContext
 from jinja2.runtime import Context
 from jinja2.utils import missing
 
-from pyplay.source.reads import check_words
+from pyplay.source.reads import check_user_written
 from pyplay.templating.scope import MISSING
 
 if TYPE_CHECKING:
@@ -74,7 +74,7 @@ def option_variable(variables: Any, name: str) -> Any:
         scope = variables.templar.scope
         if scope.is_fact(name):
             return None
-        check_words(name, scope.get(name))
+        check_user_written(name, scope.get(name))
     return variables.get(name) if variables else None
 
 

@@ -18,10 +18,10 @@ from pyplay.source.outside import open_text, stat
 from pyplay.source.text import origin_of
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating import functions
-from pyplay.templating.compiler.calls import CallTable, watched
+from pyplay.templating.compiler.calls import CallTable, report_external_reads
 from pyplay.templating.compiler.codegen import EMBEDDED, NativeCodeGenerator, embed, may_load, parse_expression
 from pyplay.templating.compiler.lexer import TemplateLexer
-from pyplay.templating.compiler.members import hides
+from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import ScopeContext, ScopedTemplate, globals_of
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.marks import DISK, is_lazy
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from jinja2 import nodes
     from jinja2.lexer import Lexer
 
-    from pyplay.templating.compiler.calls import Elsewhere
+    from pyplay.templating.compiler.calls import ShortNameFinder
     from pyplay.templating.rendering import Renderer
 
 MAX_COMPILED = 20_000
@@ -73,7 +73,7 @@ class JinjaEnvironment(SandboxedEnvironment):
         extensions: list[str],
         filters: Mapping[str, Any],
         tests: Mapping[str, Any],
-        elsewhere: Mapping[str, Elsewhere],
+        short_name_finders: Mapping[str, ShortNameFinder],
     ) -> None:
         super().__init__(
             extensions=extensions,
@@ -87,11 +87,16 @@ class JinjaEnvironment(SandboxedEnvironment):
         self.policies["json.dumps_kwargs"] = {"sort_keys": True, "default": functions.json_default}
         self.own_lexer = TemplateLexer(self, raw=True)
         own: Any = self
-        table = partial(self.table_class, outside=owner.outside, secrets=owner.secrets, tolerate=owner.state.tolerate)
-        self.filters = table("filter", filters, {**own.filters, **ENGINE_FILTERS}, elsewhere.get("filter"))
-        self.tests = table("test", tests, own.tests, elsewhere.get("test"))
+        table = partial(
+            self.table_class,
+            on_external_read=owner.on_external_read,
+            secrets=owner.secrets,
+            tolerate=owner.state.tolerate,
+        )
+        self.filters = table("filter", filters, {**own.filters, **ENGINE_FILTERS}, short_name_finders.get("filter"))
+        self.tests = table("test", tests, own.tests, short_name_finders.get("test"))
         names = globals_of(self)
-        names.update(functions.GLOBALS, omit=OMIT, now=watched(functions.now, owner.outside))
+        names.update(functions.GLOBALS, omit=OMIT, now=report_external_reads(functions.now, owner.on_external_read))
         names[EMBEDDED] = functions.render_constant
 
     def for_files(self, options: Mapping[str, Any]) -> JinjaEnvironment:
@@ -110,14 +115,14 @@ class JinjaEnvironment(SandboxedEnvironment):
         if (type(obj) is LazyMap or type(obj) is dict) and attribute not in _DICT_ATTRIBUTES:
             mapping = cast("dict[Any, Any]", obj)
             return mapping[attribute] if attribute in mapping else self.undefined(obj=obj, name=attribute)
-        return self._item(obj, attribute) if hides(cast("Any", obj), attribute) else super().getattr(obj, attribute)
+        return self._item(obj, attribute) if is_hidden(cast("Any", obj), attribute) else super().getattr(obj, attribute)
 
     def getitem(self, obj: Any, argument: Any) -> Any:
         """Return `obj[argument]`, or the attribute of that name where there is no such key, as Jinja does."""
         try:
             return obj[argument]
         except (AttributeError, TypeError, LookupError):
-            if isinstance(argument, str) and hides(obj, argument):
+            if isinstance(argument, str) and is_hidden(obj, argument):
                 return self.undefined(obj=obj, name=argument)
             return super().getitem(obj, argument)
 
@@ -165,7 +170,7 @@ class JinjaEnvironment(SandboxedEnvironment):
     def _load_template(self, name: str, globals: Any) -> jinja2.Template:  # noqa: A002  # Jinja's name
         """Return the template file that an include, import or extends names."""
         del globals
-        self.owner.outside(DISK)
+        self.owner.on_external_read(DISK)
         templar = self.owner.state.templar
         path = templar.find_template(name) if templar is not None else None
         if path is None:
@@ -219,13 +224,19 @@ class PathTemplate:
 
 
 class TemplateEnvironment:
-    """The state that all templates share in one process.
+    """The state that all templates share in one process: functions, settings and the caches of compiled templates.
 
-    `filters`, `tests` and `lookups` map names (short, or with `ansible.builtin.`) to functions. These mappings may find
-    plugins on demand. `settings` gives `jinja2_extensions` and `allow_broken_conditionals`. `inventory_hostnames` and
-    `read_bytes` are services for lookups (see `LookupCall`). `elsewhere` is the last resort for finding a filter or
-    test by its short name; it is keyed by kind (filter, test). `secrets` collects decrypted texts. `outside` is called
-    before a template looks at `marks.DISK` or `marks.CLOCK`.
+    Args:
+        settings: The run's settings, such as `jinja2_extensions` and `allow_broken_conditionals`.
+        filters: Filters by short name or `ansible.builtin.` name. The mapping may load plugins on demand.
+        tests: Tests, in the same form.
+        lookups: Lookups, in the same form.
+        secrets: Collects decrypted texts, so that they can be masked in output.
+        inventory_hostnames: Returns the hosts that match a pattern. It is passed to lookups; see `LookupCall`.
+        read_bytes: Reads a file and decrypts it if necessary. It is passed to lookups, too.
+        short_name_finders: For "filter" and "test", a function that searches the collections for a short name.
+            It is called only if no other function has that name.
+        on_external_read: Called with `marks.DISK` or `marks.CLOCK` before a template reads the disk or the clock.
     """
 
     jinja_class = JinjaEnvironment
@@ -241,18 +252,18 @@ class TemplateEnvironment:
         secrets: SecretTexts | None = None,
         inventory_hostnames: Callable[[str], list[str]] | None = None,
         read_bytes: Callable[[str], bytes] | None = None,
-        elsewhere: Mapping[str, Elsewhere] | None = None,
-        outside: Callable[[str], object] | None = None,
+        short_name_finders: Mapping[str, ShortNameFinder] | None = None,
+        on_external_read: Callable[[str], object] | None = None,
     ) -> None:
         self.settings = settings
         self.lookups: Mapping[str, Callable[..., Any]] = lookups if lookups is not None else {}
         self.secrets = secrets if secrets is not None else SecretTexts()
         self.inventory_hostnames = inventory_hostnames
         self.read_bytes = read_bytes
-        self.outside = outside or _nothing
+        self.on_external_read = on_external_read or _nothing
         self.state = RenderState(self.secrets)
         self.reported: set[str] = set()  # once-only deprecations already reported by this process
-        self.jinja = self._make_jinja(filters or {}, tests or {}, elsewhere or {})
+        self.jinja = self._make_jinja(filters or {}, tests or {}, short_name_finders or {})
         self._compiled: dict[str, Compiled | PathTemplate] = {}
         self._expressions: dict[tuple[str, bool], Compiled] = {}
         self._templates: dict[tuple[str, str | None, int], Compiled] = {}
@@ -260,16 +271,16 @@ class TemplateEnvironment:
         self._overlays: dict[tuple[tuple[str, Any], ...], JinjaEnvironment] = {}
 
     def _make_jinja(
-        self, filters: Mapping[str, Any], tests: Mapping[str, Any], elsewhere: Mapping[str, Elsewhere]
+        self, filters: Mapping[str, Any], tests: Mapping[str, Any], short_name_finders: Mapping[str, ShortNameFinder]
     ) -> JinjaEnvironment:
         extensions: list[str] = list(getattr(self.settings, "jinja2_extensions", None) or ())
         if extensions:
             from pyplay.templating.compiler.extensions import check_extensions  # noqa: PLC0415  # few have any
 
             check_extensions(extensions)
-        return self.jinja_class(self, extensions, filters, tests, elsewhere)
+        return self.jinja_class(self, extensions, filters, tests, short_name_finders)
 
-    def make_ready(self) -> None:
+    def warm_up(self) -> None:
         """Compile the lexer's patterns now, so that forked processes inherit them.
 
         Also loads the codec for string literals.

@@ -11,7 +11,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.source.splitter import is_one_template
 from pyplay.source.text import Trusted, origin_of
 from pyplay.startup.dataclass import replace
-from pyplay.templating import faults
+from pyplay.templating import errors
 from pyplay.templating.compiler.codegen import parse_expression
 from pyplay.templating.compiler.named_calls import named_calls
 from pyplay.templating.scope import MapScope
@@ -62,10 +62,10 @@ class Inspector:
         for kind, name, sure in named_calls(tree):
             table: Any = jinja.filters if kind == "filter" else jinja.tests
             if name not in table:
-                fault = faults.unknown_call(kind, name, text, origin, self._templar)
+                fault = errors.unknown_call(kind, name, text, origin, self._templar)
                 yield fault if sure else replace(fault, severity=Severity.WARNING)
 
     def _faults(self, error: jinja2.TemplateSyntaxError, text: str, origin: Origin | None) -> Iterator[Diagnostic]:
-        fault: Any = faults.template_error(error, text, origin, self._templar)
+        fault: Any = errors.template_error(error, text, origin, self._templar)
         if isinstance(fault, AuthorError):
             yield from fault.diagnostics

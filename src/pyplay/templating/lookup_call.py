@@ -14,14 +14,14 @@ from pyplay.source import outside
 from pyplay.source.collection_homes import home_hint
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
 from pyplay.startup.dataclass import replace
-from pyplay.templating.atoms import StandIn
+from pyplay.templating.atoms import Placeholder
 from pyplay.templating.context import VarsView
 from pyplay.templating.lookups.base import LookupCall, LookupFailed
 from pyplay.templating.lookups.registry import REARRANGING, REPEATABLE
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.omit import OMIT
 from pyplay.templating.undefined import Undefined, UndefinedUse
-from pyplay.templating.values import finish, plain, trust_kept
+from pyplay.templating.values import finish, plain, plain_keeping_trust
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -74,7 +74,7 @@ def run_lookup(
         call = replace(call, read_bytes=partial(_read_into, contents, read, templar.environment.secrets))
 
     def ask() -> list[Any]:
-        return trust_kept(list(function(terms, call, **(options or {}))))
+        return plain_keeping_trust(list(function(terms, call, **(options or {}))))
 
     try:
         results = ask() if short_name(name) in REPEATABLE else outside.answer(("lookup", name, terms, options), ask)
@@ -117,7 +117,7 @@ def call_lookup(templar: Renderer, name: str, terms: list[Any], options: dict[st
     except (UndefinedUse, PyplayError, LookupFailed) as error:
         if isinstance(error, UndefinedUse) and (errors == "strict" or not arguments or error.undefined.error is None):
             return error.undefined  # to be defaulted, or to fail when it is used
-        if isinstance(getattr(error, "unknown", None), StandIn):  # in a plan, this is not a failure
+        if isinstance(getattr(error, "unknown", None), Placeholder):  # in a plan, this is not a failure
             raise
         if errors == "strict":
             return templar.environment.state.tolerate(error)

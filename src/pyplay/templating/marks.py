@@ -49,11 +49,11 @@ def reads_clock(function: Function) -> Function:
     return function
 
 
-def what_it_reads(function: object) -> str:
+def external_state_of(function: object) -> str:
     """Return the external state that `function` reads, or "". User plugins may read anything."""
-    return getattr(function, READS, "" if is_ours(function) else DISK)
+    return getattr(function, READS, "" if is_builtin_function(function) else DISK)
 
 
-def is_ours(function: object) -> bool:
+def is_builtin_function(function: object) -> bool:
     """Whether `function` is pyplay's or Jinja's, not one of users or collections."""
     return str(getattr(function, "__module__", "")).partition(".")[0] in _PURE

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import is_builtin_fact
 from pyplay.source import outside
-from pyplay.source.reads import By, check_words, is_credential, set_by
+from pyplay.source.reads import SetBy, check_user_written, is_credential, who_may_set
 from pyplay.source.text import SourceList, SourceMap, origin_of
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
@@ -27,8 +27,8 @@ def read_option(templar: Templar, name: str) -> Any:
     raw = templar.scope.get(name)
     if raw is MISSING or raw is None:
         return None
-    check_words(name, raw, origin_of(raw))
-    templar = for_option(templar, raw, strict=set_by(name) is By.USERS)
+    check_user_written(name, raw, origin_of(raw))
+    templar = for_option(templar, raw, strict=who_may_set(name) is SetBy.USERS)
     if is_credential(name):
         with outside.view().live():
             value = templar.resolve(raw)

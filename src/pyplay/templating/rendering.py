@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     Frame = tuple[int, int, str]  # the ids of the scope and template, and the template's name in messages
 
-MOST_FAILURES = 1000
+MAX_FAILED_CALLS = 1000
 """How many failed calls one template may leave unused. Each holds kilobytes, and a host can provoke one per line."""
 
 
@@ -57,7 +57,7 @@ class RenderState(threading.local):
     def tolerate(self, error: Exception) -> Undefined:
         """Return the value that stands for the `error` of a call. Raises it if the template has had too many."""
         self._failures += 1
-        if self._failures > MOST_FAILURES:
+        if self._failures > MAX_FAILED_CALLS:
             raise error
         return failed(error)
 
@@ -132,7 +132,7 @@ class Renderer(TemplarLike, Protocol):
         """Return the value of a bare expression, rendered at its top level."""
         ...
 
-    def searching_first(self, directory: str) -> Renderer:
+    def with_search_directory(self, directory: str) -> Renderer:
         """Return a templar that searches files in `directory` before all others."""
         ...
 

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultText
 
 
-class Opened(str):
+class DecryptedText(str):
     """A decrypted inline value. It is a plain string except to code that checks for encryption, such as `to_yaml`."""
 
     __slots__ = ("sealed",)
@@ -29,7 +29,7 @@ class Opened(str):
 
     def __reduce__(self) -> tuple[Any, ...]:
         """Keep the ciphertext between the processes of a run: a value of set_fact stays `vault_encrypted`."""
-        return Opened, (str.__str__(self), self.sealed)
+        return DecryptedText, (str.__str__(self), self.sealed)
 
 
 class Sealed:

@@ -29,11 +29,11 @@ else:  # most runs have no secrets, and do not even load the package
     with late_modules(*_PARTS):
         forms, index, short = map(import_module, _PARTS)
 
-IN_PATTERN = 1000
+MAX_PATTERN_SECRETS = 1000
 """The most secrets that are found with a regular expression. All others go into an index."""
-FRESH = 300
+MAX_PENDING_FORMS = 300
 """The number of secret forms that are searched individually; above it, one pattern is compiled for all."""
-PER_TEMPLATE = 20_000
+MAX_DERIVED_PER_TEMPLATE = 20_000
 """How many values or lines one template may derive. A host that knows a secret could otherwise stall the run."""
 _LINE = 1000  # characters that count as one more line
 _PATTERN_SIZE = 1 << 17  # characters of all secrets in the pattern
@@ -43,7 +43,7 @@ _DEPTH = 20  # levels of a container that are looked into
 _PAIR = late_pattern(r"('[\w-]{1,200}': )(True|False|-?[\d.]{1,3}(?![\d.])|'[^']{1,3}'|\[[^\[\]:]{1,700}\])")
 
 
-class Word(str):
+class SecretWord(str):
     """A secret that is masked only where it stands alone, as a number does."""
 
     __slots__ = ()
@@ -79,14 +79,14 @@ class SecretTexts:
 
     def add(self, text: str) -> None:
         """Remember `text`, and the lines of it if it has several, since programs print them one by one."""
-        if isinstance(text, short.Pair):
+        if isinstance(text, short.SecretPair):
             self._texts[text], self._has_pairs = None, True
             return
-        is_word = isinstance(text, Word)
+        is_word = isinstance(text, SecretWord)
         for part in (text,) if is_word else (text, *text.splitlines()):
             stripped = str.__str__(part).strip()
-            if len(stripped) >= forms.SHORTEST and stripped not in self._texts:
-                secret = Word(stripped) if is_word else stripped
+            if len(stripped) >= forms.MIN_LENGTH and stripped not in self._texts:
+                secret = SecretWord(stripped) if is_word else stripped
                 if self._suits_pattern(stripped):
                     self._add_to_pattern(secret)
                 else:
@@ -98,10 +98,10 @@ class SecretTexts:
 
         For a date, also remember how it is spelled in JSON and inside a rendered list.
         """
-        self.add(Word(value))
+        self.add(SecretWord(value))
         if not isinstance(value, int | float):
-            self.add(Word(value.isoformat()))
-            self.add(Word(repr(value)))
+            self.add(SecretWord(value.isoformat()))
+            self.add(SecretWord(repr(value)))
 
     def add_short(self, name: Any, value: Any, raw: Any = None, *, encrypted: bool = True) -> None:
         """Remember the short `value` of `name` if it was `encrypted` or its template `raw` outputs a short secret."""
@@ -117,15 +117,15 @@ class SecretTexts:
                 self._short.setdefault(short.last_name(name), set()).add(str(value).lower())
 
     def _shows_short(self, template: str, value: Any) -> bool:
-        shorts = [each for name in short.written_out(template) for each in tuple(self._short.get(name, ()))]
+        shorts = [each for name in short.output_names(template) for each in tuple(self._short.get(name, ()))]
         is_text = isinstance(value, str) or short.is_short(value)
         return is_text and any(each in str(value).lower() for each in shorts)
 
     def _suits_pattern(self, text: str) -> bool:
         """Whether the pattern stays quick with `text`. A host may have chosen it to almost match everywhere."""
-        if len(self._patterned) >= IN_PATTERN or self._size + len(text) > _PATTERN_SIZE:
+        if len(self._patterned) >= MAX_PATTERN_SECRETS or self._size + len(text) > _PATTERN_SIZE:
             return False
-        head = text[: forms.SHORTEST]
+        head = text[: forms.MIN_LENGTH]
         alike = self._heads.get(head, 0) + text.count(head)
         if alike <= _ALIKE:
             self._heads[head], self._size = alike, self._size + len(text)
@@ -133,7 +133,12 @@ class SecretTexts:
 
     def _add_to_pattern(self, text: str) -> None:
         """Start masking `text`. The pattern is kept if there are few new texts and none contains an older one."""
-        if self._pattern is None or isinstance(text, Word) or len(self._fresh) > FRESH or self._rest_of(text) != text:
+        if (
+            self._pattern is None
+            or isinstance(text, SecretWord)
+            or len(self._fresh) > MAX_PENDING_FORMS
+            or self._rest_of(text) != text
+        ):
             self._pattern = None
         else:
             self._fresh.update(dict.fromkeys(forms.forms_of(text)))
@@ -148,20 +153,20 @@ class SecretTexts:
         if not self._texts:
             return
         before = [text for argument in arguments for text in _texts_of(argument, pairs=self._has_pairs)]
-        before = [text for text in before if not isinstance(text, short.Pair) or text in self._texts]
+        before = [text for text in before if not isinstance(text, short.SecretPair) or text in self._texts]
         rest = [self._rest_of(text) for text in before]
         if rest == before:
             return
         whole = "\0".join(rest)
         new = list(_not_within(whole, _texts_of(result)))
-        is_changed = any(isinstance(text, short.Pair) for text in before) or not self._found_in(
+        is_changed = any(isinstance(text, short.SecretPair) for text in before) or not self._found_in(
             before
         ) <= self._found_in(new)
         new = [text for text in new if text not in self._texts and (is_changed or self._rest_of(text) == text)]
         self._count(sum(map(_cost_of, new)))
         for text in new:
             self.add(text)
-        if self.are_spelled_in([result]):
+        if self.has_split_secret([result]):
             self._count(len(result) // _LINE)
             self.add(str(result))
         if whole == MASK:
@@ -173,8 +178,11 @@ class SecretTexts:
 
     def _count(self, values: int) -> None:
         self._work.derived += values
-        if self._work.derived > PER_TEMPLATE:
-            message = f"this template derives more than {PER_TEMPLATE} values or lines from a secret, too many to mask"
+        if self._work.derived > MAX_DERIVED_PER_TEMPLATE:
+            message = (
+                f"this template derives more than {MAX_DERIVED_PER_TEMPLATE} values or lines from a secret, "
+                "too many to mask"
+            )
             raise TemplateError.of("too-many-secrets", message, help="select the part that you need first")
 
     def _found_in(self, texts: Iterable[str]) -> set[str]:
@@ -194,16 +202,16 @@ class SecretTexts:
             for member in cast("list[Any]", value):
                 self._add_members(member, depth - 1)
 
-    def are_spelled_in(self, arguments: Iterable[Any]) -> bool:
+    def has_split_secret(self, arguments: Iterable[Any]) -> bool:
         """Whether one of `arguments` is a list that spells a secret."""
-        return any((letters := spelled(each)) and self._rest_of(letters) != letters for each in arguments)
+        return any((letters := join_fragments(each)) and self._rest_of(letters) != letters for each in arguments)
 
     def _rest_of(self, text: str) -> str:
         """Return `text` with all literal occurrences of secrets masked."""
         if text in self._texts:
             return MASK
-        inside = [secret for secret in self._patterned if secret in text and not isinstance(secret, Word)]
-        return index.masked_spans(text, sorted((*_places_of(inside, text), *self._index.spans(text))))
+        inside = [secret for secret in self._patterned if secret in text and not isinstance(secret, SecretWord)]
+        return index.mask_spans(text, sorted((*_places_of(inside, text), *self._index.spans(text))))
 
     def occur_in(self, value: Any) -> bool:
         """Whether a text or number in `value` holds a secret."""
@@ -223,15 +231,20 @@ class SecretTexts:
         """Return `text` with every secret masked, including its quoted and encoded forms."""
         if not self._texts:
             return text
-        if isinstance(text, short.Pair):
+        if isinstance(text, short.SecretPair):
             return MASK if text in self._texts else text
         if self._pattern is None or (self._index and self._fresh):
             self._fresh.clear()
             spellings = {
-                form for secret in self._patterned if not isinstance(secret, Word) for form in forms.forms_of(secret)
+                form
+                for secret in self._patterned
+                if not isinstance(secret, SecretWord)
+                for form in forms.forms_of(secret)
             }
-            words = [forms.alone(secret) for secret in self._patterned if isinstance(secret, Word)]
-            self._pattern = re.compile("|".join([*([forms.either(spellings)] if spellings else []), *words]) or "(?!)")
+            words = [forms.word_pattern(secret) for secret in self._patterned if isinstance(secret, SecretWord)]
+            self._pattern = re.compile(
+                "|".join([*([forms.alternation_pattern(spellings)] if spellings else []), *words]) or "(?!)"
+            )
         spans = _places_of(self._fresh, text) if self._fresh else []
         match = self._pattern.search(text)
         while match:  # secrets may overlap, and a host can choose one that covers only the start of another
@@ -240,7 +253,7 @@ class SecretTexts:
         if self._index:
             spans += self._index.spans(text)
         if spans:
-            text = index.masked_spans(text, sorted(spans))
+            text = index.mask_spans(text, sorted(spans))
         if self._has_pairs:
             text = _PAIR.sub(lambda pair: pair[1] + MASK if pair[0] in self._texts else pair[0], text)
         return text
@@ -262,14 +275,16 @@ def _cost_of(text: str) -> int:
     return len(text.splitlines()) + len(text) // _LINE + min(len(text), 4000) // 100
 
 
-def spelled(value: Any, depth: int = 2) -> str:
+def join_fragments(value: Any, depth: int = 2) -> str:
     """Return the text that a list of single characters or short pieces spells, or "" for any other value."""
     if not isinstance(value, list):
         return ""
     pieces: list[str] = []
     for member in list[Any].__iter__(cast("Any", value)):
         piece = (
-            member if isinstance(member, str) and len(member) < forms.SHORTEST else depth and spelled(member, depth - 1)
+            member
+            if isinstance(member, str) and len(member) < forms.MIN_LENGTH
+            else depth and join_fragments(member, depth - 1)
         )
         if not piece and not (isinstance(member, str) and not member):
             return ""
@@ -285,7 +300,7 @@ def _not_within(whole: str, texts: Iterable[str]) -> Iterator[str]:
     """
     at, left = 0, _SEARCHED + 8 * len(whole)
     for text in dict.fromkeys(texts):
-        if len(text) < forms.SHORTEST:
+        if len(text) < forms.MIN_LENGTH:
             continue
         place = whole.find(text, at) if left > 0 else -1
         left -= len(whole) if place < 0 else place - at
@@ -307,13 +322,13 @@ def _texts_of(value: Any, depth: int = _DEPTH, *, pairs: bool = False) -> list[s
     if isinstance(value, bool) or value is None or depth == 0:
         return []
     if isinstance(value, int | float | dt.date):
-        return [Word(value)]
+        return [SecretWord(value)]
     members: Iterable[Any] = ()  # read through the base class: a guarded container raises at undefined members
     if isinstance(value, dict):
         items = dict[Any, Any].items(cast("Any", value))
         members = [part for item in items for part in (*item, short.pair_of(*item) if pairs else None)]
     elif isinstance(value, list):
-        members = [*list[Any].copy(cast("Any", value)), spelled(value) or None]
+        members = [*list[Any].copy(cast("Any", value)), join_fragments(value) or None]
     elif isinstance(value, tuple | set):
         members = cast("list[Any]", value)
     return [text for member in members for text in _texts_of(member, depth - 1, pairs=pairs)]

@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import PyplayError, TemplateError, UndefinedError
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, origin_of
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
-from pyplay.templating import conditional, faults, lookup_call, text_files
+from pyplay.templating import conditional, errors, lookup_call, text_files
 from pyplay.templating.atoms import ATOMS, AtomList
 from pyplay.templating.context import VarsView
 from pyplay.templating.defined import defined_members
@@ -24,7 +24,7 @@ from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.lookups.search import find_file, search_directories
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING, OverlayScope, SelfReference
-from pyplay.templating.sealed import Opened, Sealed
+from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.secrecy.short import is_from_vault, is_short
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import Undefined, UndefinedUse, failed
@@ -85,7 +85,7 @@ class Templar:
             return self._deep(value)
         except jinja2.TemplateError as error:
             text = "" if isinstance(value, jinja2.Undefined) else str(value)
-            raise faults.template_error(error, text, origin_of(value), self) from error
+            raise errors.template_error(error, text, origin_of(value), self) from error
 
     def resolve_defined(self, value: Any) -> Any:
         """Return `value` as `resolve` does, but leave out undefined members at any depth.
@@ -95,7 +95,7 @@ class Templar:
         try:
             return defined_members(self.render(value))
         except jinja2.TemplateError as error:
-            raise faults.template_error(error, str(value), origin_of(value), self) from error
+            raise errors.template_error(error, str(value), origin_of(value), self) from error
 
     def evaluate(self, expression: str) -> Any:
         """Return the value of a bare expression, rendered recursively. Raises as `resolve`.
@@ -105,7 +105,7 @@ class Templar:
         try:
             return finish(self.expression(expression))
         except jinja2.TemplateError as error:
-            raise faults.template_error(error, expression, origin_of(expression), self) from error
+            raise errors.template_error(error, expression, origin_of(expression), self) from error
 
     def condition(self, value: Any) -> bool:
         """Whether `value`, a condition or a list of them, holds. Raises as `resolve`, also for a non-boolean."""
@@ -136,7 +136,7 @@ class Templar:
         except PyplayError:
             raise
         except Exception as error:  # plugin code may raise anything
-            raise faults.template_error(error, f"with_{name}", origin_of(terms), self) from error
+            raise errors.template_error(error, f"with_{name}", origin_of(terms), self) from error
 
     def with_vars(self, extra: Mapping[str, Any]) -> Templar:
         """Return a templar that sees the variables `extra`, raw, before all others."""
@@ -153,7 +153,7 @@ class Templar:
             subdir=self.subdir,
         )
 
-    def searching_first(self, directory: str) -> Templar:
+    def with_search_directory(self, directory: str) -> Templar:
         """Return a templar that searches files in `directory` before all others."""
         path = (directory, *self.search_path)
         return type(self)(self.environment, self.scope, search_path=path, basedir=self.basedir, notices=self.notices)
@@ -227,7 +227,7 @@ class Templar:
             except PyplayError as error:
                 return Sealed(value, error)
             self.environment.secrets.add(secret)
-            return Opened(str.__str__(secret), value)
+            return DecryptedText(str.__str__(secret), value)
         if isinstance(value, Secret):
             return self._render_secret(value)
         if isinstance(value, Trusted):
@@ -360,7 +360,7 @@ class Templar:
         stack = state.stack
         entry = (id(self.scope), id(template), name or template)
         if entry in stack or len(stack) >= MAX_DEPTH:
-            return failed(faults.recursion_error(_cycle(stack, entry), origin_of(template)))
+            return failed(errors.recursion_error(_cycle(stack, entry), origin_of(template)))
         outer = state.enter(template, self.notices)
         stack.append(entry)
         try:
@@ -372,7 +372,7 @@ class Templar:
                 raise
             value = failed(error)
         except RecursionError as error:
-            raise faults.recursion_error(_cycle(stack, entry), origin_of(template)) from error
+            raise errors.recursion_error(_cycle(stack, entry), origin_of(template)) from error
         except Exception as error:  # noqa: BLE001  # expressions of users may raise anything
             value = self._failed(error, template)
         finally:
@@ -383,10 +383,10 @@ class Templar:
         return value
 
     def _failed(self, error: Exception, template: str) -> Undefined:
-        return failed(faults.template_error(error, template, origin_of(template), self))
+        return failed(errors.template_error(error, template, origin_of(template), self))
 
     def _fail(self, error: Exception, template: str) -> NoReturn:
-        raise faults.template_error(error, template, origin_of(template), self) from error
+        raise errors.template_error(error, template, origin_of(template), self) from error
 
 
 def _cycle(stack: list[tuple[int, int, str]], entry: tuple[int, int, str]) -> list[str]:

@@ -12,7 +12,7 @@ _MAX_TRIED, _MAX_LENGTH = 150, 1000
 _LONE_EQUALS = re.compile(r"(?<![=!<>])=(?!=)")
 
 
-def fixed(text: str, is_good: Callable[[str], bool]) -> str | None:
+def find_fix(text: str, is_good: Callable[[str], bool]) -> str | None:
     """Return the template `text` as it should probably be, or None if that is not known.
 
     `is_good` says whether a template can be read.

@@ -15,7 +15,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
 from pyplay.source.text import Trusted
 from pyplay.startup.patterns import late_pattern
-from pyplay.templating import faults
+from pyplay.templating import errors
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import concat, finish, text_of
 
@@ -64,7 +64,7 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
     set_options.update(header)
     shift = 1 if header else 0
     if path:
-        templar = templar.searching_first(os.path.dirname(outside.abspath(path)))  # noqa: PTH120  # plain strings
+        templar = templar.with_search_directory(os.path.dirname(outside.abspath(path)))  # noqa: PTH120  # plain strings
     origin = Origin(path) if path else None
     state = templar.environment.state
     outer = state.enter(Trusted("", origin), templar.notices)
@@ -74,14 +74,14 @@ def render_native(templar: Renderer, content: str, *, path: str | None = None, *
         with state.loading_for(templar):
             return _with_newlines(concat(compiled.parts(templar)), content, newline)
     except UndefinedUse as error:
-        place = faults.place_in_files(path, error, shift) if path else None
+        place = errors.locate_in_files(path, error, shift) if path else None
         return error.undefined.placed("", place or origin)
     except AuthorError:
         raise
     except Exception as error:
-        fault = faults.template_error(error, path or content, origin, templar)
-        place = faults.place_in_files(path, error, shift) if path else None
-        raise (faults.placed_in_file(fault, path, place) if path else fault) from error
+        fault = errors.template_error(error, path or content, origin, templar)
+        place = errors.locate_in_files(path, error, shift) if path else None
+        raise (errors.add_file_location(fault, path, place) if path else fault) from error
     finally:
         state.leave(outer)
 
@@ -103,7 +103,7 @@ def _text(value: Any, templar: Renderer, path: str | None) -> str:
     try:
         return text_of(finish(value))
     except UndefinedUse as error:
-        raise faults.undefined_error(error.undefined, templar, Origin(path) if path else None) from error
+        raise errors.undefined_error(error.undefined, templar, Origin(path) if path else None) from error
 
 
 def split_header(content: str, path: str | None = None) -> tuple[str, dict[str, Any]]:

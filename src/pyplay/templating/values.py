@@ -15,10 +15,10 @@ import jinja2
 from markupsafe import Markup
 
 from pyplay.source.text import Computed, TemplateKey, Trusted
-from pyplay.templating.atoms import ATOMS, AtomList, StandIn
+from pyplay.templating.atoms import ATOMS, AtomList, Placeholder
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP, LazyList, members
 from pyplay.templating.omit import OMIT
-from pyplay.templating.sealed import Opened, Sealed
+from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.syntax import has_template
 from pyplay.templating.undefined import MissingElse, Undefined
 
@@ -54,11 +54,11 @@ def plain(value: Any, done: Done | None = None) -> Any:
     if value.__class__ in ATOMS:
         return value
     if isinstance(value, str):
-        return value if value.__class__ is Opened else str.__str__(value)
+        return value if value.__class__ is DecryptedText else str.__str__(value)
     return _plain_container(value, plain, done)
 
 
-def trust_kept(value: Any, done: Done | None = None) -> Any:
+def plain_keeping_trust(value: Any, done: Done | None = None) -> Any:
     """Return `value` as `plain` does, but keep user-written text trusted. For functions that only rearrange values.
 
     Text with a template in it loses its trust: it must not be rendered twice. A `TemplateKey` is kept, because it has
@@ -68,7 +68,7 @@ def trust_kept(value: Any, done: Done | None = None) -> Any:
         return value
     if isinstance(value, str):
         return value if value.__class__ is TemplateKey else plain(value)
-    return _plain_container(value, trust_kept, done)
+    return _plain_container(value, plain_keeping_trust, done)
 
 
 def _plain_container(value: Any, make: Make, done: Done | None) -> Any:
@@ -77,9 +77,9 @@ def _plain_container(value: Any, make: Make, done: Done | None) -> Any:
     if isinstance(value, dict):
         done = {} if done is None else done
         members = _pairs(cast("dict[Any, Any]", value), make, done)
-        if make is trust_kept:
+        if make is plain_keeping_trust:
             keys = cast("Iterable[Any]", value)
-            return {trust_kept(key): member for key, (_, member) in zip(keys, members, strict=True)}
+            return {plain_keeping_trust(key): member for key, (_, member) in zip(keys, members, strict=True)}
         return {plain(key): member for key, member in members}
     if kind is AtomList:
         return list(value)
@@ -167,7 +167,7 @@ def finish(value: Any, done: Done | None = None) -> Any:
         return _without_omitted((key, member if type(member) in ATOMS else finish(member)) for key, member in pairs)
     if isinstance(value, _VIEWS) or kind is _DICT_ITEMS:
         return _finish_members(cast("Iterable[Any]", value), done)
-    if isinstance(value, (int, float, dt.date, dt.time, bytes, StandIn)):
+    if isinstance(value, (int, float, dt.date, dt.time, bytes, Placeholder)):
         return value
     raise UnstorableError(value)
 

@@ -14,7 +14,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.combining import combined
+from pyplay.source.combining import combine_layers
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -112,7 +112,7 @@ class WrittenVars:
 
 def _replaced(layers: Sequence[Values]) -> Values:
     """Flatten `layers` (highest precedence first) into one, without merging nested mappings."""
-    return combined(reversed(layers), merging=False)
+    return combine_layers(reversed(layers), merging=False)
 
 
 def _vars(role: Role) -> Iterator[Values]:

@@ -13,7 +13,7 @@ from pyplay.inventory.members import short_hostname
 from pyplay.inventory.patterns import select_names
 from pyplay.playbook.places import search_path
 from pyplay.source import outside
-from pyplay.source.text import Trusted, as_written, origin_of
+from pyplay.source.text import Trusted, mark_trusted, origin_of
 from pyplay.templating.atoms import AtomList
 from pyplay.templating.scope import MISSING, Missing, SelfReference
 from pyplay.templating.syntax import has_template
@@ -197,7 +197,7 @@ def _own(raw: Any) -> Any:
 
 def _written(text: str | None) -> str | None:
     """Mark a string from an option or the inventory as written by the user."""
-    return as_written(text)
+    return mark_trusted(text)
 
 
 def _timeout(scope: Place) -> Any:

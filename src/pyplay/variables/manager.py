@@ -12,7 +12,7 @@ from pyplay.playbook.places import search_path, subdirectory
 from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.atoms import AtomList
-from pyplay.templating.watchful import templar_class
+from pyplay.templating.untrusted_templates import templar_class
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.layers import RoleLayers, WrittenVars, role_layers
 from pyplay.variables.precedence import stack_of
@@ -207,8 +207,10 @@ class VariableManager:
             if (plugins := self._vars_plugins) is None:
                 layers = host_layers(self.inventory, host, beside)
             else:
-                around = plugins.beside_inventory(self.inventory)
-                layers = host_layers(self.inventory, host, plugins.beside(self.inventory, vars_roots, beside), around)
+                around = plugins.sources_for_inventory(self.inventory)
+                layers = host_layers(
+                    self.inventory, host, plugins.sources_for(self.inventory, vars_roots, beside), around
+                )
             cached = self._host_layers[name, vars_roots] = tuple(reversed(layers))
         return cached
 

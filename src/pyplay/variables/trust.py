@@ -6,8 +6,8 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.reads import is_data, is_for_users
-from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, as_written, origin_of
+from pyplay.source.reads import is_data, restricts_data
+from pyplay.source.text import Computed, SourceList, SourceMap, Trusted, mark_trusted, origin_of
 from pyplay.templating.scope import MISSING
 from pyplay.variables.hostvars import HostVars
 from pyplay.variables.magic import HOST_MAGIC, MAGIC
@@ -45,8 +45,8 @@ def rendered_with_trust(name: str, raw: Any, templar: Templar) -> Any:
     trust matters.
     """
     value, untrusted = resolve_tracking_data(raw, templar)
-    is_own = not untrusted and (type(value) is str or is_for_users(name))
-    return as_written(value, origin_of(raw), Computed) if is_own else value
+    is_own = not untrusted and (type(value) is str or restricts_data(name))
+    return mark_trusted(value, origin_of(raw), Computed) if is_own else value
 
 
 def _is_not_written(value: object) -> bool:

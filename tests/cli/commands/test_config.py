@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 import yaml
 
-from pyplay.source.config.catalogue import BASE
+from pyplay.source.config.catalogue import BASE_SETTINGS
 from pyplay.source.settings import SETTINGS, Settings, load_settings
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ def test_forms_for_programs(pyplay: CommandLine, form: str) -> None:
     listed = yaml.safe_load(pyplay("config", "list", "-f", form).out)
     assert listed["DEFAULT_FORKS"]["default"] == Settings().forks
     assert {"section": "defaults", "key": "forks"} in listed["DEFAULT_FORKS"]["ini"]
-    assert len(listed) == len(BASE)
+    assert len(listed) == len(BASE_SETTINGS)
     assert listed["GALAXY_TOKEN_PATH"]["without_effect"]
 
 

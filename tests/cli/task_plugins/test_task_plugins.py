@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.source.reads import By, set_by_for_plugin
+from pyplay.source.reads import SetBy, who_may_set_plugin_option
 from pyplay.workers.plugins.action_code import ISOLATE, marked
 
 if TYPE_CHECKING:
@@ -229,10 +229,14 @@ def test_a_plugin_forks_only_when_it_has_to_and_runs_once(project: CommandLine) 
 
 
 @pytest.mark.parametrize(("option", "by"), [
-    ("instance_id", By.PLAYBOOKS), ("region", By.USERS), ("session_token", By.USERS), ("proxy_host", By.USERS),
+    ("instance_id", SetBy.PLAYBOOKS), ("region", SetBy.USERS), ("session_token", SetBy.USERS), ("proxy_host", SetBy.USERS),
 ])  # fmt: skip
-def test_results_may_only_say_whom_to_reach(option: str, by: By) -> None:
-    assert set_by_for_plugin(f"ansible_aws_ssm_{option}", option) is set_by_for_plugin("mine", option) is by
+def test_results_may_only_say_whom_to_reach(option: str, by: SetBy) -> None:
+    assert (
+        who_may_set_plugin_option(f"ansible_aws_ssm_{option}", option)
+        is who_may_set_plugin_option("mine", option)
+        is by
+    )
 
 
 def test_an_apply_gets_what_a_forked_plugin_looked_up_in_the_plan(project: CommandLine) -> None:

@@ -10,9 +10,9 @@ from typing import Any
 
 import pytest
 
-from pyplay.source.config.catalogue import BASE, Catalogue, all_rows, find_row
+from pyplay.source.config.catalogue import BASE_SETTINGS, Catalogue, all_rows, find_row
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 from pyplay.source.config.setting_names import ansible_name
 from pyplay.source.settings import load_settings
 
@@ -25,16 +25,16 @@ OWN_DEFAULTS = {"DEFAULT_FORKS", "DEFAULT_BECOME_FLAGS"}
 NOT_COMPARED = {"CONFIG_FILE", "DEFAULT_LOCAL_TMP"}  # the former is not a setting, the latter new in every run
 
 KINDS = {
-    "boolean": Kind.BOOL,
-    "bool": Kind.BOOL,
-    "integer": Kind.INT,
-    "int": Kind.INT,
-    "float": Kind.FLOAT,
-    "list": Kind.LIST,
-    "path": Kind.PATH,
-    "tmppath": Kind.PATH,
-    "pathspec": Kind.PATHS,
-    "pathlist": Kind.PATH_LIST,
+    "boolean": SettingKind.BOOL,
+    "bool": SettingKind.BOOL,
+    "integer": SettingKind.INT,
+    "int": SettingKind.INT,
+    "float": SettingKind.FLOAT,
+    "list": SettingKind.LIST,
+    "path": SettingKind.PATH,
+    "tmppath": SettingKind.PATH,
+    "pathspec": SettingKind.PATHS,
+    "pathlist": SettingKind.PATH_LIST,
 }
 
 
@@ -61,9 +61,9 @@ def test_a_setting_is_known_as_it_is_to_ansible(known: dict[str, Any], tmp_path:
 
 
 def test_no_name_is_shared_by_accident() -> None:
-    names = [ansible_name(row) for row in BASE]
+    names = [ansible_name(row) for row in BASE_SETTINGS]
     assert len(names) == len(set(names))
-    assert all(row.idle or row.own or row.name.startswith("lookup_url") for row in all_rows())
+    assert all(row.no_effect or row.own or row.name.startswith("lookup_url") for row in all_rows())
     options = [(option.type, option.plugin, option.name) for option in PLUGIN_OPTIONS]
     assert len(options) == len(set(options))
 

@@ -10,11 +10,11 @@ from pyplay.diagnostics.errors import PyplayError
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.source.vault import Secret, VaultText
 from pyplay.templating.atoms import AtomList
-from pyplay.templating.compiler.members import hides
+from pyplay.templating.compiler.members import is_hidden
 from pyplay.templating.context import VarsView
 from pyplay.templating.lazy import LazyList, LazyMap
 from pyplay.templating.omit import OMIT
-from pyplay.templating.sealed import Opened, Sealed
+from pyplay.templating.sealed import DecryptedText, Sealed
 from pyplay.templating.undefined import MissingElse, Undefined
 from pyplay.variables.hostvars import HostVars
 
@@ -34,7 +34,7 @@ def _render(value: Any) -> Any:
 STANDS_FOR: list[tuple[Any, set[str]]] = [
     (Trusted("t"), set(dir(str))),
     (Secret("t"), set(dir(str))),
-    (Opened("t", SEALED), set(dir(str))),
+    (DecryptedText("t", SEALED), set(dir(str))),
     (SEALED, set(dir(str))),
     (SourceMap({"k": 1}), set(dir(dict))),
     (LazyMap(_render, {"k": 1}), set(dir(dict))),
@@ -55,7 +55,9 @@ def test_only_attributes_of_what_a_value_stands_for_are_seen(value: Any, shown: 
     names = {name for kind in type(value).__mro__ for name in vars(kind)}
     names |= {"origin", "text", "owner", "message", "name", "templar", "error", "key_origins"}
     public = {name for name in names if not name.startswith("_")}
-    assert {name for name in public if not hides(value, name)} == {name for name in shown if not name.startswith("_")}
+    assert {name for name in public if not is_hidden(value, name)} == {
+        name for name in shown if not name.startswith("_")
+    }
 
 
 ATTRIBUTES = sorted(name for name in dir(Undefined) if not name.startswith("_"))

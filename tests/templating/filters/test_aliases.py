@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 import yaml
 
-from pyplay.templating.filters.aliases import MEMBERS, check_aliases
+from pyplay.templating.filters.aliases import MAX_MEMBERS, check_aliases
 from pyplay.templating.filters.errors import FilterError
 
 
@@ -17,7 +17,7 @@ def bomb(levels: int, width: int = 9) -> str:
 
 @pytest.mark.parametrize("text", [bomb(7), bomb(9), bomb(60, 2)])
 def test_aliases_that_stand_for_too_much_are_told(text: str) -> None:
-    with pytest.raises(FilterError, match=f"more than {MEMBERS} items"):
+    with pytest.raises(FilterError, match=f"more than {MAX_MEMBERS} items"):
         check_aliases(yaml.safe_load(text), text)
 
 
@@ -36,5 +36,5 @@ def test_ordinary_aliases_are_taken(text: str) -> None:
 
 
 def test_a_long_text_may_hold_many_members() -> None:
-    text = f"[&a 1, *a, {'1, ' * (MEMBERS + 10)}]"
-    check_aliases([1] * (MEMBERS + 12), text)
+    text = f"[&a 1, *a, {'1, ' * (MAX_MEMBERS + 10)}]"
+    check_aliases([1] * (MAX_MEMBERS + 12), text)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.templating.lookups.search import candidates, find_beside_tasks, find_file
+from pyplay.templating.lookups.search import candidates, find_file, find_in_role_tasks
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -39,5 +39,5 @@ def test_lookups_below_the_tasks_of_a_role_see_its_tasks(tmp_path: Path) -> None
         (root / "tasks" / "deep").mkdir(parents=True)
         (root / "tasks" / f"{root.name}.yml").write_text("")
     path = [str(role), str(role / "tasks" / "deep"), str(plays / "tasks" / "deep"), str(plays)]
-    assert find_beside_tasks(path, str(plays), "web.yml") == str(role / "tasks" / "web.yml")
-    assert find_beside_tasks(path, str(plays), f"{plays.name}.yml") is None
+    assert find_in_role_tasks(path, str(plays), "web.yml") == str(role / "tasks" / "web.yml")
+    assert find_in_role_tasks(path, str(plays), f"{plays.name}.yml") is None

@@ -138,7 +138,7 @@ class World:
     def __init__(self, project: Path, settings: Any = None, **variables: Any) -> None:
         self.warnings: list[Diagnostic] = []
         self.plugins = UserPlugins(settings, on_warning=self.warnings.append)
-        self.plugins.add_beside(str(project))
+        self.plugins.add_base_directory(str(project))
         self.plugins.add_configured()
         environment = standard_environment(
             settings, filters=self.plugins.filters, tests=self.plugins.tests, lookups=self.plugins.lookups
@@ -260,7 +260,7 @@ def test_roles_may_be_added_while_running(project: Path) -> None:
     world = World(project)
     with pytest.raises(TemplateError):
         world("'x' | late")
-    world.plugins.add_beside(str(project / "roles" / "r"))
+    world.plugins.add_base_directory(str(project / "roles" / "r"))
     assert world("'x' | late") == "late x"
 
 

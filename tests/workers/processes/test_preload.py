@@ -12,7 +12,7 @@ preload.load()
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.source.settings import Settings
 environment = TemplateEnvironment(Settings())
-environment.make_ready()
+environment.warm_up()
 compiled = []
 compile_ = re._compiler.compile
 re._compiler.compile = lambda text, flags=0: compiled.append(text) or compile_(text, flags)

@@ -8,7 +8,7 @@ from pyplay.actions.base import ActionRefused
 from pyplay.actions.options import Options
 from pyplay.diagnostics.errors import AuthorError, UndefinedError
 from pyplay.source.text import may_be_evaluated
-from pyplay.templating.faults import undefined_error
+from pyplay.templating.errors import undefined_error
 from pyplay.templating.undefined import UndefinedUse
 from pyplay.templating.values import finish
 

@@ -126,9 +126,9 @@ def _own(kind: str) -> Mapping[str, DocEntry]:
 
 def _runs(kind: str, name: str) -> bool:
     """Whether pyplay can run this plugin, which comes from a user or a collection."""
-    from pyplay.source.plugin_refusals import refusal  # noqa: PLC0415  # --help needs none of it
+    from pyplay.source.plugin_refusals import unsupported_reason  # noqa: PLC0415  # --help needs none of it
 
-    return kind != "strategy" and not refusal(kind, name)
+    return kind != "strategy" and not unsupported_reason(kind, name)
 
 
 def _is_chosen(name: str, names: Collection[str]) -> bool:
@@ -176,9 +176,9 @@ def _described(files: DocFiles, kind: str, names: Collection[str], point: str) -
 
 def _hint(name: str, kind: str, entries: Mapping[str, Any]) -> str:
     """Suggest where to find the unknown `name`: under another kind, in Jinja, or under a similar name."""
-    from pyplay.source.plugin_refusals import refusal  # noqa: PLC0415  # --help needs none of it
+    from pyplay.source.plugin_refusals import unsupported_reason  # noqa: PLC0415  # --help needs none of it
 
-    if reason := refusal(kind, name, installed=False):
+    if reason := unsupported_reason(kind, name, installed=False):
         return f"pyplay does not support it: {reason}"
     if kind in FILE_KINDS:
         return did_you_mean(name, entries) or f"run `pyplay doc -t {kind} -l` to list what is available"

@@ -79,8 +79,8 @@ def _text(session: Any, params: dict[str, Any]) -> str:
         session.inventory,
         export=params["export"] or session.settings.inventory_export,
         hosts=hosts,
-        playbook_vars=plugins.beside(session.inventory, [session.directory], files) if plugins else files,
-        around=plugins.beside_inventory(session.inventory) if plugins else None,
+        playbook_vars=plugins.sources_for(session.inventory, [session.directory], files) if plugins else files,
+        around=plugins.sources_for_inventory(session.inventory) if plugins else None,
         extra_vars=session.extra_vars,
     )
     reveal = params["reveal"]

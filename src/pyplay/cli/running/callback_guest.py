@@ -13,7 +13,7 @@ from pyplay.report.callbacks.warnings import DisplayWarnings
 from pyplay.report.events import Fanout, Reporter, Warned
 from pyplay.report.masking import masked
 from pyplay.source import outside
-from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.containment import contain_errors
 from pyplay.templating.shims.command_line import command_line
 from pyplay.templating.shims.display import redirect
 from pyplay.variables.log import LogReader
@@ -61,7 +61,7 @@ class Guest:
         screen.leave_progress()
         screen.reporter = Fanout([_WarningsToController(warn)])
         session.store.follow(LogReader(log))
-        self._display = session.plugins.world().display
+        self._display = session.plugins.plugin_env().display
         self._display.columns = screen.output.width
         self._console = Console(screen.unlogged_output, session.settings, partial(parent.tell, "log"))
         self._warnings = DisplayWarnings(screen.output, self._display)
@@ -90,11 +90,11 @@ class Guest:
             for path in dict.fromkeys(task.role.path for task in news.definition.tasks if task.role):
                 self._add_role(path)
         self._session.store.advance(news.position)
-        with contained(self._file, f"the event {news.name}", 0):  # it may have patched what our own code uses
+        with contain_errors(self._file, f"the event {news.name}", 0):  # it may have patched what our own code uses
             getattr(self._reporter, news.name)(news.event)
 
     def _add_role(self, path: str) -> None:
-        self._session.plugins.add_beside(path)
+        self._session.plugins.add_base_directory(path)
         if outside.is_dir(folder := f"{path}/vars_plugins"):
             self._variables.add_vars_plugins(folder)
 

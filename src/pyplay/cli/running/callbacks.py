@@ -113,7 +113,7 @@ class CallbackProcesses(Reporter):
         make = partial(Guest, file, session, self._run, self._variables, self._known, self._log.fd)
         may_print = stdout or not session.screen.is_for_programs
         try:
-            process = PluginProcess(file, session.plugins.world(), make, may_print=may_print)
+            process = PluginProcess(file, session.plugins.plugin_env(), make, may_print=may_print)
             process.served = self
             runs = process.call("its setup", "load", named, stdout, seconds=session.settings.plugin_timeout)
         except AuthorError as error:

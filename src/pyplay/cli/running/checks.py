@@ -113,9 +113,9 @@ def _refusal(session: Session, task: Task) -> Diagnostic | None:
     plugin = session.search.action_plugin(task)
     if plugin is None:
         return None
-    from pyplay.source.plugin_refusals import refused  # noqa: PLC0415  # few tasks have a plugin
+    from pyplay.source.plugin_refusals import diagnose_unsupported  # noqa: PLC0415  # few tasks have a plugin
 
-    return refused("action", plugin.name, task.origin)
+    return diagnose_unsupported("action", plugin.name, task.origin)
 
 
 class _Templates:

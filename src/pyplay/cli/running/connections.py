@@ -9,7 +9,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.booleans import read_boolean
-from pyplay.source.plugin_refusals import refusal, refused
+from pyplay.source.plugin_refusals import diagnose_unsupported, unsupported_reason
 from pyplay.source.text import origin_of
 from pyplay.templating.scope import MISSING
 from pyplay.templating.syntax import has_template
@@ -54,15 +54,15 @@ class RouteCheck:
         become = _first(become, task.become, options.become or None, settings.become)
         method = _first(method, task.become_method, options.become_method, settings.become_method)
         if read_boolean(become) and self._is_refused("become", method, task):
-            return refused("become", method, origin_of(method) or task.origin, installed=False)
+            return diagnose_unsupported("become", method, origin_of(method) or task.origin, installed=False)
         return None
 
     def _is_refused(self, kind: str, name: object, task: Task) -> bool:
         """Whether `name` means a refused plugin, and not a user's own of the same name."""
-        if not isinstance(name, str) or has_template(name) or not refusal(kind, name, installed=False):
+        if not isinstance(name, str) or has_template(name) or not unsupported_reason(kind, name, installed=False):
             return False
         file = self._session.plugins.classes.find(kind, name, task.collections)
-        return file is None or bool(refusal(kind, file.name))
+        return file is None or bool(unsupported_reason(kind, file.name))
 
 
 def _route(play: Play, task: Task) -> str:

@@ -59,7 +59,7 @@ class InstalledServices:
     def add_role_plugins(self) -> None:
         """Register the plugins of all roles that were read so far."""
         for directory in self._roles:
-            self._installed.plugins.add_beside(directory)
+            self._installed.plugins.add_base_directory(directory)
 
     def find_module(self, name: str, task: Task) -> bool | str:
         """Return True if `task` can run the module `name`, otherwise a hint on how to get it."""

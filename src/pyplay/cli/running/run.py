@@ -65,9 +65,9 @@ def run_playbooks(
         vars_plugins=session.vars_plugins,
     )
     codec = Codec(loader.plays.values(), loader.roles.values(), loader.tasks.values())
-    known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_beside)
+    known = SharedTasks(loader.tasks, loader.plays, codec, on_role=session.plugins.add_base_directory)
     pool = ForetellingPool(known, session.secrets, terminal=terminal, progress=inputs.progress)
-    if early is not None and session.plugins.ran:  # values may use plugin classes that the early zygote lacks
+    if early is not None and session.plugins.may_have_run:  # values may use plugin classes that the early zygote lacks
         early.close()
         early = None
     zygote = send_inputs(inputs, log.fd, early)

@@ -21,7 +21,7 @@ from pyplay.playbook.loader import PlaybookLoader
 from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
 from pyplay.source.collections import split_name
-from pyplay.source.ownership import anybody_may_write, other_owner
+from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.source.prefixes import short_name
 from pyplay.source.settings import Settings, load_settings
 from pyplay.templating.secrets import SecretTexts
@@ -91,7 +91,7 @@ class Session:
 
     def _report_settings(self) -> None:
         """Report the configuration file in use, and the settings in it or the environment that have no effect."""
-        path, idle = self.settings.config_file, self.settings.idle
+        path, idle = self.settings.config_file, self.settings.no_effect
         self.screen.remark(f"Using {path} as config file" if path else "No config file found; using defaults")
         if idle:
             self.screen.remark(f"Settings that have no effect in pyplay (see `pyplay config dump`): {', '.join(idle)}")
@@ -231,7 +231,7 @@ class Session:
     def _is_ours(self, directory: str) -> bool:
         """Whether to trust the plugins and modules of an implicit directory. Warns if any are ignored."""
         owner = outside.constant(("owner", directory), lambda: other_owner(directory, os.environ))
-        if owner is None and not anybody_may_write(directory):
+        if owner is None and not is_world_writable(directory):
             return True
         if any(name == "library" or name.endswith("_plugins") for name in outside.listdir(directory)):
             why = f"it belongs to another user, {owner}" if owner else "it is world-writable"

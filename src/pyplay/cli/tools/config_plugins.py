@@ -9,7 +9,7 @@ from pyplay.cli.tools.doc_text import plain_text
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS, PluginOption
-from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.setting import Setting, SettingKind
 from pyplay.source.prefixes import short_name
 from pyplay.source.shapes import is_list, is_map
 
@@ -19,9 +19,16 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
 
 _KINDS = {
-    "bool": Kind.BOOL, "boolean": Kind.BOOL, "int": Kind.INT, "integer": Kind.INT, "float": Kind.FLOAT,
-    "list": Kind.LIST, "path": Kind.PATH, "pathspec": Kind.PATHS, "pathlist": Kind.PATH_LIST,
-}  # fmt: skip
+    "bool": SettingKind.BOOL,
+    "boolean": SettingKind.BOOL,
+    "int": SettingKind.INT,
+    "integer": SettingKind.INT,
+    "float": SettingKind.FLOAT,
+    "list": SettingKind.LIST,
+    "path": SettingKind.PATH,
+    "pathspec": SettingKind.PATHS,
+    "pathlist": SettingKind.PATH_LIST,
+}
 _SECRET_WORDS = ("pass", "secret", "token", "key", "jwt")
 
 
@@ -44,8 +51,8 @@ def plugin_options(kind: str, names: Sequence[str], settings: Settings, director
 
 
 def _setting(name: str, declared: Mapping[str, Any]) -> Setting:
-    kind, default = _KINDS.get(str(declared.get("type")), Kind.TEXT), declared.get("default")
-    if kind in (Kind.LIST, Kind.PATHS, Kind.PATH_LIST) and default is not None:
+    kind, default = _KINDS.get(str(declared.get("type")), SettingKind.TEXT), declared.get("default")
+    if kind in (SettingKind.LIST, SettingKind.PATHS, SettingKind.PATH_LIST) and default is not None:
         default = tuple(default) if is_list(default) else (default,)
     text = declared.get("description")
     return Setting(

@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.source.config.catalogue import BASE, all_rows, plain
+from pyplay.source.config.catalogue import BASE_SETTINGS, all_rows, plain_value
 from pyplay.source.config.plugin_settings import PLUGIN_TYPES
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 from pyplay.source.config.setting_names import ansible_name
 from pyplay.source.config.settings_load import OWN_SECTION
 
@@ -20,18 +20,18 @@ if TYPE_CHECKING:
 
 ALL = "all"
 BASE_TYPE = "base"
-LISTS = (Kind.LIST, Kind.PATHS, Kind.PATH_LIST)
+LISTS = (SettingKind.LIST, SettingKind.PATHS, SettingKind.PATH_LIST)
 TYPES = {
-    Kind.BOOL: "boolean",
-    Kind.INT: "integer",
-    Kind.FLOAT: "float",
-    Kind.TEXT: "string",
-    Kind.PATH: "path",
-    Kind.PATHS: "pathspec",
-    Kind.PATH_LIST: "pathlist",
-    Kind.LIST: "list",
-    Kind.CHOICE: "string",
-    Kind.VERSION: "string",
+    SettingKind.BOOL: "boolean",
+    SettingKind.INT: "integer",
+    SettingKind.FLOAT: "float",
+    SettingKind.TEXT: "string",
+    SettingKind.PATH: "path",
+    SettingKind.PATHS: "pathspec",
+    SettingKind.PATH_LIST: "pathlist",
+    SettingKind.LIST: "list",
+    SettingKind.CHOICE: "string",
+    SettingKind.VERSION: "string",
 }
 
 
@@ -44,7 +44,7 @@ def _types(type_: str) -> tuple[str, ...]:
 
 def described(type_: str, plugins: Sequence[PluginOption]) -> dict[str, Any]:
     """Return every setting of a type with its kind, default, description and the names that it is set by."""
-    descriptions = {ansible_name(row): _described(row) for row in BASE} if type_ in (BASE_TYPE, ALL) else {}
+    descriptions = {ansible_name(row): _described(row) for row in BASE_SETTINGS} if type_ in (BASE_TYPE, ALL) else {}
     options: dict[str, Any] = {}
     for option in plugins:
         if option.type in _types(type_):
@@ -61,7 +61,7 @@ def _described(row: Setting) -> dict[str, Any]:
         "name": row.name,
         "description": row.doc,
         "type": TYPES[row.kind],
-        "default": plain(row.default),
+        "default": plain_value(row.default),
         "env": [{"name": name} for name in (*own, *row.env)],
         "ini": [
             *([{"section": OWN_SECTION, "key": row.name}] if row.own else []),
@@ -72,8 +72,8 @@ def _described(row: Setting) -> dict[str, Any]:
         description["vars"] = [{"name": name} for name in row.variables]
     if row.choices:
         description["choices"] = list(row.choices)
-    if row.idle:
-        description["without_effect"] = row.idle
+    if row.no_effect:
+        description["without_effect"] = row.no_effect
     return description
 
 
@@ -113,10 +113,10 @@ def _entries(entries: Iterable[SettingValue], *, only_changed: bool) -> list[Any
     records: list[Any] = []
     for entry in entries:
         if entry.changed or not only_changed:
-            value = MASK if entry.row.secret and entry.value else plain(entry.value)
+            value = MASK if entry.row.secret and entry.value else plain_value(entry.value)
             shown = {"name": entry.name, "value": value, "origin": entry.origin}
-            if entry.row.idle and entry.changed:
-                shown["without_effect"] = entry.row.idle
+            if entry.row.no_effect and entry.changed:
+                shown["without_effect"] = entry.row.no_effect
             records.append(shown)
     return records
 
@@ -180,7 +180,7 @@ def _rows(type_: str, plugins: Sequence[PluginOption]) -> list[Setting]:
     if type_ == ALL:
         return list(all_rows())
     if type_ == BASE_TYPE:
-        return list(BASE)
+        return list(BASE_SETTINGS)
     chosen = [option for option in plugins if option.type == type_]
     return list({(row.name, row.env): row for option in chosen for row in option.rows}.values())
 
@@ -204,7 +204,7 @@ def _text(row: Setting) -> str:
     if row.default is None:
         return ""
     if row.kind in LISTS:
-        return (":" if row.kind is Kind.PATHS else ", ").join(_home(str(part)) for part in row.default)
+        return (":" if row.kind is SettingKind.PATHS else ", ").join(_home(str(part)) for part in row.default)
     return _home(str(row.default))
 
 

@@ -38,6 +38,6 @@ def builtin_entries(kind: str) -> dict[str, DocEntry]:
 def _options(kind: str, name: str) -> dict[str, dict[str, Any]]:
     rows = {option.name: option.rows[0] for option in PLUGIN_OPTIONS if (option.type, option.plugin) == (kind, name)}
     return {
-        key: {"type": row.kind.value, "doc": row.doc + (f" No effect: {row.idle}." if row.idle else "")}
+        key: {"type": row.kind.value, "doc": row.doc + (f" No effect: {row.no_effect}." if row.no_effect else "")}
         for key, row in rows.items()
     }

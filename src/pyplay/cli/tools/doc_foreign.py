@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.cli.tools.doc_text import DocEntry, plain_text
 from pyplay.source.config.fragments import builtin_fragment
-from pyplay.source.plugin_refusals import refusal
+from pyplay.source.plugin_refusals import unsupported_reason
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -32,7 +32,7 @@ def foreign_entry(name: str, kind: str, path: Path, find_fragment: FindFragment)
     doc = _mapping(parts.get("DOCUMENTATION"))
     options, missing = _with_fragments(doc, find_fragment)
     facts = {"file": str(path)}
-    if reason := refusal(kind, name):
+    if reason := unsupported_reason(kind, name):
         facts["not supported"] = reason
     if missing:
         facts["more options"] = f"those of {', '.join(missing)}, which is not installed"

@@ -23,7 +23,7 @@ from pyplay.mirror.registry import Registry
 from pyplay.mirror.services import read_services
 from pyplay.mirror.zips import ZipDirectory
 from pyplay.source.config.catalogue import Catalogue
-from pyplay.source.ownership import anybody_may_write
+from pyplay.source.ownership import is_world_writable
 from pyplay.source.settings import Settings, load_settings
 from pyplay.source.shapes import is_map
 from pyplay.source.yaml import load_file
@@ -158,7 +158,7 @@ class InstallPlaces:
 
     def _entries(self, path: Path) -> list[SourceEntry]:
         """Return the entries of `pyplay.yml`. Neither the file nor its directory may be world-writable."""
-        if any(map(anybody_may_write, (str(path), str(path.parent)))):
+        if any(map(is_world_writable, (str(path), str(path.parent)))):
             message = f"{path} is ignored: it or its directory is world-writable"
             raise OptionsError.of("writable-by-all", message, help="remove the write permission: chmod o-w")
         return read_sources(path)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from dataclasses import field
 from typing import TYPE_CHECKING
 
-from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.setting import Setting, SettingKind
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -76,7 +76,14 @@ class Engine:
 
 
 def option(
-    name: str, variables: str, doc: str, *, env: str = "", ini: str = "", kind: Kind = Kind.TEXT, secret: bool = False
+    name: str,
+    variables: str,
+    doc: str,
+    *,
+    env: str = "",
+    ini: str = "",
+    kind: SettingKind = SettingKind.TEXT,
+    secret: bool = False,
 ) -> Setting:
     """Return an option of an engine. `variables`, `env` and `ini` (`section.key`) hold names separated by spaces."""
     return Setting(

@@ -6,7 +6,7 @@ import json
 import shlex
 
 from pyplay.connection.engines.base import CommandPrefix, Engine, Target, option
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 
 _CLIENT_OPTIONS = {
     "docker_host": "--host",
@@ -69,22 +69,24 @@ DOCKER = Engine(
             "Run programs in privileged mode.",
             env="ANSIBLE_DOCKER_PRIVILEGED",
             ini="docker_connection.privileged",
-            kind=Kind.BOOL,
+            kind=SettingKind.BOOL,
         ),
         option("docker_host", "ansible_docker_docker_host", "The address of the daemon."),
         option("api_version", "ansible_docker_api_version", "The API version to use."),
         option("ca_path", "ansible_docker_ca_cert ansible_docker_ca_path", "Trusted CA certificates."),
         option("client_cert", "ansible_docker_client_cert", "The client certificate."),
         option("client_key", "ansible_docker_client_key", "Its key."),
-        option("tls", "ansible_docker_tls", "Use TLS.", kind=Kind.BOOL),
-        option("validate_certs", "ansible_docker_validate_certs", "Check the daemon's certificate.", kind=Kind.BOOL),
+        option("tls", "ansible_docker_tls", "Use TLS.", kind=SettingKind.BOOL),
+        option(
+            "validate_certs", "ansible_docker_validate_certs", "Check the daemon's certificate.", kind=SettingKind.BOOL
+        ),
         option(
             "timeout",
             "ansible_docker_timeout",
             "Connection timeout in seconds.",
             env="ANSIBLE_DOCKER_TIMEOUT",
             ini="docker_connection.timeout",
-            kind=Kind.FLOAT,
+            kind=SettingKind.FLOAT,
         ),
     ),
 )

@@ -8,7 +8,7 @@ import shlex
 from functools import partial
 
 from pyplay.connection.engines.base import PRIVATE, CommandPrefix, Engine, Target, option
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 
 LOGIN = "pyplay"
 """The name of the user in the private configuration file."""
@@ -86,7 +86,7 @@ def _engine(name: str, names: str, *, password: bool) -> Engine:
                 f"{by}verify_ssl {by}validate_certs",
                 "Check the API server's certificate.",
                 env="K8S_AUTH_VERIFY_SSL",
-                kind=Kind.BOOL,
+                kind=SettingKind.BOOL,
             ),
             option(
                 "token", f"{by}token {by}api_key", "A token to log in with.",

@@ -6,7 +6,7 @@ Source: lxc-attach(1), virsh(1).
 from __future__ import annotations
 
 from pyplay.connection.engines.base import ROOT, CommandPrefix, Engine, Target, option
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 
 
 def enter_lxc(target: Target) -> CommandPrefix:
@@ -43,7 +43,7 @@ LIBVIRT_LXC = Engine(
             "Enter without the container's security label.",
             env="ANSIBLE_LIBVIRT_LXC_NOSECLABEL",
             ini="selinux.libvirt_lxc_noseclabel",
-            kind=Kind.BOOL,
+            kind=SettingKind.BOOL,
         ),
     ),
 )

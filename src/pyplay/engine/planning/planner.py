@@ -10,7 +10,7 @@ from pyplay.engine.planning.doubts import Doubts
 from pyplay.plan.model import WHOLE_TASK, HostStatus, Step, Verdict
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import Play, Task, TaskKind
-from pyplay.templating.unknowns.value import unknown_behind
+from pyplay.templating.unknowns.value import find_causing_unknown
 from pyplay.workers.contract.doubts import MAY_NOT_CHANGE, Doubt, PlanRound
 
 if TYPE_CHECKING:
@@ -41,14 +41,14 @@ class Planner(Observer):
 
     def defers_play(self, play: Play, error: AuthorError) -> bool:
         """Leave a play undecided if it needs an unknown value."""
-        unknown = unknown_behind(error)
+        unknown = find_causing_unknown(error)
         if unknown is not None:
             self._builder.add_undecided_play(play.address, unknown.reason, for_all=True)
         return unknown is not None
 
     def defers_task(self, iterator: PlayIterator, task: Task, host: str, error: AuthorError) -> bool:
         """Leave a task undecided if a keyword needs an unknown value, or if a run may not reach it."""
-        unknown = unknown_behind(error)
+        unknown = find_causing_unknown(error)
         doubt = (
             self._doubts.at(host, iterator.state(host))
             if unknown is None

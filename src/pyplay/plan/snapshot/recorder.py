@@ -87,14 +87,14 @@ class Recorder(SnapshotView):
         with suppress(TypeError):  # an unknown, or an object of a plugin: the apply asks again
             self._add(key, encode(value))
 
-    def take_news(self) -> Mapping[str, Any] | None:
-        """See `View`."""
+    def take_records(self) -> Mapping[str, Any] | None:
+        """See `InputView`."""
         keys = self._news[:]
         del self._news[: len(keys)]  # threads may be adding more
         return {key: self.records[key] for key in keys}
 
-    def add_news(self, news: Mapping[str, Any]) -> None:
-        """See `View`."""
+    def add_records(self, news: Mapping[str, Any]) -> None:
+        """See `InputView`."""
         for key, value in news.items():
             if key not in self.records:
                 self._add(key, value)  # a worker passes on what a forked plugin has read

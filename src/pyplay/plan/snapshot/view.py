@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 
-class SnapshotView(outside.View, ABC):
+class SnapshotView(outside.InputView, ABC):
     """A view over the records of `snapshot`."""
 
     is_live = False
@@ -74,18 +74,18 @@ class SnapshotView(outside.View, ABC):
         text = str.__str__(os.fsdecode(path))
         return text if not text or text[0] == "/" else os.path.join(self._directory, text)
 
-    def look(self, function: Callable[[Any], T], path: outside.StrPath) -> T:
-        """See `View`."""
+    def query_path(self, function: Callable[[Any], T], path: outside.StrPath) -> T:
+        """See `InputView`."""
         return self._recall(function.__name__, self._absolute(path), function)
 
     def content(self, path: outside.StrPath) -> bytes | str:
-        """See `View`."""
+        """See `InputView`."""
         absolute = self._absolute(path)
         record = self._recall(CONTENT, absolute, str)
         return record if isinstance(record, bytes) else absolute
 
     def glob(self, pattern: str) -> list[str]:
-        """See `View`. The standard library's would read the disk."""
+        """See `InputView`. The standard library's would read the disk."""
         if not _has_wildcard(pattern):
             return [pattern] if outside.exists(pattern) else []
         above, last = os.path.split(pattern)
@@ -98,15 +98,15 @@ class SnapshotView(outside.View, ABC):
         return paths
 
     def getcwd(self) -> str:
-        """See `View`."""
+        """See `InputView`."""
         return self._directory
 
     def environ(self) -> Mapping[str, str]:
-        """See `View`."""
+        """See `InputView`."""
         return Environment(self._variable)
 
     def answer(self, question: outside.Question, ask: Callable[[], T], *, varies: bool) -> T:
-        """See `View`. An answer that is an exception is not recorded."""
+        """See `InputView`. An answer that is an exception is not recorded."""
         occasion = CURRENT.get() or self._occasion
         if occasion is LIVE or (varies and occasion is NESTED):
             return ask()
@@ -127,11 +127,11 @@ class SnapshotView(outside.View, ABC):
         self._vault = vault
 
     def live(self) -> AbstractContextManager[object]:
-        """See `View`."""
+        """See `InputView`."""
         return during(LIVE)
 
     def for_thread(self, function: Callable[..., T]) -> Callable[..., T]:
-        """See `View`."""
+        """See `InputView`."""
         return during(CURRENT.get())(function)
 
 

@@ -12,7 +12,7 @@ from pyplay.playset.definition.schema import FILE
 from pyplay.playset.errors import PlaysetError
 from pyplay.playset.generators.base import checked_sets
 from pyplay.playset.limits import Limits
-from pyplay.source.yaml_faults import explain
+from pyplay.source.yaml_errors import explain
 
 if TYPE_CHECKING:
     from collections.abc import Iterator

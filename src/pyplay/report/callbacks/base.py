@@ -13,7 +13,7 @@ from pyplay.report.shown import clean, is_debug, is_verbose
 from pyplay.report.yaml_dump import dump_yaml
 from pyplay.source.text import Trusted
 from pyplay.startup.dataclass import replace
-from pyplay.templating.bases.serializing import copied, strip_internal_keys
+from pyplay.templating.bases.serializing import copy_as_plain, strip_internal_keys
 from pyplay.templating.shims import callback_base
 from pyplay.templating.syntax import has_template
 
@@ -88,7 +88,9 @@ class CallbackBase(callback_base.CallbackBase):
         del sort_keys
         detailed, console = self._display.verbosity > 2, self._pyplay_console
         hidden = {"exception": True, "diff": not detailed, "invocation": not (detailed or keep_invocation)}
-        values = strip_internal_keys({key: copied(value) for key, value in result.items() if not hidden.get(key)})
+        values = strip_internal_keys(
+            {key: copy_as_plain(value) for key, value in result.items() if not hidden.get(key)}
+        )
         if not serialize:
             return values
         form = look_of(console.settings, console.output, check=False).format

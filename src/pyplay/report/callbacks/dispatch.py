@@ -9,7 +9,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.report.callbacks import runner_pace
 from pyplay.report.callbacks.results import CallbackTaskResult
 from pyplay.report.names import not_beside
-from pyplay.templating.plugins.containment import PluginLostError, as_warning, contained
+from pyplay.templating.plugins.containment import PluginLostError, as_warning, contain_errors
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -32,7 +32,7 @@ class Callback:
 
     def load(self, classes: ClassPlugins, *, named: bool, stdout: bool) -> bool:
         """Make the plugin if its class wants to run, and return whether it does. Raises AuthorError."""
-        with contained(self._file, "its setup", self._run.settings.plugin_timeout):
+        with contain_errors(self._file, "its setup", self._run.settings.plugin_timeout):
             loaded = classes.load(self._file)
             if not (stdout or self._runs_beside(loaded.cls, named=named)):
                 return False
@@ -60,7 +60,7 @@ class Callback:
 
     def _call(self, method: str, args: list[Any], kwargs: Mapping[str, Any]) -> None:
         try:
-            with contained(self._file, method, self._run.settings.plugin_timeout):
+            with contain_errors(self._file, method, self._run.settings.plugin_timeout):
                 getattr(self._plugin, method)(*args, **kwargs)
         except PluginLostError:
             raise

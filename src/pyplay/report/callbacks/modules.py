@@ -13,7 +13,7 @@ from pyplay.report.callbacks.results import AggregateStats, CallbackTaskResult
 from pyplay.report.colour import COLOUR_CODES, colour_code
 from pyplay.source.config.fragments import builtin_fragment, callback_options
 from pyplay.source.prefixes import short_name
-from pyplay.templating.bases.serializing import copied, strip_internal_keys
+from pyplay.templating.bases.serializing import copy_as_plain, strip_internal_keys
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -28,15 +28,17 @@ def offer_modules(
     on_result_warnings: Callable[[Mapping[str, Any]], None],
 ) -> None:  # fmt: skip
     """Let plugins import what callbacks need. `arguments` are those of the command line, under ansible-core's names."""
-    world = plugins.world()
-    services = {"_pyplay_console": console, "_pyplay_config": world.config, "_pyplay_warnings": on_result_warnings}
-    base = type("CallbackBase", (CallbackBase,), {**default_methods(), **services, "_display": world.display})
+    plugin_env = plugins.plugin_env()
+    services = {"_pyplay_console": console, "_pyplay_config": plugin_env.config, "_pyplay_warnings": on_result_warnings}
+    base = type("CallbackBase", (CallbackBase,), {**default_methods(), **services, "_display": plugin_env.display})
     classes: dict[str, type] = {}
     for name, cls in (("default", builtin.Default), ("minimal", builtin.Minimal), ("oneline", builtin.OneLine)):
         classes[name] = type("CallbackModule", (cls, base), {"CALLBACK_NAME": name, "_load_name": name})
-        world.config.initialize_plugin_configuration_definitions("callback", name, callback_options(name, run.settings))
+        plugin_env.config.initialize_plugin_configuration_definitions(
+            "callback", name, callback_options(name, run.settings)
+        )
     for name in ("default_callback", "result_format_callback"):
-        world.documentation.offer_fragment(name, builtin_fragment(name, run.settings) or {})
+        plugin_env.documentation.offer_fragment(name, builtin_fragment(name, run.settings) or {})
     modules: dict[str, dict[str, Any]] = {
         **{f"plugins.callback.{name}": {"CallbackModule": cls} for name, cls in classes.items()},
         **_view_modules(),
@@ -44,7 +46,7 @@ def offer_modules(
         "context": {"CLIARGS": arguments},
         "plugins.callback": {
             "CallbackBase": base,
-            "module_response_deepcopy": copied,
+            "module_response_deepcopy": copy_as_plain,
             "strip_internal_keys": strip_internal_keys,
         },
         "utils.color": {
@@ -56,8 +58,10 @@ def offer_modules(
         "vars.manager": {"VariableManager": partial(_same, run.variable_manager)},
     }
     for name, members in modules.items():
-        world.importer.extend(f"ansible.{name}", members)
-    world.importer.import_module("ansible.plugins.loader").callback_loader.get = partial(_callback, plugins, classes)
+        plugin_env.importer.extend(f"ansible.{name}", members)
+    plugin_env.importer.import_module("ansible.plugins.loader").callback_loader.get = partial(
+        _callback, plugins, classes
+    )
 
 
 def _same(manager: Any, *_: Any, **__: Any) -> Any:
@@ -92,6 +96,6 @@ def _callback(plugins: UserPlugins, ours: Mapping[str, type], name: str, *, clas
         loaded.cls._load_name = file.name  # noqa: SLF001  # wrappers read it
         return loaded.cls if class_only else loaded.create()
     if cls is None:
-        plugins.world().display.warning(f"the parent callback plugin '{name}' was not found: using `default`")
+        plugins.plugin_env().display.warning(f"the parent callback plugin '{name}' was not found: using `default`")
         cls = ours["default"]
     return cls if class_only else cls()

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.report.shown import censored, is_gathered
 from pyplay.source.shapes import is_list, is_map
-from pyplay.templating.bases.serializing import copied
+from pyplay.templating.bases.serializing import copy_as_plain
 from pyplay.workers.contract.messages import ItemResult, TaskResult
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ class CallbackTaskResult:
         if isinstance(ended, TaskResult) and ended.looped and is_list(items := ended.result.get("results")):
             values["results"] = [_values(item, private=ended.private) for item in items if is_map(item)]
         if isinstance(ended, ItemResult) and ended.label is not None:
-            values["_ansible_item_label"] = copied(ended.label)
+            values["_ansible_item_label"] = copy_as_plain(ended.label)
         if is_gathered(ended.result, self.task.resolved_action):
             values["_ansible_verbose_override"] = True
         if ended.delegate and not self.is_skipped():
@@ -79,7 +79,7 @@ def _values(result: Mapping[str, Any], *, private: bool) -> dict[str, Any]:
         return {**censored(result, private=True), "_ansible_no_log": True}
     values = {
         key: value
-        for key, value in copied(result).items()
+        for key, value in copy_as_plain(result).items()
         if key in _FLAGS or not (key in ("failed", "skipped") or str(key).startswith("_ansible_"))
     }
     if "ansible_loop_var" in values:
@@ -94,7 +94,7 @@ class AggregateStats:
         def figure(name: str) -> dict[str, int]:
             return {str(host): count for host, stats in by_host.items() if (count := getattr(stats, name))}
 
-        self.processed, self.custom = dict.fromkeys(map(str, by_host), 1), copied(custom)
+        self.processed, self.custom = dict.fromkeys(map(str, by_host), 1), copy_as_plain(custom)
         self.ok, self.changed, self.skipped = figure("ok"), figure("changed"), figure("skipped")
         self.failures, self.dark = figure("failed"), figure("unreachable")
         self.rescued, self.ignored = figure("rescued"), figure("ignored")

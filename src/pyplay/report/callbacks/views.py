@@ -16,7 +16,7 @@ from pyplay.playbook.compile import compile_play
 from pyplay.report.masking import masked
 from pyplay.templating.bases import playbook
 from pyplay.templating.bases.playbook import Block
-from pyplay.templating.bases.serializing import copied
+from pyplay.templating.bases.serializing import copy_as_plain
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 _LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "label", "loop_var", "pause")
 
 
-class _View(playbook.View):
+class _View(playbook.ModelView):
     """Shows keywords as they are written, with secrets masked."""
 
     def __init__(self, source: Any, run: RunAccess) -> None:
@@ -36,7 +36,7 @@ class _View(playbook.View):
         self._loader, self._variable_manager = run.loader, run.variable_manager
 
     def _shown(self, value: Any) -> Any:
-        return copied(masked(value, self._run.mask))
+        return copy_as_plain(masked(value, self._run.mask))
 
 
 class Role(_View, playbook.Role):

@@ -8,7 +8,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.config.foreign_settings import FOREIGN, read_foreign
+from pyplay.source.config.foreign_settings import FOREIGN_SETTINGS, read_foreign
 from pyplay.source.config.plugin_settings import (
     PLUGIN_ONLY,
     PLUGIN_OPTIONS,
@@ -16,7 +16,7 @@ from pyplay.source.config.plugin_settings import (
     PluginOption,
     read_plugin_rows,
 )
-from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.setting import Setting, SettingKind
 from pyplay.source.config.setting_names import ansible_name
 from pyplay.source.config.settings_load import read_settings
 from pyplay.source.prefixes import short_name
@@ -29,21 +29,21 @@ if TYPE_CHECKING:
     from pyplay.source.settings import Settings
 
 DEFAULT = "default"
-BASE: tuple[Setting, ...] = tuple(
-    sorted((*(row for row in SETTINGS if row.name not in PLUGIN_ONLY), *FOREIGN), key=ansible_name)
+BASE_SETTINGS: tuple[Setting, ...] = tuple(
+    sorted((*(row for row in SETTINGS if row.name not in PLUGIN_ONLY), *FOREIGN_SETTINGS), key=ansible_name)
 )
 """The settings that are not specific to a plugin, by Ansible's names."""
 
 _SERVER_OPTIONS = {
-    "url": (Kind.TEXT, "URL of the server."),
-    "username": (Kind.TEXT, "User to log in as."),
-    "password": (Kind.TEXT, "Password of that user."),
-    "token": (Kind.TEXT, "Token to log in with."),
-    "auth_url": (Kind.TEXT, "URL that issues tokens."),
-    "validate_certs": (Kind.BOOL, "Check the server's certificate."),
-    "client_id": (Kind.TEXT, "Client id for requesting a token."),
-    "client_secret": (Kind.TEXT, "Client secret for requesting a token."),
-    "timeout": (Kind.INT, "Server timeout in seconds."),
+    "url": (SettingKind.TEXT, "URL of the server."),
+    "username": (SettingKind.TEXT, "User to log in as."),
+    "password": (SettingKind.TEXT, "Password of that user."),
+    "token": (SettingKind.TEXT, "Token to log in with."),
+    "auth_url": (SettingKind.TEXT, "URL that issues tokens."),
+    "validate_certs": (SettingKind.BOOL, "Check the server's certificate."),
+    "client_id": (SettingKind.TEXT, "Client id for requesting a token."),
+    "client_secret": (SettingKind.TEXT, "Client secret for requesting a token."),
+    "timeout": (SettingKind.INT, "Server timeout in seconds."),
 }
 
 
@@ -73,12 +73,12 @@ class Catalogue:
 
     def base(self) -> list[SettingValue]:
         """Return the settings that are not specific to a plugin, sorted by name."""
-        return [self._entry(ansible_name(row), row) for row in BASE]
+        return [self._entry(ansible_name(row), row) for row in BASE_SETTINGS]
 
     def find(self, name: str) -> SettingValue | None:
         """Return the setting that Ansible, or we, call `name`."""
         if name == "CONFIG_FILE":
-            return SettingValue(name, Setting("config_file", Kind.PATH, None, ""), self._settings.config_file)
+            return SettingValue(name, Setting("config_file", SettingKind.PATH, None, ""), self._settings.config_file)
         row = find_row(name)
         return self._entry(name, row) if row else None
 
@@ -154,13 +154,13 @@ class Catalogue:
 
 def find_row(name: str) -> Setting | None:
     """Return the setting `name`, which is either Ansible's name or our lower-case one."""
-    for row in (*SETTINGS, *FOREIGN):
+    for row in (*SETTINGS, *FOREIGN_SETTINGS):
         if name in (ansible_name(row), row.name) and (row.own or name == row.ansible):
             return row
     return None
 
 
-def plain(value: Any) -> Any:
+def plain_value(value: Any) -> Any:
     """Return a setting's value for JSON and templates, with tuples converted to lists."""
     return list[Any](value) if isinstance(value, tuple) else value  # pyright: ignore[reportUnknownArgumentType]  # any
 
@@ -182,7 +182,7 @@ def _from_variables(
 def all_rows() -> Iterator[Setting]:
     """Yield every row once, including plugin settings."""
     seen: set[int] = set()
-    for row in (*BASE, *(row for option in PLUGIN_OPTIONS for row in option.rows)):
+    for row in (*BASE_SETTINGS, *(row for option in PLUGIN_OPTIONS for row in option.rows)):
         if id(row) not in seen:
             seen.add(id(row))
             yield row

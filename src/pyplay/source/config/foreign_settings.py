@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.setting import Setting, SettingKind
 from pyplay.source.config.settings_load import read_settings
 from pyplay.source.settings import SETTINGS
 
@@ -61,10 +61,10 @@ _SKELETON_IGNORED = ("^.git$", "^.*/.git_keep$")
 
 def _row(  # the columns of the table
     name: str,
-    kind: Kind,
+    kind: SettingKind,
     default: Any,
     doc: str,
-    idle: str,
+    no_effect: str,
     *,
     env: str = "",
     ini: str = "",
@@ -81,7 +81,7 @@ def _row(  # the columns of the table
         env=tuple(env.split()),
         ini=((section, key),) if ini else (),
         choices=tuple(choices.split()),
-        idle=idle,
+        no_effect=no_effect,
         unmet=unmet,
         ansible=name,
         variables=(var,) if var else (),
@@ -89,35 +89,41 @@ def _row(  # the columns of the table
     )
 
 
-def _plugins(kind: str, doc: str, idle: str) -> Setting:
+def _plugins(kind: str, doc: str, no_effect: str) -> Setting:
     paths = f"{{{{ANSIBLE_HOME}}}}/plugins/{kind}", f"/usr/share/ansible/plugins/{kind}"
     name = "DOC_FRAGMENT_PLUGIN_PATH" if kind == "doc_fragments" else f"DEFAULT_{kind.upper()}_PLUGIN_PATH"
     word = kind.removesuffix("s") if kind == "doc_fragments" else kind
     return _row(
-        name, Kind.PATHS, paths, doc, idle, env=f"ANSIBLE_{word.upper()}_PLUGINS", ini=f"defaults.{word}_plugins"
+        name,
+        SettingKind.PATHS,
+        paths,
+        doc,
+        no_effect,
+        env=f"ANSIBLE_{word.upper()}_PLUGINS",
+        ini=f"defaults.{word}_plugins",
     )
 
 
 def _galaxy(  # as above
-    name: str, kind: Kind, default: Any, doc: str, *, env: str = "", key: str = "", choices: str = ""
+    name: str, kind: SettingKind, default: Any, doc: str, *, env: str = "", key: str = "", choices: str = ""
 ) -> Setting:
     full, ini = f"GALAXY_{name}", f"galaxy.{key}" if key else ""
-    idle = _INSTALL if name in _INSTALLING else _GALAXY
-    return _row(full, kind, default, doc, idle, env=env or f"ANSIBLE_{full}", ini=ini, choices=choices)
+    no_effect = _INSTALL if name in _INSTALLING else _GALAXY
+    return _row(full, kind, default, doc, no_effect, env=env or f"ANSIBLE_{full}", ini=ini, choices=choices)
 
 
 def _colour(what: str, default: str) -> Setting:
     name = f"COLOR_DOC_{what.upper()}"
     doc = f"Colour of {what}s in documentation."
-    return _row(name, Kind.TEXT, default, doc, _DOC, env=f"ANSIBLE_{name}", ini=f"colors.doc_{what}")
+    return _row(name, SettingKind.TEXT, default, doc, _DOC, env=f"ANSIBLE_{name}", ini=f"colors.doc_{what}")
 
 
 _REJECT_OR_NOT = "error ignore warning"
-FOREIGN: tuple[Setting, ...] = (
+FOREIGN_SETTINGS: tuple[Setting, ...] = (
     # networks and Windows
     _row(
         "ANSIBLE_CONNECTION_PATH",
-        Kind.PATH,
+        SettingKind.PATH,
         None,
         "Helper program for persistent connections.",
         _GONE,
@@ -126,7 +132,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "CONNECTION_FACTS_MODULES",
-        Kind.TEXT,
+        SettingKind.TEXT,
         _FACTS_MODULES,
         "Modules that gather facts of network devices.",
         _NETWORK,
@@ -137,7 +143,7 @@ FOREIGN: tuple[Setting, ...] = (
     _plugins("terminal", "Search path for terminal plugins.", _NETWORK),
     _row(
         "NETCONF_SSH_CONFIG",
-        Kind.TEXT,
+        SettingKind.TEXT,
         None,
         "ssh config of NETCONF connections.",
         _NETWORK,
@@ -146,7 +152,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "NETWORK_GROUP_MODULES",
-        Kind.LIST,
+        SettingKind.LIST,
         _NETWORK_MODULES,
         "Name prefixes of network device modules.",
         _NETWORK,
@@ -155,7 +161,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "PERSISTENT_COMMAND_TIMEOUT",
-        Kind.INT,
+        SettingKind.INT,
         30,
         "Command timeout for network devices, in seconds.",
         _NETWORK,
@@ -164,7 +170,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "PERSISTENT_CONNECT_RETRY_TIMEOUT",
-        Kind.INT,
+        SettingKind.INT,
         15,
         "Seconds to keep retrying a network connection's local socket.",
         _NETWORK,
@@ -173,7 +179,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "PERSISTENT_CONNECT_TIMEOUT",
-        Kind.INT,
+        SettingKind.INT,
         30,
         "Seconds after which an idle network connection ends.",
         _NETWORK,
@@ -182,7 +188,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "PERSISTENT_CONTROL_PATH_DIR",
-        Kind.PATH,
+        SettingKind.PATH,
         "{{ANSIBLE_HOME}}/pc",
         "Directory of the sockets of network connections.",
         _NETWORK,
@@ -191,7 +197,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "USE_PERSISTENT_CONNECTIONS",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Keep network connections open.",
         "one connection per host is kept open for the whole run anyway",
@@ -200,7 +206,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "WIN_ASYNC_STARTUP_TIMEOUT",
-        Kind.INT,
+        SettingKind.INT,
         5,
         "Seconds that an async task may take to start.",
         _WINDOWS,
@@ -211,7 +217,7 @@ FOREIGN: tuple[Setting, ...] = (
     # collections
     _row(
         "VALIDATE_ACTION_GROUP_METADATA",
-        Kind.BOOL,
+        SettingKind.BOOL,
         True,
         "Warn about action groups with invalid metadata.",
         "action groups with invalid metadata are silently ignored",
@@ -220,36 +226,39 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _galaxy(
         "CACHE_DIR",
-        Kind.PATH,
+        SettingKind.PATH,
         "{{ANSIBLE_HOME}}/galaxy_cache",
         "Cache directory for Galaxy responses.",
         key="cache_dir",
     ),
     _galaxy(
         "COLLECTIONS_PATH_WARNING",
-        Kind.BOOL,
+        SettingKind.BOOL,
         True,
         "Warn if a collection is installed outside the search path.",
         key="collections_path_warning",
     ),
-    _galaxy("COLLECTION_IMPORT_POLL_FACTOR", Kind.FLOAT, 1.5, "Backoff factor for polling a collection import."),
+    _galaxy("COLLECTION_IMPORT_POLL_FACTOR", SettingKind.FLOAT, 1.5, "Backoff factor for polling a collection import."),
     _galaxy(
-        "COLLECTION_IMPORT_POLL_INTERVAL", Kind.FLOAT, 2.0, "Initial seconds between polls of a collection import."
+        "COLLECTION_IMPORT_POLL_INTERVAL",
+        SettingKind.FLOAT,
+        2.0,
+        "Initial seconds between polls of a collection import.",
     ),
-    _galaxy("COLLECTION_SKELETON", Kind.PATH, None, "Skeleton for new collections.", key="collection_skeleton"),
+    _galaxy("COLLECTION_SKELETON", SettingKind.PATH, None, "Skeleton for new collections.", key="collection_skeleton"),
     _galaxy(
         "COLLECTION_SKELETON_IGNORE",
-        Kind.LIST,
+        SettingKind.LIST,
         _SKELETON_IGNORED,
         "Files to omit from the skeleton.",
         key="collection_skeleton_ignore",
     ),
-    _galaxy("DISABLE_GPG_VERIFY", Kind.BOOL, False, "Do not verify signatures.", key="disable_gpg_verify"),
-    _galaxy("DISPLAY_PROGRESS", Kind.BOOL, None, "Show a progress spinner.", key="display_progress"),
-    _galaxy("GPG_KEYRING", Kind.PATH, None, "Keyring for verifying signatures.", key="gpg_keyring"),
+    _galaxy("DISABLE_GPG_VERIFY", SettingKind.BOOL, False, "Do not verify signatures.", key="disable_gpg_verify"),
+    _galaxy("DISPLAY_PROGRESS", SettingKind.BOOL, None, "Show a progress spinner.", key="display_progress"),
+    _galaxy("GPG_KEYRING", SettingKind.PATH, None, "Keyring for verifying signatures.", key="gpg_keyring"),
     _galaxy(
         "IGNORE_CERTS",
-        Kind.BOOL,
+        SettingKind.BOOL,
         None,
         "Do not verify server certificates.",
         env="ANSIBLE_GALAXY_IGNORE",
@@ -257,7 +266,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _galaxy(
         "IGNORE_INVALID_SIGNATURE_STATUS_CODES",
-        Kind.LIST,
+        SettingKind.LIST,
         None,
         "gpg status codes to ignore.",
         env="ANSIBLE_GALAXY_IGNORE_SIGNATURE_STATUS_CODES",
@@ -269,33 +278,37 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _galaxy(
         "REQUIRED_VALID_SIGNATURE_COUNT",
-        Kind.TEXT,
+        SettingKind.TEXT,
         "1",
         "Number of valid signatures that a collection needs.",
         key="required_valid_signature_count",
     ),
-    _galaxy("ROLE_SKELETON", Kind.PATH, None, "Skeleton for new roles.", key="role_skeleton"),
+    _galaxy("ROLE_SKELETON", SettingKind.PATH, None, "Skeleton for new roles.", key="role_skeleton"),
     _galaxy(
         "ROLE_SKELETON_IGNORE",
-        Kind.LIST,
+        SettingKind.LIST,
         _SKELETON_IGNORED,
         "Files to omit from the skeleton.",
         key="role_skeleton_ignore",
     ),
     _galaxy(
-        "SERVER", Kind.TEXT, "https://galaxy.ansible.com", "Galaxy server for collections and roles.", key="server"
+        "SERVER",
+        SettingKind.TEXT,
+        "https://galaxy.ansible.com",
+        "Galaxy server for collections and roles.",
+        key="server",
     ),
     _galaxy(
         "SERVER_LIST",
-        Kind.LIST,
+        SettingKind.LIST,
         None,
         "Galaxy servers, each with a section [galaxy_server.NAME].",
         key="server_list",
     ),
-    _galaxy("SERVER_TIMEOUT", Kind.INT, 60, "Galaxy server timeout in seconds.", key="server_timeout"),
+    _galaxy("SERVER_TIMEOUT", SettingKind.INT, 60, "Galaxy server timeout in seconds.", key="server_timeout"),
     _galaxy(
         "TOKEN_PATH",
-        Kind.PATH,
+        SettingKind.PATH,
         "{{ANSIBLE_HOME}}/galaxy_token",
         "File that contains the Galaxy token.",
         key="token_path",
@@ -303,7 +316,7 @@ FOREIGN: tuple[Setting, ...] = (
     # output
     _row(
         "COLOR_CONSOLE_PROMPT",
-        Kind.TEXT,
+        SettingKind.TEXT,
         "white",
         "Colour of ansible-console's prompt.",
         "there is no console",
@@ -319,7 +332,7 @@ FOREIGN: tuple[Setting, ...] = (
     _plugins("doc_fragments", "Search path for documentation fragments.", "only a plugin's own documentation is read"),
     _row(
         "DOCSITE_ROOT_URL",
-        Kind.TEXT,
+        SettingKind.TEXT,
         "https://docs.ansible.com/ansible-core/",
         "Base URL for links in documentation.",
         "documentation is shown without links",
@@ -327,7 +340,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DEFAULT_DEBUG",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Show ansible-core's debug output.",
         "use -vvv for detail; a bug produces a report file",
@@ -336,7 +349,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DEVEL_WARNING",
-        Kind.BOOL,
+        SettingKind.BOOL,
         True,
         "Warn about development versions of ansible-core.",
         "this is not ansible-core",
@@ -345,7 +358,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DISPLAY_TRACEBACK",
-        Kind.LIST,
+        SettingKind.LIST,
         ("never",),
         "Which errors show a traceback.",
         "errors show their location; a bug produces a report file",
@@ -355,7 +368,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DEFAULT_LOG_FILTER",
-        Kind.LIST,
+        SettingKind.LIST,
         (),
         "Loggers to exclude from the log.",
         "the log contains only the run's output",
@@ -364,7 +377,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "LOG_VERBOSITY",
-        Kind.INT,
+        SettingKind.INT,
         None,
         "Verbosity of the log.",
         "the log has the same verbosity as the output",
@@ -374,7 +387,7 @@ FOREIGN: tuple[Setting, ...] = (
     # modules and hosts
     _row(
         "DEFAULT_ALLOW_UNSAFE_LOOKUPS",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Render lookup results as templates.",
         "lookup results are never rendered as templates",
@@ -382,7 +395,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DEFAULT_NULL_REPRESENTATION",
-        Kind.TEXT,
+        SettingKind.TEXT,
         None,
         "The result of a template that has no value.",
         _GONE,
@@ -391,7 +404,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "STRING_TYPE_FILTERS",
-        Kind.LIST,
+        SettingKind.LIST,
         ("string", "to_json", "to_nice_json", "to_yaml", "to_nice_yaml", "ppretty", "json"),
         "Filters whose results are never converted from strings.",
         _GONE,
@@ -400,7 +413,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DEFAULT_LIBVIRT_LXC_NOSECLABEL",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Disable security labels in libvirt containers.",
         "the libvirt_lxc connection reads its own option instead",
@@ -409,7 +422,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "DEFAULT_SU",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Become another user with su.",
         "use become and become_method instead",
@@ -418,7 +431,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "INTERPRETER_PYTHON_FALLBACK",
-        Kind.LIST,
+        SettingKind.LIST,
         (*(f"python3.{minor}" for minor in range(14, 8, -1)), "/usr/bin/python3", "python3"),
         "Interpreters to look for on the host.",
         "use the variable instead; by default the system's Python is tried first, then the newest",
@@ -426,7 +439,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "MODULE_IGNORE_EXTS",
-        Kind.LIST,
+        SettingKind.LIST,
         (*_REJECTED, ".yaml", ".yml", ".ini"),
         "File extensions to ignore when looking for modules.",
         "modules are found by name, not by reading directories",
@@ -435,7 +448,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "PLUGIN_FILTERS_CFG",
-        Kind.PATH,
+        SettingKind.PATH,
         None,
         "File that lists modules to refuse.",
         "no module is refused",
@@ -444,7 +457,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "PYTHON_MODULE_RLIMIT_NOFILE",
-        Kind.INT,
+        SettingKind.INT,
         0,
         "Maximum number of files that a module may open.",
         "modules run with the limits of the host",
@@ -454,7 +467,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "SSH_AGENT_EXECUTABLE",
-        Kind.TEXT,
+        SettingKind.TEXT,
         "ssh-agent",
         "The ssh-agent program.",
         _AGENT,
@@ -463,7 +476,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "SSH_AGENT_KEY_LIFETIME",
-        Kind.INT,
+        SettingKind.INT,
         None,
         "Seconds that an agent keeps a key.",
         _AGENT,
@@ -473,7 +486,7 @@ FOREIGN: tuple[Setting, ...] = (
     # ansible-core internals
     _row(
         "DEFAULT_INTERNAL_POLL_INTERVAL",
-        Kind.FLOAT,
+        SettingKind.FLOAT,
         0.001,
         "Seconds between polls of worker processes.",
         "pyplay does not poll its workers",
@@ -481,7 +494,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "OLD_PLUGIN_CACHE_CLEARING",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Clear the plugin cache for every play.",
         "plugins are found on demand",
@@ -490,7 +503,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "WORKER_SESSION_ISOLATION",
-        Kind.BOOL,
+        SettingKind.BOOL,
         True,
         "Run each worker in its own session.",
         _WORKERS,
@@ -500,7 +513,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "WORKER_SHUTDOWN_POLL_COUNT",
-        Kind.INT,
+        SettingKind.INT,
         0,
         "Number of checks that worker processes have exited.",
         _WORKERS,
@@ -508,7 +521,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "WORKER_SHUTDOWN_POLL_DELAY",
-        Kind.FLOAT,
+        SettingKind.FLOAT,
         0.1,
         "Seconds between checks that worker processes have exited.",
         _WORKERS,
@@ -516,7 +529,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "COVERAGE_REMOTE_OUTPUT",
-        Kind.TEXT,
+        SettingKind.TEXT,
         None,
         "Output directory for module coverage data.",
         _INSIDE,
@@ -525,7 +538,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "COVERAGE_REMOTE_PATHS",
-        Kind.TEXT,
+        SettingKind.TEXT,
         "*",
         "Modules to collect coverage data for.",
         _INSIDE,
@@ -534,7 +547,7 @@ FOREIGN: tuple[Setting, ...] = (
     *(
         _row(
             f"_ANSIBALLZ_{tool}_CONFIG",
-            Kind.TEXT,
+            SettingKind.TEXT,
             None,
             f"How {tool.lower()} is attached to modules.",
             _INSIDE,
@@ -545,7 +558,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "_ANSIBLE_CONNECTION_PATH",
-        Kind.PATH,
+        SettingKind.PATH,
         None,
         "Helper program for persistent connections.",
         _NETWORK,
@@ -553,7 +566,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "_CALLBACK_DISPATCH_ERROR_BEHAVIOR",
-        Kind.CHOICE,
+        SettingKind.CHOICE,
         "warning",
         "How to handle a failing callback.",
         _INSIDE,
@@ -562,7 +575,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "_MODULE_METADATA",
-        Kind.BOOL,
+        SettingKind.BOOL,
         False,
         "Send modules their metadata.",
         _INSIDE,
@@ -570,7 +583,7 @@ FOREIGN: tuple[Setting, ...] = (
     ),
     _row(
         "_TEMPLAR_SANDBOX_MODE",
-        Kind.CHOICE,
+        SettingKind.CHOICE,
         "default",
         "Which objects templates may access.",
         "templates can access only plain values",
@@ -580,7 +593,7 @@ FOREIGN: tuple[Setting, ...] = (
     *(
         _row(
             f"_TEMPLAR_{what}",
-            Kind.CHOICE,
+            SettingKind.CHOICE,
             default,
             doc,
             _INSIDE,
@@ -600,4 +613,4 @@ _HOME = next(row for row in SETTINGS if row.name == "home")
 
 def read_foreign(environ: Mapping[str, str], cwd: str) -> LoadedSettings:
     """Return the values of these settings. Raises OptionsError as `load_settings` does."""
-    return read_settings((_HOME, *FOREIGN), environ, cwd, whole=False)
+    return read_settings((_HOME, *FOREIGN_SETTINGS), environ, cwd, whole=False)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 from pyplay.source.prefixes import short_name
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ def callback_options(plugin: str, settings: Settings | None = None) -> dict[str,
 def _documented(row: Setting, settings: Settings | None) -> dict[str, Any]:
     return {
         "description": row.doc,
-        "type": row.kind.value if row.kind in (Kind.BOOL, Kind.INT) else "str",
+        "type": row.kind.value if row.kind in (SettingKind.BOOL, SettingKind.INT) else "str",
         "default": row.default if settings is None else getattr(settings, row.name),
         "env": [{"name": name} for name in (*row.env, row.own_env)],
         "ini": [{"section": section, "key": key} for section, key in row.ini],

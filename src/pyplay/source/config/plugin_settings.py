@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.source.config.setting import Kind, Setting
+from pyplay.source.config.setting import Setting, SettingKind
 from pyplay.source.config.settings_load import read_settings
 from pyplay.source.settings import SETTINGS
 from pyplay.startup.dataclass import dataclass
@@ -42,7 +42,7 @@ _PASSWORDS = "pyplay answers SSH prompts itself"
 _ROWS = {row.name: row for row in SETTINGS}
 
 
-def _foreign(kind: Kind, default: Any, doc: str, idle: str, *, env: str = "", ini: str = "") -> Setting:
+def _foreign(kind: SettingKind, default: Any, doc: str, no_effect: str, *, env: str = "", ini: str = "") -> Setting:
     section, _, key = ini.partition(".")
     name = (env.removeprefix("ANSIBLE_") or key).lower()
     return Setting(
@@ -52,23 +52,23 @@ def _foreign(kind: Kind, default: Any, doc: str, idle: str, *, env: str = "", in
         doc,
         env=(env,) if env else (),
         ini=((section, key),) if ini else (),
-        idle=idle,
+        no_effect=no_effect,
         own=False,
     )
 
 
-def _option(path: str, *rows: str | Setting, by: str = "") -> PluginOption:
-    """Return an option `type.plugin.name`. `by`: the host's variables, without `ansible_`, that set it."""
+def _option(path: str, *rows: str | Setting, variables: str = "") -> PluginOption:
+    """Return an option `type.plugin.name`. `variables`: the host's variables, without `ansible_`, that set it."""
     type_, plugin, name = path.split(".")
     settings = tuple(_ROWS[row] if isinstance(row, str) else row for row in rows)
-    return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{word}" for word in by.split()))
+    return PluginOption(type_, plugin, name, settings, tuple(f"ansible_{word}" for word in variables.split()))
 
 
-def _url(name: str, kind: Kind, default: Any, doc: str, word: str = "") -> PluginOption:
+def _url(name: str, kind: SettingKind, default: Any, doc: str, word: str = "") -> PluginOption:
     place = word or name
     key = "agent" if name == "http_agent" else name
     row = _foreign(kind, default, doc, "", env=f"ANSIBLE_LOOKUP_URL_{place.upper()}", ini=f"url_lookup.{key}")
-    return _option(f"lookup.url.{name}", row, by=f"lookup_url_{place}")
+    return _option(f"lookup.url.{name}", row, variables=f"lookup_url_{place}")
 
 
 PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
@@ -76,17 +76,22 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         option
         for method in ("su", "sudo")
         for option in (
-            _option(f"become.{method}.become_exe", "become_exe", f"{method}_exe", by=f"become_exe {method}_exe"),
+            _option(f"become.{method}.become_exe", "become_exe", f"{method}_exe", variables=f"become_exe {method}_exe"),
             _option(
-                f"become.{method}.become_flags", "become_flags", f"{method}_flags", by=f"become_flags {method}_flags"
+                f"become.{method}.become_flags",
+                "become_flags",
+                f"{method}_flags",
+                variables=f"become_flags {method}_flags",
             ),
-            _option(f"become.{method}.become_user", "become_user", f"{method}_user", by=f"become_user {method}_user"),
+            _option(
+                f"become.{method}.become_user", "become_user", f"{method}_user", variables=f"become_user {method}_user"
+            ),
         )
     ),
-    _option("become.su.become_pass", "become_pass", "su_pass", by="become_password become_pass su_pass"),
-    _option("become.su.prompt_l10n", "su_prompt_l10n", by="su_prompt_l10n"),
-    _option("become.sudo.become_pass", "become_pass", "sudo_pass", by="become_password become_pass sudo_pass"),
-    _option("become.sudo.sudo_chdir", "sudo_chdir", by="sudo_chdir"),
+    _option("become.su.become_pass", "become_pass", "su_pass", variables="become_password become_pass su_pass"),
+    _option("become.su.prompt_l10n", "su_prompt_l10n", variables="su_prompt_l10n"),
+    _option("become.sudo.become_pass", "become_pass", "sudo_pass", variables="become_password become_pass sudo_pass"),
+    _option("become.sudo.sudo_chdir", "sudo_chdir", variables="sudo_chdir"),
     _option("cache.jsonfile._prefix", "fact_caching_prefix"),
     _option("cache.jsonfile._timeout", "fact_caching_timeout"),
     _option("cache.jsonfile._uri", "fact_caching_connection"),
@@ -122,46 +127,48 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         for name in ("datetime_format", "output_limit", "sort_order", "summary_only")
     ),
     _option("callback.profile_roles.summary_only", "profile_roles_summary_only"),
-    _option("connection.local.pipelining", "pipelining", by="pipelining"),
-    _option("connection.ssh.control_path", "ssh_control_path", by="control_path"),
-    _option("connection.ssh.control_path_dir", "ssh_control_path_dir", by="control_path_dir"),
-    _option("connection.ssh.host_key_checking", "host_key_checking", by="host_key_checking ssh_host_key_checking"),
-    _option("connection.ssh.pipelining", "pipelining", by="pipelining ssh_pipelining"),
+    _option("connection.local.pipelining", "pipelining", variables="pipelining"),
+    _option("connection.ssh.control_path", "ssh_control_path", variables="control_path"),
+    _option("connection.ssh.control_path_dir", "ssh_control_path_dir", variables="control_path_dir"),
+    _option(
+        "connection.ssh.host_key_checking", "host_key_checking", variables="host_key_checking ssh_host_key_checking"
+    ),
+    _option("connection.ssh.pipelining", "pipelining", variables="pipelining ssh_pipelining"),
     _option(
         "connection.ssh.password_mechanism",
         _foreign(
-            Kind.TEXT,
+            SettingKind.TEXT,
             "ssh_askpass",
             "How ssh is given a password.",
             _PASSWORDS,
             env="ANSIBLE_SSH_PASSWORD_MECHANISM",
             ini="ssh_connection.password_mechanism",
         ),
-        by="ssh_password_mechanism",
+        variables="ssh_password_mechanism",
     ),
-    _option("connection.ssh.pkcs11_provider", "pkcs11_provider", by="ssh_pkcs11_provider"),
-    _option("connection.ssh.port", "remote_port", by="port ssh_port"),
-    _option("connection.ssh.private_key_file", "private_key_file", by="private_key_file ssh_private_key_file"),
-    _option("connection.ssh.private_key", "ssh_private_key", by="private_key ssh_private_key"),
+    _option("connection.ssh.pkcs11_provider", "pkcs11_provider", variables="ssh_pkcs11_provider"),
+    _option("connection.ssh.port", "remote_port", variables="port ssh_port"),
+    _option("connection.ssh.private_key_file", "private_key_file", variables="private_key_file ssh_private_key_file"),
+    _option("connection.ssh.private_key", "ssh_private_key", variables="private_key ssh_private_key"),
     _option(
         "connection.ssh.private_key_passphrase",
         "ssh_private_key_passphrase",
-        by="private_key_passphrase ssh_private_key_passphrase",
+        variables="private_key_passphrase ssh_private_key_passphrase",
     ),
-    _option("connection.ssh.reconnection_retries", "ssh_retries", by="ssh_retries"),
-    _option("connection.ssh.remote_user", "remote_user", by="user ssh_user"),
+    _option("connection.ssh.reconnection_retries", "ssh_retries", variables="ssh_retries"),
+    _option("connection.ssh.remote_user", "remote_user", variables="user ssh_user"),
     *(
         _option(
             f"connection.ssh.{name}",
             _foreign(
-                Kind.BOOL if name == "sftp_batch_mode" else Kind.TEXT,
+                SettingKind.BOOL if name == "sftp_batch_mode" else SettingKind.TEXT,
                 default,
                 doc,
                 _INSIDE_SSH,
                 env=f"ANSIBLE_{name.upper()}",
                 ini=f"ssh_connection.{name}",
             ),
-            by=name,
+            variables=name,
         )
         for name, default, doc in (
             ("scp_executable", "scp", "The scp program."),
@@ -171,43 +178,43 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             ("sftp_extra_args", "", "Options for sftp."),
         )
     ),
-    _option("connection.ssh.ssh_args", "ssh_args", by="ssh_args"),
-    _option("connection.ssh.ssh_common_args", "ssh_common_args", by="ssh_common_args"),
-    _option("connection.ssh.ssh_executable", "ssh_executable", by="ssh_executable"),
-    _option("connection.ssh.ssh_extra_args", "ssh_extra_args", by="ssh_extra_args"),
-    _option("connection.ssh.ssh_transfer_method", "ssh_transfer_method", by="ssh_transfer_method"),
+    _option("connection.ssh.ssh_args", "ssh_args", variables="ssh_args"),
+    _option("connection.ssh.ssh_common_args", "ssh_common_args", variables="ssh_common_args"),
+    _option("connection.ssh.ssh_executable", "ssh_executable", variables="ssh_executable"),
+    _option("connection.ssh.ssh_extra_args", "ssh_extra_args", variables="ssh_extra_args"),
+    _option("connection.ssh.ssh_transfer_method", "ssh_transfer_method", variables="ssh_transfer_method"),
     _option(
         "connection.ssh.sshpass_prompt",
         _foreign(
-            Kind.TEXT,
+            SettingKind.TEXT,
             "",
             "The prompt that sshpass waits for.",
             _PASSWORDS,
             env="ANSIBLE_SSHPASS_PROMPT",
             ini="ssh_connection.sshpass_prompt",
         ),
-        by="sshpass_prompt",
+        variables="sshpass_prompt",
     ),
-    _option("connection.ssh.timeout", "timeout", by="ssh_timeout"),
-    _option("connection.ssh.use_tty", "ssh_use_tty", by="ssh_use_tty"),
+    _option("connection.ssh.timeout", "timeout", variables="ssh_timeout"),
+    _option("connection.ssh.use_tty", "ssh_use_tty", variables="ssh_use_tty"),
     _option(
         "connection.ssh.verbosity",
         _foreign(
-            Kind.INT,
+            SettingKind.INT,
             0,
             "Verbosity of ssh.",
             "errors already include ssh's last messages",
             env="ANSIBLE_SSH_VERBOSITY",
             ini="ssh_connection.verbosity",
         ),
-        by="ssh_verbosity",
+        variables="ssh_verbosity",
     ),
     _option("inventory.constructed.use_extra_vars", "inventory_use_extra_vars"),
     _option("inventory.generator.use_extra_vars", "inventory_use_extra_vars"),
     _option(
         "inventory.script.always_show_stderr",
         _foreign(
-            Kind.BOOL,
+            SettingKind.BOOL,
             True,
             "Show what an inventory script writes to standard error.",
             "it is shown if the script fails",
@@ -216,27 +223,33 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
         ),
     ),
     _option("inventory.yaml.yaml_extensions", "inventory_yaml_extensions"),
-    _url("ca_path", Kind.TEXT, None, "File of trusted CA certificates."),
-    _url("ciphers", Kind.LIST, None, "Ciphers to offer."),
-    _url("follow_redirects", Kind.TEXT, "urllib2", "Which redirects are followed."),
-    _url("force", Kind.BOOL, False, "Bypass HTTP caches."),
-    _url("force_basic_auth", Kind.BOOL, False, "Send user and password with the first request."),
-    _url("http_agent", Kind.TEXT, "ansible-httpget", "The User-Agent header.", word="agent"),
-    _url("timeout", Kind.FLOAT, 10, "Server timeout in seconds."),
-    _url("unix_socket", Kind.TEXT, None, "Socket to connect to."),
-    _url("unredirected_headers", Kind.LIST, None, "Headers to drop when following a redirect.", word="unredir_headers"),
-    _url("use_gssapi", Kind.BOOL, False, "Authenticate with GSSAPI."),
-    _url("use_netrc", Kind.BOOL, True, "Take user and password from ~/.netrc."),
+    _url("ca_path", SettingKind.TEXT, None, "File of trusted CA certificates."),
+    _url("ciphers", SettingKind.LIST, None, "Ciphers to offer."),
+    _url("follow_redirects", SettingKind.TEXT, "urllib2", "Which redirects are followed."),
+    _url("force", SettingKind.BOOL, False, "Bypass HTTP caches."),
+    _url("force_basic_auth", SettingKind.BOOL, False, "Send user and password with the first request."),
+    _url("http_agent", SettingKind.TEXT, "ansible-httpget", "The User-Agent header.", word="agent"),
+    _url("timeout", SettingKind.FLOAT, 10, "Server timeout in seconds."),
+    _url("unix_socket", SettingKind.TEXT, None, "Socket to connect to."),
+    _url(
+        "unredirected_headers",
+        SettingKind.LIST,
+        None,
+        "Headers to drop when following a redirect.",
+        word="unredir_headers",
+    ),
+    _url("use_gssapi", SettingKind.BOOL, False, "Authenticate with GSSAPI."),
+    _url("use_netrc", SettingKind.BOOL, True, "Take user and password from ~/.netrc."),
     *(
         _option(
             f"shell.sh.{name}",
             _foreign(kind, default, doc, _MEMORY, env=env, ini=f"defaults.{key}"),
-            by=variable,
+            variables=variable,
         )
         for name, kind, default, doc, env, key, variable in (
             (
                 "admin_users",
-                Kind.LIST,
+                SettingKind.LIST,
                 ("root", "toor"),
                 "Users who can read all files.",
                 "ANSIBLE_ADMIN_USERS",
@@ -245,7 +258,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             ),
             (
                 "common_remote_group",
-                Kind.TEXT,
+                SettingKind.TEXT,
                 None,
                 "Group shared by the login user and the become user.",
                 "ANSIBLE_COMMON_REMOTE_GROUP",
@@ -254,7 +267,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             ),
             (
                 "system_tmpdirs",
-                Kind.LIST,
+                SettingKind.LIST,
                 ("/var/tmp", "/tmp"),  # noqa: S108  # names only
                 "System-wide temporary directories.",
                 "ANSIBLE_SYSTEM_TMPDIRS",
@@ -263,7 +276,7 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             ),
             (
                 "world_readable_temp",
-                Kind.BOOL,
+                SettingKind.BOOL,
                 False,
                 "Make temporary files world-readable.",
                 "ANSIBLE_SHELL_ALLOW_WORLD_READABLE_TEMP",
@@ -272,13 +285,13 @@ PLUGIN_OPTIONS: tuple[PluginOption, ...] = (
             ),
         )
     ),
-    _option("shell.sh.async_dir", "async_dir", by="async_dir"),
-    _option("shell.sh.remote_tmp", "remote_tmp", by="remote_tmp"),
+    _option("shell.sh.async_dir", "async_dir", variables="async_dir"),
+    _option("shell.sh.remote_tmp", "remote_tmp", variables="remote_tmp"),
     _option("vars.host_group_vars._valid_extensions", "yaml_valid_extensions"),
     _option(
         "vars.host_group_vars.stage",
         _foreign(
-            Kind.TEXT,
+            SettingKind.TEXT,
             None,
             "When vars files are read.",
             "vars files are read when a host needs them",

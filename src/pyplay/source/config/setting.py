@@ -8,7 +8,7 @@ from typing import Any
 from pyplay.startup.dataclass import dataclass
 
 
-class Kind(StrEnum):
+class SettingKind(StrEnum):
     """How the text of a setting is read."""
 
     BOOL = "bool"
@@ -25,7 +25,7 @@ class Kind(StrEnum):
 
 @dataclass(eq=False, slots=True)
 class Setting:
-    """One row of the settings table. `ini` holds (section, key) pairs; `idle` says why it has no effect, if so.
+    """One row of the settings table. `ini` holds (section, key) pairs; `no_effect` says why it has no effect, if so.
 
     If it is `unmet`, its purpose is not achieved otherwise and hosts may end up different, so setting it causes a
     warning. Rows are descriptors: the class attribute is the row, and an instance without a value returns the default.
@@ -34,13 +34,13 @@ class Setting:
     """
 
     name: str
-    kind: Kind
+    kind: SettingKind
     default: Any
     doc: str
     env: tuple[str, ...] = ()
     ini: tuple[tuple[str, str], ...] = ()
     choices: tuple[str, ...] = ()
-    idle: str = ""
+    no_effect: str = ""
     unmet: bool = False
     ansible: str = ""
     variables: tuple[str, ...] = ()
@@ -67,30 +67,30 @@ def setting(
     *,
     env: str = "",
     ini: str = "",
-    kind: Kind | None = None,
+    kind: SettingKind | None = None,
     choices: str = "",
-    idle: str = "",
+    no_effect: str = "",
     unmet: str = "",
-    by: str = "",
+    variables: str = "",
     secret: bool = False,
 ) -> Any:
     """Return the row of a setting, without its name. `env` and `ini` (`section.key`) hold names separated by spaces.
 
-    The last name that is set wins. `by`: the variables of hosts that set it, too.
+    The last name that is set wins. `variables`: the variables of hosts that set it, too.
 
-    For a setting that has no effect, `idle` says why it is not needed, and `unmet` what happens instead.
+    For a setting that has no effect, `no_effect` says why it is not needed, and `unmet` what happens instead.
     """
     return Setting(
         "",
-        kind or (Kind.CHOICE if choices else _kind_of(default)),
+        kind or (SettingKind.CHOICE if choices else _kind_of(default)),
         default,
         doc,
         tuple(env.split()),
         tuple([_section_and_key(word) for word in ini.split()]),
         tuple(choices.split()),
-        idle or unmet,
+        no_effect or unmet,
         bool(unmet),
-        variables=tuple(by.split()),
+        variables=tuple(variables.split()),
         secret=secret,
     )
 
@@ -105,8 +105,13 @@ def _section_and_key(word: str) -> tuple[str, str]:
     return section, key
 
 
-def _kind_of(default: Any) -> Kind:
-    for type_, kind in ((bool, Kind.BOOL), (int, Kind.INT), (float, Kind.FLOAT), (tuple, Kind.LIST)):
+def _kind_of(default: Any) -> SettingKind:
+    for type_, kind in (
+        (bool, SettingKind.BOOL),
+        (int, SettingKind.INT),
+        (float, SettingKind.FLOAT),
+        (tuple, SettingKind.LIST),
+    ):
         if isinstance(default, type_):
             return kind
-    return Kind.TEXT
+    return SettingKind.TEXT

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 
 if TYPE_CHECKING:
     from pyplay.source.config.setting import Setting
@@ -64,6 +64,6 @@ def ansible_name(row: Setting) -> str:
         return _OTHERS[row.name]
     if row.name in _DEFAULTED:
         return f"DEFAULT_{row.name.upper()}"
-    if row.name.endswith(_PLUGINS) and row.kind is Kind.PATHS:
+    if row.name.endswith(_PLUGINS) and row.kind is SettingKind.PATHS:
         return f"DEFAULT_{row.name.removesuffix(_PLUGINS).upper()}_PLUGIN_PATH"
     return row.name.upper()

@@ -12,8 +12,8 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source import outside
 from pyplay.source.booleans import read_boolean
-from pyplay.source.config.setting import Kind
-from pyplay.source.ownership import anybody_may_write, other_owner
+from pyplay.source.config.setting import SettingKind
+from pyplay.source.ownership import is_world_writable, other_owner
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.startup.patterns import late_pattern
 
@@ -40,14 +40,14 @@ class InvalidValueError(ValueError):
 class LoadedSettings:
     """The loaded `values` by name, and the origins of the non-default ones.
 
-    `idle` lists the sources of non-default values that have no effect.
+    `no_effect` lists the sources of non-default values that have no effect.
     """
 
     values: dict[str, Any] = field(default_factory=dict[str, Any])
     origins: dict[str, str] = field(default_factory=dict[str, str])
     config_file: str | None = None
     warnings: tuple[Diagnostic, ...] = ()
-    idle: tuple[str, ...] = ()
+    no_effect: tuple[str, ...] = ()
 
 
 def read_settings(
@@ -61,7 +61,7 @@ def read_settings(
     config = read_config(path) if path else {}
     loaded = LoadedSettings(config_file=path)
     faults: list[Diagnostic] = []
-    idle: list[str] = []
+    no_effect: list[str] = []
     reader = _Reader(environ, cwd, path)
     for row in table:
         try:
@@ -72,8 +72,8 @@ def read_settings(
         loaded.values[row.name] = value
         if source:
             loaded.origins[row.name] = source
-            if row.idle and value != row.default:
-                idle.append(source)
+            if row.no_effect and value != row.default:
+                no_effect.append(source)
                 if row.unmet:
                     warnings.append(_without_effect(row, source, path))
         if row.name == "home":
@@ -83,7 +83,7 @@ def read_settings(
     if faults:
         raise OptionsError(faults)
     warnings += _deprecated_settings(environ, config, path)
-    return replace(loaded, warnings=tuple(warnings), idle=tuple(idle))
+    return replace(loaded, warnings=tuple(warnings), no_effect=tuple(no_effect))
 
 
 def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[Diagnostic]]:
@@ -101,7 +101,7 @@ def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[
         named = os.path.join(named, "ansible.cfg") if outside.is_dir(named) else named  # noqa: PTH118  # str paths
         candidates.append(named)
     local = os.path.join(cwd, "ansible.cfg")  # noqa: PTH118  # as above
-    if anybody_may_write(cwd):
+    if is_world_writable(cwd):
         if outside.exists(local) and local not in candidates:
             warnings.append(_passed_over(local, cwd))
     else:
@@ -111,7 +111,7 @@ def find_config(environ: Mapping[str, str], cwd: str) -> tuple[str | None, list[
         if not outside.is_file(candidate) or not outside.access(candidate, os.R_OK):
             continue
         if candidate != named:
-            if anybody_may_write(candidate):
+            if is_world_writable(candidate):
                 warnings.append(_passed_over(candidate, candidate))
                 continue
             owner = candidate == local and (other_owner(local, environ) or other_owner(cwd, environ))
@@ -145,7 +145,7 @@ def _without_effect(row: Setting, source: str, path: str | None) -> Diagnostic:
     place, length = _place(source, path)
     return Diagnostic(
         "setting-without-effect",
-        f"{source} has no effect: {row.idle}",
+        f"{source} has no effect: {row.no_effect}",
         place,
         length=length,
         severity=Severity.WARNING,
@@ -266,34 +266,34 @@ class _Reader:
 
     def default(self, row: Setting) -> Any:
         """Return the default of a setting, paths made absolute."""
-        if row.kind in (Kind.PATHS, Kind.PATH_LIST) and row.default:
+        if row.kind in (SettingKind.PATHS, SettingKind.PATH_LIST) and row.default:
             return tuple(self._path(path, self.cwd) for path in row.default)
-        if row.kind is Kind.PATH and row.default is not None:
+        if row.kind is SettingKind.PATH and row.default is not None:
             return self._path(row.default, self.cwd)
         return row.default
 
     def read(self, row: Setting, text: str, source: str, *, in_file: bool) -> Any:
         """Parse `text` from `source` as the value of a setting. Raises InvalidValueError."""
         text = self._macros(text.strip())
-        if in_file and row.kind not in (Kind.LIST, Kind.PATH_LIST):
+        if in_file and row.kind not in (SettingKind.LIST, SettingKind.PATH_LIST):
             text = _unquoted(text)
         base = self.file_dir if in_file else self.cwd
         kind = row.kind
-        if kind is Kind.BOOL:
+        if kind is SettingKind.BOOL:
             return self._bool(text, source)
-        if kind in (Kind.INT, Kind.FLOAT):
+        if kind in (SettingKind.INT, SettingKind.FLOAT):
             return self._number(row, text, source)
-        if kind is Kind.VERSION:
+        if kind is SettingKind.VERSION:
             return self._version(row, text, source)
-        if kind is Kind.CHOICE:
+        if kind is SettingKind.CHOICE:
             return self._choice(row, text, source)
-        if kind is Kind.LIST:
+        if kind is SettingKind.LIST:
             return tuple(part for part in (_unquoted(word.strip()) for word in text.split(",")) if part)
-        if kind is Kind.PATHS:
+        if kind is SettingKind.PATHS:
             return tuple(self._path(part.strip(), base) for part in text.split(":") if part.strip())
-        if kind is Kind.PATH_LIST:
+        if kind is SettingKind.PATH_LIST:
             return tuple(self._path(_unquoted(part.strip()), base) for part in text.split(",") if part.strip())
-        if kind is Kind.PATH:
+        if kind is SettingKind.PATH:
             return self._path(text, base) if text else row.default
         return None if text == "" and row.default is None else text
 
@@ -318,7 +318,7 @@ class _Reader:
             value = float(text)
         except ValueError:
             raise InvalidValueError(source, "a number", text) from None
-        if row.kind is Kind.FLOAT:
+        if row.kind is SettingKind.FLOAT:
             return value
         if value != int(value):
             raise InvalidValueError(source, "an integer", text)

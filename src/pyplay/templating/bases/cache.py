@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 from typing import Any
 
-from pyplay.source.json_cache import is_ours
+from pyplay.source.json_cache import is_trusted_file
 from pyplay.templating.shims.errors import AnsibleError
 from pyplay.templating.shims.lookup_base import AnsiblePlugin
 
@@ -55,7 +55,7 @@ class BaseFileCacheModule(BaseCacheModule):
     def contains(self, key: str) -> bool:
         """Whether `key` has a fresh file that no other user could have written: loading a pickle runs code."""
         try:
-            return is_ours(os.lstat(self._get_cache_file_name(key))) and not self.has_expired(key)
+            return is_trusted_file(os.lstat(self._get_cache_file_name(key))) and not self.has_expired(key)
         except OSError:
             return False
 

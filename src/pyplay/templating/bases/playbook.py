@@ -12,7 +12,7 @@ from typing import Any, ClassVar
 from pyplay.playbook.keywords import INHERITED
 from pyplay.playbook.model import LoopControl
 from pyplay.playbook.places import search_path
-from pyplay.templating.bases.serializing import copied
+from pyplay.templating.bases.serializing import copy_as_plain
 
 _DEFAULTS = {
     **dict.fromkeys(("any_errors_fatal", "become", "delegate_facts", "ignore_errors", "ignore_unreachable"), False),
@@ -30,7 +30,7 @@ class Block(SimpleNamespace):
         return getattr(self, "vars", {})
 
 
-class View:
+class ModelView:
     """Keywords that are not set on the view are read from `source`, a part of our own model."""
 
     FIELDS: ClassVar[tuple[str, ...]] = ()
@@ -58,7 +58,7 @@ class View:
         return _DEFAULTS.get(name) if value is None else value
 
     def _shown(self, value: Any) -> Any:
-        return copied(value)
+        return copy_as_plain(value)
 
     @property
     def _origin(self) -> Any:
@@ -106,7 +106,7 @@ class View:
         return self._variable_manager
 
 
-class Play(View):
+class Play(ModelView):
     """A play."""
 
     FIELDS = (*INHERITED, "name", "hosts", "gather_facts", "serial", "strategy", "vars", "vars_files")
@@ -121,7 +121,7 @@ class Play(View):
         return list(self.vars_files)
 
 
-class Role(View):
+class Role(ModelView):
     """One use of a role."""
 
     _role_name = property(lambda self: str(self.source.name))
@@ -156,7 +156,7 @@ class Role(View):
         return [each for role in self.get_direct_dependencies() for each in (*role.get_all_dependencies(), role)]
 
 
-class Task(View):
+class Task(ModelView):
     """A task. Subclasses set `play` and `_role`."""
 
     FIELDS = (

@@ -28,12 +28,12 @@ class AnsibleJSONEncoder(json.JSONEncoder):
         return list(cast("set[Any]", o)) if isinstance(o, set | frozenset) else super().default(o)
 
 
-def copied(value: Any) -> Any:
+def copy_as_plain(value: Any) -> Any:
     """Return a deep copy made of plain dictionaries, lists and strings."""
     if is_map(value):
-        return {copied(key): copied(member) for key, member in value.items()}
+        return {copy_as_plain(key): copy_as_plain(member) for key, member in value.items()}
     if is_list(value):
-        return [copied(member) for member in value]
+        return [copy_as_plain(member) for member in value]
     return str(value) if isinstance(value, str) else value
 
 

@@ -47,5 +47,7 @@ BASE_MODULES: Mapping[str, Callable[[], Mapping[str, Any]]] = {
     "ansible.plugins.cache.jsonfile": partial(_members, "cache", CacheModule="BaseFileCacheModule"),
     "ansible.plugins.vars": partial(_members, "vars", "BaseVarsPlugin"),
     "ansible.plugins.vars.host_group_vars": partial(_members, "vars", VarsModule="HostGroupVars"),
-    "ansible.vars.clean": partial(_members, "serializing", "strip_internal_keys", module_response_deepcopy="copied"),
+    "ansible.vars.clean": partial(
+        _members, "serializing", "strip_internal_keys", module_response_deepcopy="copy_as_plain"
+    ),
 }

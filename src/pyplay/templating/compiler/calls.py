@@ -21,10 +21,10 @@ from pyplay.source.outside import view
 from pyplay.source.prefixes import BUILTIN_PREFIX, CORE_PREFIXES
 from pyplay.templating.atoms import ATOMS
 from pyplay.templating.guarded import guard
-from pyplay.templating.marks import is_lazy, is_ours, what_it_reads
+from pyplay.templating.marks import external_state_of, is_builtin_function, is_lazy
 from pyplay.templating.sealed import Sealed
 from pyplay.templating.undefined import MissingElse, Undefined, UndefinedUse, failed, is_failed
-from pyplay.templating.values import MET_UNDEFINED, plain, trust_kept, undefined_member
+from pyplay.templating.values import MET_UNDEFINED, plain, plain_keeping_trust, undefined_member
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 
     Function = Callable[..., Any]
     Tolerate = Callable[[Exception], Undefined]
-    Elsewhere = Callable[[str], Function | None]
+    ShortNameFinder = Callable[[str], Function | None]
 
 _PASS_ARG = "jinja_pass_arg"  # where Jinja's pass_context, pass_eval_context and pass_environment leave their mark  # noqa: S105
 _JINJA_LAZY = frozenset({"default", "d", "defined", "undefined"})  # Jinja built-ins that handle undefined values
@@ -113,12 +113,14 @@ class CallFailedError(jinja2.TemplateRuntimeError):
         self.__cause__ = cause
 
 
-def guarded(kind: str, name: str, function: Function, secrets: SecretTexts, tolerate: Tolerate = failed) -> Function:
+def wrap_function(
+    kind: str, name: str, function: Function, secrets: SecretTexts, tolerate: Tolerate = failed
+) -> Function:
     """Wrap the filter or test (`kind`) `function`, so that it gets plain values and its errors carry its name.
 
     Values that a filter derives from secrets are added to `secrets`. `tolerate` turns its error into a value.
     """
-    derives = kind == "filter" and (name in DERIVES or not is_ours(function))
+    derives = kind == "filter" and (name in DERIVES or not is_builtin_function(function))
     mine = is_lazy(function)
     lazy = mine or name in _JINJA_LAZY
     ready = _checked if name in _OUTER and function is _JINJAS[name] else _reader(name, function)
@@ -154,7 +156,7 @@ def guarded(kind: str, name: str, function: Function, secrets: SecretTexts, tole
 
 def _takes_apart(name: str, args: tuple[Any, ...], secrets: SecretTexts) -> bool:
     """Whether the filter `name` works on the characters of a text, or on a list that spells a secret."""
-    return (name in _REARRANGE and any(isinstance(arg, str) for arg in args[:2])) or secrets.are_spelled_in(args)
+    return (name in _REARRANGE and any(isinstance(arg, str) for arg in args[:2])) or secrets.has_split_secret(args)
 
 
 def _needing_attribute(function: Function) -> Function:
@@ -189,14 +191,14 @@ def _reader(name: str, function: Function) -> Callable[[Any], Any]:
 
     User plugins may read any member, so members are checked when they are read.
     """
-    if not is_ours(function):
+    if not is_builtin_function(function):
         return _ready_guarded
     if function.__module__ == _RESULT_TESTS:
         return _checked
     in_lists, in_mappings = _LOOKS.get(name, (0, 0))
-    make = trust_kept if name in _REARRANGE else plain
+    make = plain_keeping_trust if name in _REARRANGE else plain
     if not in_lists and not in_mappings:
-        return _ready_trusted if make is trust_kept else _ready
+        return _ready_trusted if make is plain_keeping_trust else _ready
 
     def ready(arg: Any) -> Any:
         done: dict[int, tuple[Any, Any]] = {}
@@ -221,18 +223,18 @@ def _ready_guarded(arg: Any) -> Any:
 
 
 def _ready_trusted(arg: Any) -> Any:
-    return trust_kept(_checked(arg))
+    return plain_keeping_trust(_checked(arg))
 
 
-def watched(function: Function, outside: Callable[[str], object]) -> Function:
-    """Wrap `function` to call `outside` first with the external state that it reads, if it reads any."""
-    reads = what_it_reads(function)
+def report_external_reads(function: Function, on_external_read: Callable[[str], object]) -> Function:
+    """Wrap `function` to call `on_external_read` first with the external state that it reads, if it reads any."""
+    reads = external_state_of(function)
     if not reads:
         return function
 
     @functools.wraps(function)
     def call(*args: Any, **kwargs: Any) -> Any:
-        outside(reads)
+        on_external_read(reads)
         return function(*args, **kwargs)
 
     return call
@@ -241,8 +243,8 @@ def watched(function: Function, outside: Callable[[str], object]) -> Function:
 class CallTable(dict[str, Any]):
     """Filters or tests by name, guarded when first used; Jinja reads it as its own dict.
 
-    `functions` holds pyplay's and users' functions under all their names, and `fallback` Jinja's own. `elsewhere`
-    resolves the remaining short names. `outside` is called before a function that reads external state.
+    `functions` holds pyplay's and users' functions under all their names, and `fallback` Jinja's own. `find_short_name`
+    resolves the remaining short names. `on_external_read` is called before a function that reads external state.
     """
 
     def __init__(
@@ -250,16 +252,16 @@ class CallTable(dict[str, Any]):
         kind: str,
         functions: Mapping[str, Any],
         fallback: Mapping[str, Any],
-        elsewhere: Elsewhere | None = None,
+        find_short_name: ShortNameFinder | None = None,
         *,
-        outside: Callable[[str], object],
+        on_external_read: Callable[[str], object],
         secrets: SecretTexts,
         tolerate: Tolerate,
     ) -> None:
         super().__init__()
         self._secrets, self._tolerate = secrets, tolerate
-        self._outside = outside
-        self._kind, self._functions, self._fallback, self._elsewhere = kind, functions, fallback, elsewhere
+        self._on_external_read = on_external_read
+        self._kind, self._functions, self._fallback, self._find_short_name = kind, functions, fallback, find_short_name
 
     def __missing__(self, name: str) -> Function:
         function = self._find(name)
@@ -267,12 +269,12 @@ class CallTable(dict[str, Any]):
             raise KeyError(name)
         if any(function is vars(jinja_filters)["FILTERS"][ordering] for ordering in ("max", "min", "sort")):
             function = _needing_attribute(function)
-        if not view().is_live and not is_ours(function):
-            from pyplay.templating.compiler.replayed import replayed  # noqa: PLC0415  # only plans
+        if not view().is_live and not is_builtin_function(function):
+            from pyplay.templating.compiler.replayed import make_replayable  # noqa: PLC0415  # only plans
 
-            function = replayed(name, function)
-        function = watched(function, self._outside)
-        call = guarded(self._kind, name.rpartition(".")[2], function, self._secrets, self._tolerate)
+            function = make_replayable(name, function)
+        function = report_external_reads(function, self._on_external_read)
+        call = wrap_function(self._kind, name.rpartition(".")[2], function, self._secrets, self._tolerate)
         self[name] = call
         return call
 
@@ -300,6 +302,6 @@ class CallTable(dict[str, Any]):
                 bare = name[len(prefix) :]
                 return self._functions.get(bare) or self._fallback.get(bare)
         function = self._fallback.get(name) or self._functions.get(BUILTIN_PREFIX + name)
-        if function is None and self._elsewhere is not None and "." not in name:
-            return self._elsewhere(name)
+        if function is None and self._find_short_name is not None and "." not in name:
+            return self._find_short_name(name)
         return function

@@ -13,16 +13,16 @@ MAPPING_METHODS = frozenset({"get", "items", "keys", "values"})
 _OURS = "pyplay."
 
 
-def hides(value: object, name: str) -> bool:
+def is_hidden(value: object, name: str) -> bool:
     """Whether templates must not see the attribute `name` of `value`. Jinja's sandbox itself refuses `__class__`."""
     if name[:2] == "__":
         return False
-    shown = shown_attributes(type(value))
+    shown = visible_attributes(type(value))
     return shown is not None and name not in shown
 
 
 @cache
-def shown_attributes(kind: type) -> frozenset[str] | None:
+def visible_attributes(kind: type) -> frozenset[str] | None:
     """Return the attributes that templates see of values of the class `kind`, None for all that Jinja allows."""
     if not kind.__module__.startswith(_OURS):
         return None

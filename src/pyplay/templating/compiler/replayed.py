@@ -14,7 +14,7 @@ if TYPE_CHECKING:
 _IMPURE = frozenset({"random", "secrets", "uuid", "time", "datetime", "os", "subprocess", "socket", "urllib"})
 
 
-def replayed(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
+def make_replayable(name: str, function: Callable[..., Any]) -> Callable[..., Any]:
     """Wrap `function` so that an apply gets the same results as its plan.
 
     Most only compute, and may be called a million times: one that uses none of the modules above is left unchanged.

@@ -9,7 +9,7 @@ from typing import cast
 
 from pyplay.templating.filters.errors import FilterError
 
-MEMBERS = 1_000_000
+MAX_MEMBERS = 1_000_000
 """The maximum number of members that a text with aliases may expand to, unless the text itself is longer."""
 
 
@@ -17,7 +17,7 @@ def check_aliases(data: object, text: str | bytes) -> None:
     """Raise FilterError if `data`, read from `text`, has too many members, or contains itself."""
     if ("*" if isinstance(text, str) else b"*") not in text:  # pyright: ignore[reportOperatorIssue]  # of one kind
         return
-    limit = max(MEMBERS, len(text))
+    limit = max(MAX_MEMBERS, len(text))
     sizes: dict[int, int] = {}
     under_way: set[int] = set()
     stack: list[tuple[object, bool]] = [(data, False)]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from jinja2 import Undefined, pass_environment
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import as_list, is_listlike, is_mapping, raise_undefined, shown, type_name
+from pyplay.templating.filters.plain import as_list, is_listlike, is_mapping, raise_undefined, short_repr, type_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -32,15 +32,15 @@ def items2dict(value: Any, key_name: str = "key", value_name: str = "value") -> 
     result: dict[Any, Any] = {}
     for item in value:
         if not is_mapping(item):
-            raise FilterError(f"requires a list of dictionaries, but an item is {type_name(item)}: {shown(item)}")
+            raise FilterError(f"requires a list of dictionaries, but an item is {type_name(item)}: {short_repr(item)}")
         if key_name not in item or value_name not in item:
             raise FilterError(
-                f"an item is missing {key_name!r} or {value_name!r}: {shown(item)}",
+                f"an item is missing {key_name!r} or {value_name!r}: {short_repr(item)}",
                 help="set their names with key_name and value_name",
             )
         key: Any = item[key_name]
         if isinstance(key, (list, dict)):
-            raise FilterError(f"{shown(item[key_name])} cannot be a key")
+            raise FilterError(f"{short_repr(item[key_name])} cannot be a key")
         result[key] = item[value_name]
     return result
 
@@ -85,16 +85,16 @@ def _children(item: Any, path: list[Any], *, skip_missing: bool) -> list[Any]:
     member = item
     for key in path:
         if not is_mapping(member):
-            raise FilterError(f"the path to {key!r} should point to a dictionary, not to {shown(member)}")
+            raise FilterError(f"the path to {key!r} should point to a dictionary, not to {short_repr(member)}")
         if key not in member:
             if skip_missing:
                 return []
             raise FilterError(
-                f"could not find {key!r} in {shown(item)}", help="use skip_missing=true to skip such items"
+                f"could not find {key!r} in {short_repr(item)}", help="use skip_missing=true to skip such items"
             )
         member: Any = member[key]
     if not isinstance(member, list):
-        raise FilterError(f"{'.'.join(map(str, path))!r} should point to a list, not to {shown(member)}")
+        raise FilterError(f"{'.'.join(map(str, path))!r} should point to a list, not to {short_repr(member)}")
     return member  # type: ignore[no-any-return]
 
 

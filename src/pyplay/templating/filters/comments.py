@@ -6,7 +6,7 @@ from typing import Any
 
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown, type_name
+from pyplay.templating.filters.plain import short_repr, type_name
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,7 @@ def comment(  # noqa: PLR0917  # the documented options may be given by position
     if not isinstance(text, str):
         raise FilterError(f"needs a string, not {type_name(text)}", help="value | string | comment")
     if style not in _STYLES:
-        raise FilterError(f"Invalid style {shown(style)}", help=f"one of {', '.join(_STYLES)}")
+        raise FilterError(f"Invalid style {short_repr(style)}", help=f"one of {', '.join(_STYLES)}")
     look = _STYLES[style]
     overrides = {"decoration": decoration, "beginning": beginning, "end": end}
     look = replace(look, **{name: part for name, part in overrides.items() if part is not None})

@@ -9,7 +9,7 @@ from typing import Any
 
 from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown, type_name
+from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.marks import reads_clock
 
 
@@ -27,7 +27,7 @@ def _written(string_format: str, second: Any, utc: Any) -> str:
         moment = datetime.fromtimestamp(time.time() if seconds is None else seconds, UTC if utc else None)
     except (TypeError, ValueError, OverflowError, OSError) as error:
         raise FilterError(
-            f"Invalid value for epoch value: {shown(second)} is not a number of seconds since 1970"
+            f"Invalid value for epoch value: {short_repr(second)} is not a number of seconds since 1970"
         ) from error
     return moment.strftime(re.sub(r"(%%)|%:z", lambda match: match[1] or _offset(moment), string_format))
 
@@ -45,4 +45,6 @@ def to_datetime(value: Any, format: str = "%Y-%m-%d %H:%M:%S") -> datetime:  # n
     try:
         return datetime.strptime(value, format)  # noqa: DTZ007  # as documented: no zone unless the format has one
     except ValueError as error:
-        raise FilterError(f"{shown(value)} does not match the format {format!r}", help="specify the format") from error
+        raise FilterError(
+            f"{short_repr(value)} does not match the format {format!r}", help="specify the format"
+        ) from error

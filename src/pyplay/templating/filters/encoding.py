@@ -10,7 +10,7 @@ from typing import Any
 from urllib.parse import SplitResult, unquote_plus, urlsplit
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown
+from pyplay.templating.filters.plain import short_repr
 
 #: The namespace of Ansible's documentation: the same text produces the same UUID as in Ansible.
 UUID_NAMESPACE = "361E6D51-FAEC-444A-9079-341386DA8E2E"
@@ -77,5 +77,5 @@ def to_uuid(value: Any, namespace: Any = UUID_NAMESPACE) -> str:
     try:
         space = namespace if isinstance(namespace, uuid.UUID) else uuid.UUID(str(namespace))
     except ValueError as error:
-        raise FilterError(f"Invalid value for namespace: {shown(namespace)} is not a UUID") from error
+        raise FilterError(f"Invalid value for namespace: {short_repr(namespace)} is not a UUID") from error
     return str(uuid.uuid5(space, str(value)))

@@ -10,7 +10,7 @@ from typing import Any
 
 from pyplay.source.text import Trusted
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown
+from pyplay.templating.filters.plain import short_repr
 from pyplay.templating.marks import lazy
 from pyplay.templating.tests.marks import KINDS, tagged_with
 
@@ -34,7 +34,7 @@ def python_literal_eval(value: Any) -> Any:
     try:
         return ast.literal_eval(value)
     except (ValueError, SyntaxError, MemoryError, RecursionError) as error:
-        raise FilterError(f"{shown(value)} is not a Python literal") from error
+        raise FilterError(f"{short_repr(value)} is not a Python literal") from error
 
 
 @lazy

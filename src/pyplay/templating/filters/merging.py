@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import freeze, is_listlike, is_mapping, shown, type_name
+from pyplay.templating.filters.plain import freeze, is_listlike, is_mapping, short_repr, type_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -66,7 +66,9 @@ def combine(*terms: Any, recursive: Any = False, list_merge: str = "replace", **
     result: dict[str, Any] = {}
     for term in every:
         if not is_mapping(term):
-            raise FilterError(f"failed to combine variables, expected dicts but got {type_name(term)}: {shown(term)}")
+            raise FilterError(
+                f"failed to combine variables, expected dicts but got {type_name(term)}: {short_repr(term)}"
+            )
         result = merge(result, term, recursive=bool(recursive), list_merge=list_merge)
     return result
 

@@ -9,7 +9,7 @@ from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters import crypt
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import is_listlike, is_mapping, shown, type_name
+from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -77,7 +77,7 @@ def find_scheme(hashtype: str) -> Scheme:
 
 def new_salt(length: int) -> str:
     """Draw a salt of `length` characters."""
-    source = outside.chance("salt")
+    source = outside.random_source("salt")
     return "".join(source.choice(crypt.ALPHABET) for _ in range(length))
 
 
@@ -103,7 +103,7 @@ def _checked_size(scheme: Scheme, size: Any) -> int:
     if size is None or size == 0:
         return scheme.salt_length
     if not isinstance(size, int) or isinstance(size, bool):
-        raise FilterError(f"salt_size must be an integer, not {shown(size)}", help="salt_size | int")
+        raise FilterError(f"salt_size must be an integer, not {short_repr(size)}", help="salt_size | int")
     if not 0 <= size <= scheme.salt_length or (scheme.exact_salt and size != scheme.salt_length):
         most = "" if scheme.exact_salt else "at most "
         raise FilterError(f"invalid salt size supplied ({size}), expected {most}{scheme.salt_length}")
@@ -112,7 +112,7 @@ def _checked_size(scheme: Scheme, size: Any) -> int:
 
 def _new_salt(scheme: Scheme, size: int) -> str:
     if scheme.exact_salt:  # 22 characters carry 128 bits: the last one has only its two high bits
-        return new_salt(scheme.salt_length - 1) + outside.chance("salt").choice(".Oeu")
+        return new_salt(scheme.salt_length - 1) + outside.random_source("salt").choice(".Oeu")
     return new_salt(size)
 
 
@@ -125,7 +125,7 @@ def _checked_rounds(scheme: Scheme, rounds: Any) -> int | None:
     try:
         number = int(rounds)
     except (TypeError, ValueError) as error:
-        raise FilterError(f"rounds must be a number, not {shown(rounds)}") from error
+        raise FilterError(f"rounds must be a number, not {short_repr(rounds)}") from error
     if scheme.name == "bcrypt" and not low <= number <= high:
         raise FilterError(f"bcrypt takes {low} to {high} rounds (as powers of two), not {number}")
     return min(max(number, low), high)  # Drepper's specification clamps values outside the range

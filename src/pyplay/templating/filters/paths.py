@@ -11,13 +11,13 @@ from typing import Any
 
 from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import is_listlike, shown, type_name
+from pyplay.templating.filters.plain import is_listlike, short_repr, type_name
 from pyplay.templating.marks import reads_disk
 
 
 def _text(value: Any, name: str) -> str:
     if not isinstance(value, (str, os.PathLike)):
-        raise FilterError(f"needs a path, not {type_name(value)}: {shown(value)}", help=_list_help(value, name))
+        raise FilterError(f"needs a path, not {type_name(value)}: {short_repr(value)}", help=_list_help(value, name))
     return str(value)  # type: ignore[arg-type]
 
 

@@ -67,7 +67,7 @@ def type_name(value: object) -> str:
     return "list" if is_lazy_sequence(value) and name not in {"set", "frozenset", "range"} else name
 
 
-def shown(value: object, limit: int = 80) -> str:
+def short_repr(value: object, limit: int = 80) -> str:
     """Return `value` for a message: its repr, cut to `limit` characters."""
     text = repr(str(value) if isinstance(value, str) else value)
     return text if len(text) <= limit else text[: limit - 1] + "…"

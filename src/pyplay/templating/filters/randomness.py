@@ -12,7 +12,7 @@ from pyplay.templating.filters.plain import is_lazy_sequence, type_name
 
 
 def _source(seed: Any, size: Any) -> Random:
-    return outside.chance("random", size) if seed is None else Random(seed)  # noqa: S311  # a seed is for repeatable plays
+    return outside.random_source("random", size) if seed is None else Random(seed)  # noqa: S311  # a seed is for repeatable plays
 
 
 def random(end: Any, start: int | None = None, step: int | None = None, seed: Any = None) -> Any:

@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown, type_name
+from pyplay.templating.filters.plain import short_repr, type_name
 
 _POSIX_BASIC_SPECIAL = re.compile(r"([].[^$*\\])")
 _GROUP_BY_NUMBER = re.compile(r"\\(\d+)")
@@ -16,12 +16,12 @@ _GROUP_BY_NAME = re.compile(r"\\g<(\S+)>")
 def compile_pattern(pattern: Any, *, ignorecase: Any = False, multiline: Any = False) -> re.Pattern[str]:
     """Return the compiled pattern (Python keeps compiled patterns in a cache). Raises FilterError if invalid."""
     if not isinstance(pattern, str):
-        raise FilterError(f"a regular expression must be a string, not {type_name(pattern)}: {shown(pattern)}")
+        raise FilterError(f"a regular expression must be a string, not {type_name(pattern)}: {short_repr(pattern)}")
     flags = (re.IGNORECASE if ignorecase else 0) | (re.MULTILINE if multiline else 0)
     try:
         return re.compile(pattern, flags)
     except re.error as error:
-        raise FilterError(f"regular expression {shown(pattern)}: {error}") from error
+        raise FilterError(f"regular expression {short_repr(pattern)}: {error}") from error
 
 
 def regex_replace(  # noqa: PLR0917  # the documented positions
@@ -42,10 +42,11 @@ def regex_replace(  # noqa: PLR0917  # the documented positions
     try:
         result, replaced = compiled.subn(str(replacement), text, count=count)
     except (re.error, IndexError) as error:
-        raise FilterError(f"replacement {shown(replacement)}: {error}") from error
+        raise FilterError(f"replacement {short_repr(replacement)}: {error}") from error
     if mandatory_count and replaced != mandatory_count:
         raise FilterError(
-            f"{shown(pattern)} must match {mandatory_count} times, but matches {replaced} times in {shown(text)}"
+            f"{short_repr(pattern)} must match {mandatory_count} times, "
+            f"but matches {replaced} times in {short_repr(text)}"
         )
     return result
 
@@ -66,7 +67,9 @@ def regex_search(value: Any, regex: Any, *groups: Any, multiline: Any = False, i
     try:
         return [match.group(group) for group in wanted]
     except IndexError as error:
-        raise FilterError(f"{shown(regex)} does not have all of the groups {', '.join(map(str, groups))}") from error
+        raise FilterError(
+            f"{short_repr(regex)} does not have all of the groups {', '.join(map(str, groups))}"
+        ) from error
 
 
 def _group(argument: Any) -> int | str:
@@ -76,7 +79,7 @@ def _group(argument: Any) -> int | str:
     by_name = _GROUP_BY_NAME.match(str(argument))
     if by_name:
         return by_name[1]
-    raise FilterError(f"{shown(argument)} is not a group reference", help=r"write '\1' or '\g<name>'")
+    raise FilterError(f"{short_repr(argument)} is not a group reference", help=r"write '\1' or '\g<name>'")
 
 
 def regex_escape(value: Any, re_type: str = "python") -> str:

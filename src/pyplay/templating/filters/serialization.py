@@ -19,7 +19,7 @@ from pyplay.templating.filters.plain import (
     is_mapping,
     note_deprecated,
     raise_undefined,
-    shown,
+    short_repr,
     type_name,
 )
 from pyplay.templating.filters.yaml_dump import Dumper
@@ -45,7 +45,7 @@ def _json_default(value: Any) -> Any:
         return list(value)
     if isinstance(value, bytes):
         return value.decode("utf-8", "surrogateescape")
-    raise FilterError(f"cannot convert a value of type {type_name(value)} to JSON: {shown(value)}")
+    raise FilterError(f"cannot convert a value of type {type_name(value)} to JSON: {short_repr(value)}")
 
 
 def to_json(
@@ -70,7 +70,9 @@ def to_json(
     """
     del vault_to_text, preprocess_unsafe
     if profile and profile not in (*_MARKED, _TAGLESS, *_INNER):
-        raise FilterError(f"Unknown profile name {shown(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}")
+        raise FilterError(
+            f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}"
+        )
     encoder = json.JSONEncoder(
         indent=indent or None,
         sort_keys=bool(sort_keys),
@@ -120,12 +122,14 @@ def from_json(value: Any, profile: Any = None, **options: Any) -> Any:
     if not isinstance(value, (str, bytes)):
         raise FilterError(f"needs a string, not {type_name(value)}", help=_decoded_help(value))
     if profile not in (None, _TAGLESS, *_MARKED):
-        raise FilterError(f"Unknown profile name {shown(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}")
+        raise FilterError(
+            f"Unknown profile name {short_repr(profile)}", help=f"one of {', '.join((*_MARKED, _TAGLESS))}"
+        )
     try:
         parsed = json.loads(value, **options)
     except json.JSONDecodeError as error:
         raise FilterError(
-            f"{shown(value)} is not valid JSON: {_lower(error.msg)} at line {error.lineno}, column {error.colno}"
+            f"{short_repr(value)} is not valid JSON: {_lower(error.msg)} at line {error.lineno}, column {error.colno}"
         ) from error
     check_bounds(parsed)
     if _may_hold_surrogates(value):

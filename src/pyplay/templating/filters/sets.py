@@ -9,7 +9,7 @@ from jinja2 import pass_environment
 from jinja2.filters import make_attrgetter
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import as_list, freeze, shown
+from pyplay.templating.filters.plain import as_list, freeze, short_repr
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -83,7 +83,7 @@ def rekey_on_member(value: Any, key: str, duplicates: str = "error") -> dict[Any
     result: dict[Any, Any] = {}
     for item in _mappings(value):
         if key not in item:
-            raise FilterError(f"Key {key!r} was not found in {shown(item)}")
+            raise FilterError(f"Key {key!r} was not found in {short_repr(item)}")
         name = item[key]
         if name in result and duplicates == "error":
             raise FilterError(
@@ -100,7 +100,7 @@ def _mappings(value: Any) -> list[Any]:
     elif isinstance(value, (list, tuple, set)):
         items = list(value)  # type: ignore[arg-type]
     else:
-        raise FilterError(f"Type is not a valid list, set, or dict: {shown(value)}")
+        raise FilterError(f"Type is not a valid list, set, or dict: {short_repr(value)}")
     if not all(isinstance(item, dict) for item in items):
         raise FilterError("List item is not a valid dict")
     return items

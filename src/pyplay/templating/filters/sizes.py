@@ -6,7 +6,7 @@ import re
 from typing import Any
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown
+from pyplay.templating.filters.plain import short_repr
 
 #: Powers of 1024 by their letter, largest first.
 UNITS = {letter: 1024**power for power, letter in reversed(list(enumerate("BKMGTPEZY")))}
@@ -18,7 +18,9 @@ _SIZE = re.compile(r"(\d+(?:\.\d+)?|\.\d+)\s*([A-Za-z]+)?", re.ASCII)
 def human_readable(size: Any, isbits: Any = False, unit: str | None = None) -> str:  # noqa: FBT002
     """Return a number of bytes (bits with `isbits`) as text, `1.43 MB`, in the fitting unit or in `unit`."""
     if not isinstance(size, (int, float)):
-        raise FilterError(f"failed on bad input: {shown(size)} is not a number", help="size | int | human_readable")
+        raise FilterError(
+            f"failed on bad input: {short_repr(size)} is not a number", help="size | int | human_readable"
+        )
     for letter, factor in UNITS.items():
         if (unit is None and size >= factor) or (unit is not None and unit.upper() == letter):
             break
@@ -36,7 +38,9 @@ def human_to_bytes(size: Any, default_unit: str | None = None, isbits: Any = Fal
     """
     match = _SIZE.fullmatch(str(size))
     if match is None:
-        raise FilterError(f"can't interpret {shown(size)} as a size", help="write a number and a unit, such as 1.5G")
+        raise FilterError(
+            f"can't interpret {short_repr(size)} as a size", help="write a number and a unit, such as 1.5G"
+        )
     unit = match[2] or default_unit
     number = float(match[1])
     return round(number * (_factor(str(unit), size, bits=bool(isbits)) if unit else 1))
@@ -45,11 +49,11 @@ def human_to_bytes(size: Any, default_unit: str | None = None, isbits: Any = Fal
 def _factor(unit: str, size: Any, *, bits: bool) -> int:
     letter = unit[0].upper()
     if letter not in UNITS:
-        raise FilterError(f"{shown(size)}: unknown unit {unit}", help=f"one of {', '.join(UNITS)}")
+        raise FilterError(f"{short_repr(size)}: unknown unit {unit}", help=f"one of {', '.join(UNITS)}")
     word, short = ("bit", "b") if bits else ("byte", "B")
     if len(unit) == 1 or unit.lower() == _NAMES[letter] + word or unit[1:] == (short if letter != "B" else None):
         return UNITS[letter]
     raise FilterError(
-        f"{shown(size)}: unknown unit {unit}",
+        f"{short_repr(size)}: unknown unit {unit}",
         help=f"{letter}{short if letter != 'B' else ''} or {letter}",
     )

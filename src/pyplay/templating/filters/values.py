@@ -7,7 +7,7 @@ from typing import Any
 from jinja2 import Undefined, pass_environment
 
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import note_deprecated, raise_undefined, shown, type_name
+from pyplay.templating.filters.plain import note_deprecated, raise_undefined, short_repr, type_name
 from pyplay.templating.marks import lazy
 
 _YES = (True, "yes", "on", "true", "1")
@@ -24,7 +24,7 @@ def to_bool(environment: Any, value: Any) -> bool:
     if word in _YES:
         return True
     if word not in _NO:
-        note_deprecated(environment, "bool-coercion", value=shown(value))
+        note_deprecated(environment, "bool-coercion", value=short_repr(value))
     return False
 
 

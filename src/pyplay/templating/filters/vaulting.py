@@ -28,7 +28,9 @@ def vault(value: Any, secret: Any, salt: Any = None, vault_id: str = _LABEL, wra
     label = str(vault_id)
     data = value.encode("utf-8", "surrogateescape") if isinstance(value, str) else value
     text = encrypt(
-        data, VaultSecret(label, password), salt=str(salt).encode() if salt else outside.chance("salt").randbytes(32)
+        data,
+        VaultSecret(label, password),
+        salt=str(salt).encode() if salt else outside.random_source("salt").randbytes(32),
     )
     return VaultText(text, None, VaultSecrets((VaultSecret(label, password),))) if wrap_object else text
 

@@ -10,8 +10,8 @@ from jinja2 import Undefined
 
 from pyplay.source.vault import SECRET_SCALARS, Secret, VaultText, as_plain
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import is_lazy_sequence, is_mapping, raise_undefined, shown, type_name
-from pyplay.templating.sealed import Opened
+from pyplay.templating.filters.plain import is_lazy_sequence, is_mapping, raise_undefined, short_repr, type_name
+from pyplay.templating.sealed import DecryptedText
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -59,7 +59,7 @@ def _sealed(dumper: Any, value: VaultText) -> Any:
     return _secret(dumper, value.reveal())
 
 
-def _opened(dumper: Any, value: Opened) -> Any:
+def _opened(dumper: Any, value: DecryptedText) -> Any:
     return _sealed(dumper, value.sealed)
 
 
@@ -82,11 +82,11 @@ def _other(dumper: Any, value: Any) -> Any:
         return _sequence(dumper, value)
     if isinstance(value, SECRET_SCALARS):  # a key in an encrypted file
         return dumper.represent_data(as_plain(value))
-    raise FilterError(f"cannot convert a value of type {type_name(value)} to YAML: {shown(value)}")
+    raise FilterError(f"cannot convert a value of type {type_name(value)} to YAML: {short_repr(value)}")
 
 
 for _kind, _representer in (
-    (Opened, _opened),
+    (DecryptedText, _opened),
     (VaultText, _sealed),
     (Secret, _secret),
     (str, _text),

@@ -16,7 +16,7 @@ from pyplay.diagnostics.deprecated import deprecated
 from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.filters.errors import PluginError
-from pyplay.templating.lookups.search import find_beside_tasks, find_file
+from pyplay.templating.lookups.search import find_file, find_in_role_tasks
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
@@ -115,7 +115,7 @@ class LookupCall:
         Returns None if there is none.
         """
         path = find_file(self.templar.search_path, self.templar.basedir, subdir, name)
-        return path or find_beside_tasks(self.templar.search_path, self.templar.basedir, name)
+        return path or find_in_role_tasks(self.templar.search_path, self.templar.basedir, name)
 
     def read_file(self, path: str) -> bytes:
         """Return the contents of the file at `path`, decrypted if it is a vault file. Raises LookupFailed."""

@@ -44,7 +44,7 @@ def config(
         raise LookupFailed("lookup 'config': Both plugin_type and plugin_name are needed, or neither")
     if call.settings is None:
         raise LookupFailed("lookup 'config': settings are not available here")
-    from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few playbooks ask for
+    from pyplay.source.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # long tables that few playbooks ask for
 
     catalogue = Catalogue(cast("Settings", call.settings), os.environ, outside.getcwd())
     with_origin = boolean(show_origin, "config", "show_origin")
@@ -58,7 +58,7 @@ def config(
         if known is None:
             _missing(str(term), plugin_name, on_missing, call)
             continue
-        value, origin = plain(known[0]), known[1]
+        value, origin = plain_value(known[0]), known[1]
         values.append([value, origin] if with_origin else value)
     return values
 
@@ -125,11 +125,11 @@ def _check_plugin(type_: str, plugin: str) -> None:
 def _missing(name: str, plugin: str | None, on_missing: str, call: LookupCall) -> None:
     if on_missing == "skip":
         return
-    from pyplay.source.config.catalogue import BASE  # noqa: PLC0415  # as above
+    from pyplay.source.config.catalogue import BASE_SETTINGS  # noqa: PLC0415  # as above
     from pyplay.source.config.setting_names import ansible_name  # noqa: PLC0415  # as above
 
     message = f"lookup 'config': No config definition exists for {name!r}" + (f" of {plugin}" if plugin else "")
-    near = nearest(name, [ansible_name(row) for row in BASE] + [row.name for row in BASE if row.own])
+    near = nearest(name, [ansible_name(row) for row in BASE_SETTINGS] + [row.name for row in BASE_SETTINGS if row.own])
     hint = f"did you mean {near}?" if near else ""
     if on_missing == "warn":
         call.on_warning(Diagnostic("unknown-setting", message, help=hint, severity=Severity.WARNING))

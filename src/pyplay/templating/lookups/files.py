@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
 from pyplay.startup.dataclass import dataclass
-from pyplay.templating.filters.plain import is_listlike, is_mapping, shown, type_name
+from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, text, warn_unknown
 from pyplay.templating.lookups.search import search_directories
@@ -122,7 +122,9 @@ def _collect(term: Any, wanted: _Wanted, call: LookupCall) -> None:
         for inner in term:
             _collect(inner, wanted, call)
     else:
-        raise LookupFailed(f"lookup 'first_found' needs names, mappings or lists, not {type_name(term)}: {shown(term)}")
+        raise LookupFailed(
+            f"lookup 'first_found' needs names, mappings or lists, not {type_name(term)}: {short_repr(term)}"
+        )
 
 
 def _combined(names: list[str], paths: list[str]) -> list[str]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
 from pyplay.templating.filters.collections import flatten
-from pyplay.templating.filters.plain import is_listlike, is_mapping, shown, type_name
+from pyplay.templating.filters.plain import is_listlike, is_mapping, short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, flatten_once, warn_unknown
 
@@ -40,7 +40,9 @@ def dictionary(terms: Any, call: LookupCall, /, **unknown: Any) -> list[dict[str
     entries: list[dict[str, Any]] = []
     for term in as_terms(terms):
         if not is_mapping(term):
-            raise LookupFailed(f"the 'dict' lookup plugin expects a dictionary, not {type_name(term)}: {shown(term)}")
+            raise LookupFailed(
+                f"the 'dict' lookup plugin expects a dictionary, not {type_name(term)}: {short_repr(term)}"
+            )
         entries.extend({"key": key, "value": value} for key, value in term.items())
     return entries
 
@@ -49,7 +51,7 @@ def random_choice(terms: Any, call: LookupCall, /, **unknown: Any) -> list[Any]:
     """Return one of the terms at random."""
     warn_unknown(unknown, "random_choice", call)
     choices = as_terms(terms)
-    return [outside.chance("choice").choice(choices)] if choices else []
+    return [outside.random_source("choice").choice(choices)] if choices else []
 
 
 def _lists(terms: Any, lookup: str) -> list[list[Any]]:
@@ -58,7 +60,7 @@ def _lists(terms: Any, lookup: str) -> list[list[Any]]:
         raise LookupFailed(f"lookup '{lookup}' requires at least one element: a list")
     for each in lists:
         if not isinstance(each, Iterable):
-            raise LookupFailed(f"lookup '{lookup}' needs lists, not {type_name(each)}: {shown(each)}")
+            raise LookupFailed(f"lookup '{lookup}' needs lists, not {type_name(each)}: {short_repr(each)}")
     return [list(each) for each in lists]
 
 
@@ -99,7 +101,7 @@ def subelements(terms: Any, call: LookupCall, /, **unknown: Any) -> list[tuple[A
     for item in source:
         if not is_mapping(item):
             raise LookupFailed(
-                f"subelements lookup expects a dictionary for each item, not {type_name(item)}: {shown(item)}"
+                f"subelements lookup expects a dictionary for each item, not {type_name(item)}: {short_repr(item)}"
             )
         if _was_skipped(item):
             continue
@@ -128,7 +130,7 @@ def _take(item: Mapping[str, Any], path: list[str], *, skip: bool) -> tuple[dict
     children = place.pop(path[-1])
     if not isinstance(children, list):
         raise LookupFailed(
-            f"lookup 'subelements': the key {'.'.join(path)} should point to a list, not {shown(children)}"
+            f"lookup 'subelements': the key {'.'.join(path)} should point to a list, not {short_repr(children)}"
         )
     return copy, children  # type: ignore[return-value]
 
@@ -139,9 +141,9 @@ def _missing(item: Mapping[str, Any], path: list[str], holder: Any, *, skip: boo
     dotted = ".".join(path)
     if holder is not None:
         raise LookupFailed(
-            f"lookup 'subelements': the path to {dotted} should point to a dictionary, not {shown(holder)}"
+            f"lookup 'subelements': the path to {dotted} should point to a dictionary, not {short_repr(holder)}"
         )
     raise LookupFailed(
-        f"lookup 'subelements' could not find '{dotted}' key in {shown(item)}",
+        f"lookup 'subelements' could not find '{dotted}' key in {short_repr(item)}",
         help="use {skip_missing: true} to skip such items",
     )

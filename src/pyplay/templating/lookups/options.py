@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, cast
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.source.booleans import read_boolean
 from pyplay.source.splitter import parse_kv
-from pyplay.templating.filters.plain import is_lazy_sequence, is_listlike, shown, type_name
+from pyplay.templating.filters.plain import is_lazy_sequence, is_listlike, short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.undefined import Undefined
 
@@ -44,7 +44,7 @@ def text(value: Any, lookup: str, what: str = "a term") -> str:
     if not isinstance(value, str):
         hint = "pass its items as separate terms: query('name', *list)" if is_listlike(value) else ""
         raise LookupFailed(
-            f"lookup '{lookup}': {what} must be a string, not {type_name(value)}: {shown(value)}", help=hint
+            f"lookup '{lookup}': {what} must be a string, not {type_name(value)}: {short_repr(value)}", help=hint
         )
     return str(value)
 
@@ -58,7 +58,7 @@ def integer(value: Any, lookup: str, option: str) -> int:
             return int(value)
     except ValueError:
         pass
-    raise LookupFailed(f"lookup '{lookup}': {option} must be an integer, not {shown(value)}")
+    raise LookupFailed(f"lookup '{lookup}': {option} must be an integer, not {short_repr(value)}")
 
 
 def number(value: Any, lookup: str, option: str) -> float:
@@ -66,14 +66,14 @@ def number(value: Any, lookup: str, option: str) -> float:
     try:
         return float(value)
     except (TypeError, ValueError) as error:
-        raise LookupFailed(f"lookup '{lookup}': {option} must be a number, not {shown(value)}") from error
+        raise LookupFailed(f"lookup '{lookup}': {option} must be a number, not {short_repr(value)}") from error
 
 
 def boolean(value: Any, lookup: str, option: str) -> bool:
     """Return `value` as a boolean; the words yes, no, on, off, … count. Raises LookupFailed."""
     meant = read_boolean(value)
     if meant is None:
-        raise LookupFailed(f"lookup '{lookup}': {option} must be true or false, not {shown(value)}")
+        raise LookupFailed(f"lookup '{lookup}': {option} must be true or false, not {short_repr(value)}")
     return meant
 
 
@@ -97,7 +97,7 @@ def split_term(term: Any, lookup: str, known: Mapping[str, Any]) -> tuple[str, d
     try:
         settings: dict[str, Any] = {str(key): value for key, value in parse_kv(line).items()}
     except ValueError as error:
-        raise LookupFailed(f"lookup '{lookup}': {shown(line)}: {error}") from error
+        raise LookupFailed(f"lookup '{lookup}': {short_repr(line)}: {error}") from error
     what = str(settings.pop("_raw_params", ""))
     check_known(settings, lookup, known)
     return what, {key: str(value) for key, value in settings.items()}
@@ -107,12 +107,12 @@ def check_known(options: Mapping[str, Any], lookup: str, known: Mapping[str, Any
     """Raise LookupFailed if `options` has a name outside `known`."""
     unknown = [name for name in options if name not in known]
     if unknown:
-        message = f"lookup '{lookup}' has no option {shown(unknown[0])}"
+        message = f"lookup '{lookup}' has no option {short_repr(unknown[0])}"
         raise LookupFailed(message, help=f"the options are {', '.join(known)}" if known else "it has no options")
 
 
 def warn_unknown(unknown: Iterable[str], lookup: str, call: LookupCall) -> None:
     """Warn about unknown lookup options. They are not errors, because core ignores them."""
     for name in unknown:
-        message = f"lookup '{lookup}' has no option {shown(name)}"
+        message = f"lookup '{lookup}' has no option {short_repr(name)}"
         call.on_warning(Diagnostic("unknown-lookup-option", message, severity=Severity.WARNING))

@@ -15,7 +15,7 @@ from pyplay.source.splitter import split_args, unquote
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.filters import passwords
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import is_listlike, shown
+from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, check_known, integer, text, warn_unknown
 
@@ -31,7 +31,7 @@ _NOWHERE = "/dev/null"
 
 
 @dataclass(frozen=True, slots=True)
-class Wish:
+class PasswordSpec:
     """The requested properties of a password."""
 
     length: int = 20
@@ -78,11 +78,11 @@ def password(terms: Any, call: LookupCall, /, **options: Any) -> list[str]:
     variant) and stores the salt with it. Options may follow the path in the term. Only the file's owner can read it.
     """
     warn_unknown(options.keys() - _OPTIONS.keys(), "password", call)
-    base = _with(Wish(), {name: value for name, value in options.items() if name in _OPTIONS})
+    base = _with(PasswordSpec(), {name: value for name, value in options.items() if name in _OPTIONS})
     return [_one(text(term, "password", "a term"), base, call) for term in as_terms(terms)]
 
 
-def _one(term: str, base: Wish, call: LookupCall) -> str:
+def _one(term: str, base: PasswordSpec, call: LookupCall) -> str:
     name, own = _parse(term)
     wish = _with(base, own)
     if not name:
@@ -96,7 +96,7 @@ def _one(term: str, base: Wish, call: LookupCall) -> str:
         raise LookupFailed(f"lookup 'password': {error}", help=error.help) from error
 
 
-def _answer(path: str, wish: Wish) -> str:
+def _answer(path: str, wish: PasswordSpec) -> str:
     if path == _NOWHERE:
         kept = _completed(StoredPassword(make_password(wish)), wish)
     else:
@@ -119,7 +119,7 @@ def _opened(path: str) -> Generator[int]:
         os.close(descriptor)
 
 
-def _kept(descriptor: int, wish: Wish) -> StoredPassword:
+def _kept(descriptor: int, wish: PasswordSpec) -> StoredPassword:
     """Return the stored password, first generating and saving any requested part that is missing."""
     with open(descriptor, "r+b", closefd=False) as stream:
         line = stream.read().decode("utf-8", "surrogateescape")
@@ -134,7 +134,7 @@ def _kept(descriptor: int, wish: Wish) -> StoredPassword:
     return after
 
 
-def _completed(kept: StoredPassword, wish: Wish) -> StoredPassword:
+def _completed(kept: StoredPassword, wish: PasswordSpec) -> StoredPassword:
     if not wish.encrypt:
         return kept
     scheme = passwords.find_scheme(wish.encrypt)
@@ -146,13 +146,13 @@ def _completed(kept: StoredPassword, wish: Wish) -> StoredPassword:
     return replace(kept, salt=kept.salt or passwords.checked_salt(scheme, None), ident=ident)
 
 
-def _hashed(kept: StoredPassword, wish: Wish) -> str:
+def _hashed(kept: StoredPassword, wish: PasswordSpec) -> str:
     scheme = passwords.find_scheme(wish.encrypt or "")
     salt = passwords.checked_salt(scheme, kept.salt)
     return passwords.hash_password(kept.password, scheme, salt, scheme.default_rounds, kept.ident)
 
 
-def make_password(wish: Wish) -> str:
+def make_password(wish: PasswordSpec) -> str:
     """Generate a random password. With a seed, it is the same as ansible-core's."""
     characters = _characters(wish.chars)
     source: Random = random.SystemRandom() if wish.seed is None else random.Random(wish.seed)  # noqa: S311
@@ -178,7 +178,7 @@ def _parse(term: str) -> tuple[str, dict[str, Any]]:
     for word in words[first:]:
         key, equals, value = word.partition("=")
         if not equals:
-            raise LookupFailed(f"lookup 'password': expected key=value, not {shown(word)}")
+            raise LookupFailed(f"lookup 'password': expected key=value, not {short_repr(word)}")
         options[key] = unquote(value)
     name = " ".join(words[:first])
     stray = next((word for word in words[:first] if "=" in word and "/" not in word), None)
@@ -188,7 +188,7 @@ def _parse(term: str) -> tuple[str, dict[str, Any]]:
     return unquote(name), options
 
 
-def _with(base: Wish, options: Mapping[str, Any]) -> Wish:
+def _with(base: PasswordSpec, options: Mapping[str, Any]) -> PasswordSpec:
     values: dict[str, Any] = {name: value for name, value in options.items() if value is not None}
     if "length" in values:
         values["length"] = integer(values["length"], "password", "length")
@@ -200,7 +200,8 @@ def _with(base: Wish, options: Mapping[str, Any]) -> Wish:
         values["seed"] = str(values["seed"])
     if "encrypt" in values and not isinstance(values["encrypt"], str):
         raise LookupFailed(
-            f"lookup 'password': encrypt must name a hash, not {shown(values['encrypt'])}", help="encrypt=sha512_crypt"
+            f"lookup 'password': encrypt must name a hash, not {short_repr(values['encrypt'])}",
+            help="encrypt=sha512_crypt",
         )
     return replace(base, **values)
 

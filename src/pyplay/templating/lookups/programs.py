@@ -6,7 +6,7 @@ import subprocess
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
-from pyplay.templating.filters.plain import shown
+from pyplay.templating.filters.plain import short_repr
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, text, warn_unknown
 from pyplay.templating.marks import lazy
@@ -54,9 +54,9 @@ def _output(command: str, call: LookupCall, lookup: str) -> str:
             check=False,
         )  # fmt: skip
     except (OSError, ValueError) as error:
-        raise LookupFailed(f"lookup '{lookup}': cannot run {shown(command)}: {error}") from error
+        raise LookupFailed(f"lookup '{lookup}': cannot run {short_repr(command)}: {error}") from error
     if done.returncode:
         stderr = done.stderr.decode("utf-8", "replace").strip()
-        message = f"lookup '{lookup}': {shown(command)} exited with status {done.returncode}"
+        message = f"lookup '{lookup}': {short_repr(command)} exited with status {done.returncode}"
         raise LookupFailed(f"{message}: {stderr}" if stderr else message)
     return done.stdout.decode("utf-8", "surrogateescape")

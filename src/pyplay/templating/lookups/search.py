@@ -56,7 +56,7 @@ def find_file(search_path: Sequence[str], basedir: str, subdir: str, name: str) 
     return None
 
 
-def find_beside_tasks(search_path: Sequence[str], basedir: str, name: str) -> str | None:
+def find_in_role_tasks(search_path: Sequence[str], basedir: str, name: str) -> str | None:
     """Return the path of `name` in a role's `tasks/` if one of its subdirectories is searched, otherwise None.
 
     Lookups of tasks in `tasks/debian/main.yml` see `tasks/` as well, other searches do not. Source: observed with

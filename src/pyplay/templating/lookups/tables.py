@@ -8,7 +8,7 @@ import io
 import re
 from typing import TYPE_CHECKING, Any
 
-from pyplay.templating.filters.plain import is_listlike, shown
+from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, integer, split_term, warn_unknown
 
@@ -63,7 +63,7 @@ def _cell(key: str, options: dict[str, Any], call: LookupCall) -> Any:
 def _column(row: list[str], number: int) -> str:
     """Return a column of a row. Raises LookupFailed if it has none of that number."""
     if not -len(row) <= number < len(row):
-        words = f"lookup 'csvfile': the row {shown(row)} has no column {number}, only {len(row)} columns"
+        words = f"lookup 'csvfile': the row {short_repr(row)} has no column {number}, only {len(row)} columns"
         raise LookupFailed(words, help="columns count from 0; keycol selects the key column, and col the value column")
     return row[number]
 
@@ -115,14 +115,14 @@ def _values(key: str, options: dict[str, Any], call: LookupCall) -> list[Any]:
     except configparser.Error as error:
         raise LookupFailed(f"lookup 'ini': {options['file']}: {str(error).splitlines()[0]}") from error
     except re.error as error:
-        raise LookupFailed(f"lookup 'ini': regular expression {shown(key)}: {error}") from error
+        raise LookupFailed(f"lookup 'ini': regular expression {short_repr(key)}: {error}") from error
     return [] if value is None else [value]
 
 
 def _parsed(options: dict[str, Any], call: LookupCall) -> configparser.RawConfigParser:
     name = str(options["file"])
     if options["type"] not in ("ini", "properties"):
-        raise LookupFailed(f"lookup 'ini': unknown type {shown(options['type'])}", help="ini or properties")
+        raise LookupFailed(f"lookup 'ini': unknown type {short_repr(options['type'])}", help="ini or properties")
     contents = _contents(name, str(options["encoding"]), call, "ini")
     if options["type"] == "properties":
         contents = f"[{_PROPERTIES}]\n{contents}"

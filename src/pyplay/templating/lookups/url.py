@@ -8,7 +8,7 @@ from dataclasses import fields
 from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.context import option_variable
-from pyplay.templating.filters.plain import shown, type_name
+from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, boolean, items, number, text, warn_unknown
 
@@ -77,7 +77,7 @@ def _request(options: dict[str, Any], call: LookupCall) -> Request:
         call.deprecate("follow-redirects", value=old, instead=_OLD_FOLLOWS[old])
     headers = values.get("headers", {})
     if not isinstance(headers, dict):
-        raise LookupFailed(f"lookup 'url': headers must be a mapping, not {type_name(headers)}: {shown(headers)}")
+        raise LookupFailed(f"lookup 'url': headers must be a mapping, not {type_name(headers)}: {short_repr(headers)}")
     return Request(**values)
 
 

@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source.text import Trusted
-from pyplay.templating.filters.plain import shown, type_name
+from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.lookups.base import LookupFailed
 from pyplay.templating.lookups.options import as_terms, text, warn_unknown
 from pyplay.templating.undefined import Undefined
@@ -26,7 +26,7 @@ def varnames(terms: Any, call: LookupCall, /, **unknown: Any) -> list[str]:
         try:
             compiled = re.compile(pattern)
         except re.error as error:
-            raise LookupFailed(f"lookup 'varnames': regular expression {shown(pattern)}: {error}") from error
+            raise LookupFailed(f"lookup 'varnames': regular expression {short_repr(pattern)}: {error}") from error
         matching.extend(name for name in call.variables if compiled.search(name))
     scope = call.templar.scope
     return [Trusted(name) if name.isidentifier() and not scope.is_fact(name) else name for name in matching]
@@ -38,7 +38,9 @@ def variables(terms: Any, call: LookupCall, /, *, default: Any = None, **unknown
     values: list[Any] = []
     for term in as_terms(terms):
         if not isinstance(term, str):
-            raise LookupFailed(f"lookup 'vars': Variable name must be 'str' not '{type_name(term)}': {shown(term)}")
+            raise LookupFailed(
+                f"lookup 'vars': Variable name must be 'str' not '{type_name(term)}': {short_repr(term)}"
+            )
         name = str(term)
         value: Any = call.variables.get(name, _NOTHING)
         if value is _NOTHING:

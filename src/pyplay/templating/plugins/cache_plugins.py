@@ -6,8 +6,8 @@ import threading
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.source.json_cache import SCHEMA, unwrapped, wrapped
-from pyplay.templating.plugins.containment import as_warning, contained
+from pyplay.source.json_cache import SCHEMA, unwrap_payload, wrap_payload
+from pyplay.templating.plugins.containment import as_warning, contain_errors
 from pyplay.templating.plugins.process import PluginProcess
 
 if TYPE_CHECKING:
@@ -39,7 +39,7 @@ class PluginCache:
 
     def save(self, key: str, value: Any, /) -> None:
         """Replace the value of `key`."""
-        self._call("set", SCHEMA + key, wrapped(value))
+        self._call("set", SCHEMA + key, wrap_payload(value))
 
     def remove(self, key: str) -> None:
         """Remove the value of `key`."""
@@ -54,7 +54,7 @@ class PluginCache:
             try:
                 if self._process is None or not self._process.alive:
                     guest = _Guest(self._classes, file, seconds)
-                    self._process = PluginProcess(file, self._classes.world(), lambda _: guest)
+                    self._process = PluginProcess(file, self._classes.plugin_env(), lambda _: guest)
                     self._process.call("its setup", "create", self._options, seconds=seconds)
                     self._process.close_at_exit()
                 return self._process.call(method, "use", method, args, seconds=seconds)
@@ -72,15 +72,15 @@ class _Guest:
         self._plugin: Any = None
 
     def create(self, options: Mapping[str, Any]) -> None:
-        with contained(self._file, "its setup", self._seconds):
+        with contain_errors(self._file, "its setup", self._seconds):
             self._plugin = self._classes.load(self._file).create(**options)
 
     def use(self, method: str, args: tuple[Any, ...]) -> Any:
-        with contained(self._file, method, self._seconds):
+        with contain_errors(self._file, method, self._seconds):
             if method != "get":
                 getattr(self._plugin, method)(*args)
                 return None
             try:
-                return unwrapped(self._plugin.get(*args))
+                return unwrap_payload(self._plugin.get(*args))
             except KeyError:
                 return None

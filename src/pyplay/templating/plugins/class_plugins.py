@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Origin
 from pyplay.source import outside
 from pyplay.source.collection_homes import full_name
-from pyplay.source.collections import HOME, split_name
+from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
 from pyplay.source.prefixes import LEGACY_PREFIX
 from pyplay.startup.dataclass import dataclass
 
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.source.collections import Collections
-    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.templating.shims.environment import PluginEnvironment
 
 CLASS_NAMES = MappingProxyType({
     "action": "ActionModule", "become": "BecomeModule", "cache": "CacheModule", "callback": "CallbackModule",
@@ -52,7 +52,7 @@ class PluginFile:
         parts = split_name(self.name)
         if parts is None:
             return f"ansible.plugins.{self.kind}.{self.name}"
-        return f"{HOME}.{parts[0]}.plugins.{self.kind}.{parts[1]}"
+        return f"{COLLECTIONS_PACKAGE}.{parts[0]}.plugins.{self.kind}.{parts[1]}"
 
     def origin_of(self, error: BaseException) -> Origin:
         """Return the last line of this file that `error` passed through."""
@@ -72,7 +72,7 @@ class LoadedPlugin:
     file: PluginFile
     cls: Any
     definitions: Mapping[str, Any]
-    world: PluginWorld
+    plugin_env: PluginEnvironment
 
     def create(self, *args: Any, **kwargs: Any) -> Any:
         """Return a new instance with its own options. Raises whatever its constructor raises."""
@@ -84,14 +84,14 @@ class LoadedPlugin:
             ansible_name=name,
             ansible_aliases=[name],
             plugin_type=self.file.kind,
-            _display=self.world.display,
-            _options=self.world.config.new_options(self.definitions),
+            _display=self.plugin_env.display,
+            _options=self.plugin_env.config.new_options(self.definitions),
         )
         plugin.__init__(*args, **kwargs)
         return plugin
 
 
-def describe(error: BaseException) -> str:
+def describe_exception(error: BaseException) -> str:
     """Describe a plugin's exception, for the end of a message."""
     if isinstance(error, SystemExit):
         return f"it called exit({error.code!r})"
@@ -100,12 +100,12 @@ def describe(error: BaseException) -> str:
 
 
 @contextmanager
-def loading(file: PluginFile) -> Generator[None]:
+def report_load_errors(file: PluginFile) -> Generator[None]:
     """Raise PlaybookError (`broken-plugin`), with the failing line, for whatever loading the plugin raises."""
     try:
         yield
     except PLUGIN_FAILURES as error:
-        message = f"the {file.kind} plugin '{file.name}' cannot be loaded: {describe(error)}"
+        message = f"the {file.kind} plugin '{file.name}' cannot be loaded: {describe_exception(error)}"
         raise PlaybookError.of("broken-plugin", message, file.origin_of(error)) from error
 
 
@@ -113,9 +113,12 @@ class ClassPlugins:
     """The plugins of users and collections. `folders` returns the directories to search for a kind."""
 
     def __init__(
-        self, collections: Collections, folders: Callable[[str], Sequence[str]], world: Callable[[], PluginWorld]
+        self,
+        collections: Collections,
+        folders: Callable[[str], Sequence[str]],
+        plugin_env: Callable[[], PluginEnvironment],
     ) -> None:
-        self._collections, self._folders, self.world = collections, folders, world
+        self._collections, self._folders, self.plugin_env = collections, folders, plugin_env
         self._loaded: dict[tuple[str, str], LoadedPlugin] = {}
         self._lock = threading.RLock()
 
@@ -164,14 +167,14 @@ class ClassPlugins:
         return self._loaded[key]
 
     def _load(self, file: PluginFile) -> LoadedPlugin:
-        world = self.world()
-        with loading(file):
+        plugin_env = self.plugin_env()
+        with report_load_errors(file):
             if split_name(file.name):
-                module = world.importer.import_module(file.module)
+                module = plugin_env.importer.import_module(file.module)
             else:
-                module = world.load(file.path, file.module, file.module.rpartition(".")[0])
+                module = plugin_env.load(file.path, file.module, file.module.rpartition(".")[0])
             cls = getattr(module, CLASS_NAMES[file.kind])
-            return LoadedPlugin(file, cls, world.options(file.kind, file.name, module, file.path), world)
+            return LoadedPlugin(file, cls, plugin_env.options(file.kind, file.name, module, file.path), plugin_env)
 
     def _in_collection(self, kind: str, name: str) -> PluginFile | None:
         resolved = self._collections.resolve(kind, name)

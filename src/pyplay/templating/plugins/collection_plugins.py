@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, TemplateError
 from pyplay.source.collection_homes import full_name
-from pyplay.source.collections import HOME, split_name
+from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
 from pyplay.startup.dataclass import replace
 
 if TYPE_CHECKING:
@@ -57,7 +57,7 @@ class CollectionPlugins:
         known = full_name(self._kind, name)
         if known is not None and (function := self.find(known)) is not None:
             return function
-        holders = self._collections.holders(self._kind, name)
+        holders = self._collections.full_names_of(self._kind, name)
         if len(holders) > 1:
             raise TemplateError.of(
                 f"ambiguous-{self._kind}",
@@ -86,7 +86,7 @@ class CollectionPlugins:
 
     def _of_file(self, collection: str, stem: str, path: str) -> Mapping[str, Function]:
         if path not in self._files:
-            self._files[path] = self._load_file(path, f"{HOME}.{collection}.plugins.{self._kind}.{stem}")
+            self._files[path] = self._load_file(path, f"{COLLECTIONS_PACKAGE}.{collection}.plugins.{self._kind}.{stem}")
         return self._files[path]
 
     def _warn_once(self, notice: Diagnostic) -> None:

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.diagnostics.model import Severity
 from pyplay.startup.dataclass import replace
-from pyplay.templating.plugins.class_plugins import describe
+from pyplay.templating.plugins.class_plugins import describe_exception
 from pyplay.templating.plugins.forking import exit_status
 from pyplay.templating.shims.errors import AnsibleError
 
@@ -34,7 +34,7 @@ class _Expired(BaseException):
 
 
 @contextmanager
-def contained(file: PluginFile, step: str, seconds: float) -> Generator[None]:
+def contain_errors(file: PluginFile, step: str, seconds: float) -> Generator[None]:
     """Run one `step` of a plugin. Raises AuthorError if it fails, exits, or takes more than `seconds` (0: no limit).
 
     Directory and umask are restored for the next step, and a forked child that returns ends here.
@@ -45,13 +45,13 @@ def contained(file: PluginFile, step: str, seconds: float) -> Generator[None]:
         with _time_limit(seconds) if seconds > 0 else nullcontext():
             yield
     except _Expired as error:
-        raise too_slow(file, step, seconds, file.origin_of(error)) from None
+        raise timeout_error(file, step, seconds, file.origin_of(error)) from None
     except BaseException as error:
         if os.getpid() != process:
             os._exit(exit_status(error))
         if isinstance(error, AuthorError) and not isinstance(error, AnsibleError):  # it already has a location
             raise
-        message = f"the {file.kind} plugin '{file.name}' failed in {step}: {describe(error)}"
+        message = f"the {file.kind} plugin '{file.name}' failed in {step}: {describe_exception(error)}"
         raise PluginError.of("plugin-failed", message, file.origin_of(error)) from None
     finally:
         if os.getpid() != process:
@@ -61,7 +61,7 @@ def contained(file: PluginFile, step: str, seconds: float) -> Generator[None]:
             os.chdir(directory)
 
 
-def too_slow(file: PluginFile, step: str, seconds: float, origin: Origin) -> PluginLostError:
+def timeout_error(file: PluginFile, step: str, seconds: float, origin: Origin) -> PluginLostError:
     """Return the error of a step that has reached its time limit."""
     message = f"the {file.kind} plugin '{file.name}' was stopped after {seconds:g} s in {step}"
     return PluginLostError.of("plugin-timeout", message, origin, help="if it needs more time, raise plugin_timeout")

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from types import FrameType
 
 Outcome = tuple[Any, BaseException | None]
-MOST_PRINTED = 1 << 14
+MAX_PRINTED_BYTES = 1 << 14
 _LOCKING_PACKAGES = ("pyplay.", "jinja2.", "functools")
 _LOCK_NAMES = frozenset({"lock", "_lock", "_wlock"})
 _RETRY_SECONDS, _LONGEST_WAIT = 0.005, 10
@@ -51,7 +51,7 @@ class Parent:
         """Return what the method of the served object returns, or raise what it raises."""
         if os.getpid() != self._process:
             raise AnsibleError("a process forked by a plugin cannot reach the host")
-        return unwrapped(self._courier.submit(self._exchange, (_ASK, method, args, kwargs)).result())
+        return unwrap_outcome(self._courier.submit(self._exchange, (_ASK, method, args, kwargs)).result())
 
     def tell(self, method: str, /, *args: Any) -> None:
         """Ask the parent to call a method of the served object when it next listens."""
@@ -139,7 +139,7 @@ class Child:
             ready = dict(poll.poll(0 if self.channel.has_data else None))
             if self._output in ready:
                 data = os.read(self._output, _PIPE_BYTES)
-                self.printed += data[: MOST_PRINTED - len(self.printed)]
+                self.printed += data[: MAX_PRINTED_BYTES - len(self.printed)]
                 if not data:
                     poll.unregister(self._output)
             if self.channel.has_data or self.channel.socket.fileno() in ready:
@@ -249,7 +249,7 @@ def attempt(function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Outco
         return None, error
 
 
-def unwrapped(outcome: Outcome) -> Any:
+def unwrap_outcome(outcome: Outcome) -> Any:
     """Return the value of an outcome, or raise its error."""
     value, error = outcome
     if error is not None:

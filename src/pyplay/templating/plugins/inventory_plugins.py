@@ -11,7 +11,7 @@ from pyplay.inventory.fragment import Fragment
 from pyplay.inventory.parsers import document
 from pyplay.source import outside
 from pyplay.source.collection_homes import full_name
-from pyplay.source.collections import HOME, split_name
+from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
 from pyplay.startup.dataclass import dataclass
 from pyplay.templating.shims.display import display_class
 from pyplay.templating.shims.documentation import CACHE_OPTIONS
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from pyplay.inventory.context import ParseContext
     from pyplay.source.collections import Collections
     from pyplay.source.settings import Settings
-    from pyplay.templating.shims.kept_answers import FindCache
-    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.templating.shims.environment import PluginEnvironment
+    from pyplay.templating.shims.inventory_cache import FindCache
 
 
 class PluginLoader(DataLoader):
@@ -105,18 +105,18 @@ def _with_settings(definitions: Mapping[str, Any], settings: Settings) -> dict[s
 class InventoryPlugins:
     """Finds inventory plugins: in `directories`, then in collections by full or well known short name.
 
-    `world` loads their files.
+    `plugin_env` loads their files.
     """
 
     def __init__(
         self,
         collections: Collections,
-        world: Callable[[], PluginWorld],
+        plugin_env: Callable[[], PluginEnvironment],
         directories: Sequence[str] = (),
         find_cache: FindCache | None = None,
     ) -> None:
         self._find_cache = find_cache
-        self._collections, self._world, self._directories = collections, world, directories
+        self._collections, self._plugin_env, self._directories = collections, plugin_env, directories
         self._parsers: dict[str, PluginParser | None] = {}
 
     def find(self, name: str) -> PluginParser | None:
@@ -139,14 +139,14 @@ class InventoryPlugins:
         parts = split_name(resolved.name) if resolved is not None and resolved.path else None
         if resolved is None or parts is None:
             return None
-        return self._load(resolved.name, resolved.path, f"{HOME}.{parts[0]}.plugins.inventory", parts[1])
+        return self._load(resolved.name, resolved.path, f"{COLLECTIONS_PACKAGE}.{parts[0]}.plugins.inventory", parts[1])
 
     def _load(self, name: str, path: str, package: str, stem: str) -> PluginParser:
         try:
-            world = self._world()
-            module = world.load(path, f"{package}.{stem}", package)
+            plugin_env = self._plugin_env()
+            module = plugin_env.load(path, f"{package}.{stem}", package)
             make = module.InventoryModule
         except Exception as error:  # plugin code may raise anything
             text = f"the inventory plugin '{name}' cannot be loaded: {type(error).__name__}: {error}"
             raise InventoryError([Diagnostic("broken-plugin", text, Origin(path))]) from error
-        return PluginParser(name, make, world.options("inventory", name, module, path), self._find_cache)
+        return PluginParser(name, make, plugin_env.options("inventory", name, module, path), self._find_cache)

@@ -36,7 +36,7 @@ class _Elsewhere(Mapping[str, "Callable[..., Any]"]):
         return 0
 
 
-def layered(
+def layer_functions(
     own: Functions | None, ours: LateFunctions, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
     """Return users' plugins before ours, looked up when asked for; `ansible.builtin.X` is always ours."""
@@ -50,4 +50,4 @@ def all_lookups(
     own: Functions | None = None, elsewhere: Callable[[str], Callable[..., Any] | None] | None = None
 ) -> Functions:
     """Return every lookup, with the user's `own` first; `elsewhere` resolves the remaining short names."""
-    return layered(own, LOOKUPS, elsewhere)
+    return layer_functions(own, LOOKUPS, elsewhere)

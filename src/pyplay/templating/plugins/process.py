@@ -16,16 +16,16 @@ from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn
 
 from pyplay.diagnostics.model import Origin
 from pyplay.source import outside
-from pyplay.templating.plugins.class_plugins import describe
-from pyplay.templating.plugins.containment import PluginError, PluginLostError, too_slow
-from pyplay.templating.plugins.forking import ChildEndedError, Parent, attempt, fork, unwrapped
+from pyplay.templating.plugins.class_plugins import describe_exception
+from pyplay.templating.plugins.containment import PluginError, PluginLostError, timeout_error
+from pyplay.templating.plugins.forking import ChildEndedError, Parent, attempt, fork, unwrap_outcome
 from pyplay.templating.shims.display import redirect
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from pyplay.templating.plugins.class_plugins import PluginFile
-    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.templating.shims.environment import PluginEnvironment
 
 EXIT_SECONDS = 2
 """How long the threads and exit handlers of a plugin usually get."""
@@ -47,17 +47,17 @@ class PluginProcess:
     """
 
     def __init__(
-        self, file: PluginFile, world: PluginWorld, make: Callable[[Parent], Any], *,
+        self, file: PluginFile, plugin_env: PluginEnvironment, make: Callable[[Parent], Any], *,
         session: bool = False, may_print: bool = False,
     ) -> None:  # fmt: skip
         self._file, self._owner, self._is_busy = file, os.getpid(), False
-        self.served: Any = world.display
+        self.served: Any = plugin_env.display
         try:
             side = fork(session=session)
         except OSError as error:
             raise self._lost(f"cannot be started: {error.strerror}") from error
         if isinstance(side, Parent):
-            redirect(world.display, lambda diagnostic: side.tell("warning", diagnostic))
+            redirect(plugin_env.display, lambda diagnostic: side.tell("warning", diagnostic))
             _live(side, make, file, session=session, may_print=may_print)
         self._child, self._alive = side, True
 
@@ -85,10 +85,10 @@ class PluginProcess:
             raise self._lost(f"{ending} in {step}") from None
         except TimeoutError:
             self.kill()
-            raise too_slow(self._file, step, seconds, Origin(self._file.path)) from None
-        outside.view().add_news(records or {})
+            raise timeout_error(self._file, step, seconds, Origin(self._file.path)) from None
+        outside.view().add_records(records or {})
         descriptors, child.channel.descriptors = child.channel.descriptors, []
-        return WithDescriptors(value, descriptors) if descriptors else unwrapped((value, error))
+        return WithDescriptors(value, descriptors) if descriptors else unwrap_outcome((value, error))
 
     def kill(self) -> None:
         """End the process at once. Any thread may call this."""
@@ -136,7 +136,7 @@ def _live(
         if not session:  # the caller gets these too, and then reports the end of the run
             for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
                 signal.signal(number, _ignore)
-        outside.view().take_news()
+        outside.view().take_records()
         guest = make(parent)  # never released: ansible-core runs no destructors of plugins at its exit either
         _serve(parent, guest, file)
         _finish()
@@ -160,8 +160,10 @@ def _serve(parent: Parent, guest: Any, file: PluginFile) -> None:
         for stream in (sys.stdout, sys.stderr):
             with suppress(Exception):  # the plugin may have closed or replaced it
                 stream.flush()
-        if fault := attempt(parent.answer, ((value, outside.view().take_news()), error), descriptors)[1]:
-            message = f"the {file.kind} plugin '{file.name}' returned something that is not data: {describe(fault)}"
+        if fault := attempt(parent.answer, ((value, outside.view().take_records()), error), descriptors)[1]:
+            message = (
+                f"the {file.kind} plugin '{file.name}' returned something that is not data: {describe_exception(fault)}"
+            )
             parent.answer(((None, None), PluginError.of("plugin-failed", message, Origin(file.path))))
         for descriptor in descriptors:
             os.close(descriptor)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.templating.environment import TemplateEnvironment
 from pyplay.templating.filters.registry import FILTERS
-from pyplay.templating.plugins.layered import all_lookups, layered
+from pyplay.templating.plugins.layered import all_lookups, layer_functions
 from pyplay.templating.tests.registry import TESTS
 
 if TYPE_CHECKING:
@@ -21,23 +21,25 @@ def standard_environment(
     filters: Functions | None = None,
     tests: Functions | None = None,
     lookups: Functions | None = None,
-    elsewhere: Mapping[str, Callable[[str], Callable[..., Any] | None]] | None = None,
+    short_name_finders: Mapping[str, Callable[[str], Callable[..., Any] | None]] | None = None,
     guard_lookups: Callable[[Functions], Functions] | None = None,
     kind: type[TemplateEnvironment] = TemplateEnvironment,
     **services: Any,
 ) -> TemplateEnvironment:
-    """Return the template environment of a run.
+    """Return the template environment of a run, as an instance of the class `kind`.
 
-    `filters`, `tests` and `lookups` are users' own (see `user_plugins`), mappings that may grow during the run;
-    they override pyplay's, which override Jinja's. `elsewhere` finds, by kind, functions of short names that nothing
-    else has. `guard_lookups` wraps all lookups. `services` are the other arguments of the class `kind`.
+    `filters`, `tests` and `lookups` are the user's own plugins (see `user_plugins`). They override pyplay's, which
+    override Jinja's. These mappings may grow during the run, when a role is included. `short_name_finders` holds, for
+    each kind of plugin, a function that searches the collections for a short name that is otherwise unknown.
+    `guard_lookups` receives the mapping of all lookups and returns a wrapped one. `services` are passed on to the
+    constructor of `kind`.
     """
-    every_lookup = all_lookups(lookups, (elsewhere or {}).get("lookup"))
+    every_lookup = all_lookups(lookups, (short_name_finders or {}).get("lookup"))
     return kind(
         settings,
-        filters=layered(filters, FILTERS),
-        tests=layered(tests, TESTS),
+        filters=layer_functions(filters, FILTERS),
+        tests=layer_functions(tests, TESTS),
         lookups=guard_lookups(every_lookup) if guard_lookups else every_lookup,
-        elsewhere=elsewhere,
+        short_name_finders=short_name_finders,
         **services,
     )

@@ -19,11 +19,11 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.playbook.builtin import is_builtin
 from pyplay.source import outside
-from pyplay.source.collections import HOME, Collections
+from pyplay.source.collections import COLLECTIONS_PACKAGE, Collections
 from pyplay.source.prefixes import short_name
 from pyplay.templating.marks import is_lazy
 from pyplay.templating.plugins.collection_plugins import CollectionPlugins
-from pyplay.templating.plugins.layered import layered
+from pyplay.templating.plugins.layered import layer_functions
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from pyplay.templating.plugins.cache_plugins import PluginCache
     from pyplay.templating.plugins.class_plugins import ClassPlugins
     from pyplay.templating.plugins.inventory_plugins import InventoryPlugins, PluginParser
-    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.templating.shims.environment import PluginEnvironment
 
     OnWarning = Callable[[Diagnostic], None]
 
@@ -44,11 +44,15 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
     """The plugins of one kind by name. Directories may be added; files are loaded when names are asked for."""
 
     def __init__(
-        self, kind: str, world: Callable[[], PluginWorld], on_warning: OnWarning, collections: Collections | None = None
+        self,
+        kind: str,
+        plugin_env: Callable[[], PluginEnvironment],
+        on_warning: OnWarning,
+        collections: Collections | None = None,
     ) -> None:
         self.kind = kind
         self.of_collections = CollectionPlugins(kind, collections or Collections(), self.load_file, on_warning)
-        self._world = world
+        self._plugin_env = plugin_env
         self._on_warning = on_warning
         self._directories: list[str] = []
         self._pending: list[str] = []
@@ -115,7 +119,7 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
     def _offered(self, name: str, path: str) -> Mapping[str, Callable[..., Any]]:
         """Return the filters or tests of the file at `path`; a broken file has none and is warned about."""
         try:
-            module = self._world().load(path, name, name.rpartition(".")[0])
+            module = self._plugin_env().load(path, name, name.rpartition(".")[0])
             cls: Any = getattr(module, f"{self.kind.title()}Module", None)
             if cls is None:
                 self._warn(path, f"it has no class {self.kind.title()}Module")
@@ -132,10 +136,10 @@ class PluginTable(Mapping[str, Callable[..., Any]]):
         def load() -> Callable[..., list[Any]]:
             from pyplay.templating.shims.lookup_base import as_lookup  # noqa: PLC0415  # only if there are plugins
 
-            world = self._world()
+            plugin_env = self._plugin_env()
             with self._lock:
-                module = world.load(path, name, package)
-                return as_lookup(module, stem, name, world.options("lookup", _asked_name(name), module, path))
+                module = plugin_env.load(path, name, package)
+                return as_lookup(module, stem, name, plugin_env.options("lookup", _asked_name(name), module, path))
 
         return LateLookup(stem, path, load)
 
@@ -180,7 +184,7 @@ class LateLookup:
 def _asked_name(module: str) -> str:
     """Return the name by which a plugin goes whose `module` is `ansible_collections.ns.coll.plugins.kind.name`."""
     words = module.split(".")
-    return ".".join([*words[1:3], *words[5:]]) if words[0] == HOME else words[-1]
+    return ".".join([*words[1:3], *words[5:]]) if words[0] == COLLECTIONS_PACKAGE else words[-1]
 
 
 def _line(error: BaseException, path: str) -> int:
@@ -217,15 +221,15 @@ class UserPlugins:
         self._collections = Collections.of(settings) if collections is None and known else collections
         self._on_warning = on_warning
         self._verbosity = verbosity
-        self._made: PluginWorld | None = None
+        self._made: PluginEnvironment | None = None
         self._inventory: InventoryPlugins | None = None
         self._module_utils: list[str] = []
         self._searched: dict[str, None] = {}
         self.filters, self.tests, self.lookups = (
-            PluginTable(kind, self.world, on_warning, self._collections) for kind in KINDS
+            PluginTable(kind, self.plugin_env, on_warning, self._collections) for kind in KINDS
         )
 
-    def add_beside(self, directory: str) -> None:
+    def add_base_directory(self, directory: str) -> None:
         """Search `filter_plugins/`, `test_plugins/`, `lookup_plugins/` and `module_utils/` of a playbook or role."""
         if directory in self._searched:
             return
@@ -244,12 +248,12 @@ class UserPlugins:
         self._add_utils([str(path) for path in getattr(self._settings, "module_utils", None) or ()])
 
     @property
-    def ran(self) -> bool:
+    def may_have_run(self) -> bool:
         """Whether code of users or collections may have run in this process."""
         return self._made is not None
 
     @property
-    def elsewhere(self) -> dict[str, Callable[[str], Callable[..., Any] | None]]:
+    def short_name_finders(self) -> dict[str, Callable[[str], Callable[..., Any] | None]]:
         """The functions, by kind, that resolve otherwise unused short names to collection plugins."""
         return {table.kind: table.find_short for table in self._tables()}
 
@@ -260,7 +264,9 @@ class UserPlugins:
 
             configured: Sequence[str] = getattr(self._settings, "inventory_plugins", None) or ()
             directories = [*(os.path.join(path, "inventory_plugins") for path in self._searched), *configured]
-            self._inventory = InventoryPlugins(self._collections or Collections(), self.world, directories, self.cache)
+            self._inventory = InventoryPlugins(
+                self._collections or Collections(), self.plugin_env, directories, self.cache
+            )
         return self._inventory.find(name)
 
     def _tables(self) -> Sequence[PluginTable]:
@@ -281,7 +287,7 @@ class UserPlugins:
         """The loader of action, become, cache, callback, connection, shell and vars plugins."""
         from pyplay.templating.plugins.class_plugins import ClassPlugins  # noqa: PLC0415  # only if there are plugins
 
-        return ClassPlugins(self._collections or Collections(), self.folders, self.world)
+        return ClassPlugins(self._collections or Collections(), self.folders, self.plugin_env)
 
     def cache(self, name: str, options: Mapping[str, Any]) -> PluginCache | None:
         """Return the cache plugin `name` with these options, or None if there is none.
@@ -293,17 +299,17 @@ class UserPlugins:
         file, seconds = self.classes.find("cache", name), getattr(self._settings, "plugin_timeout", 0)
         return file and PluginCache(self.classes, file, options, seconds=seconds, on_warning=self._on_warning)
 
-    def world(self) -> PluginWorld:
+    def plugin_env(self) -> PluginEnvironment:
         """Return the environment that plugins are loaded into; the first call imports the shims."""
         with self._lock:
-            return self._world()
+            return self._plugin_env()
 
-    def _world(self) -> PluginWorld:
+    def _plugin_env(self) -> PluginEnvironment:
         if self._made is None:
+            from pyplay.templating.shims.environment import PluginEnvironment  # noqa: PLC0415  # only if there are plugins
             from pyplay.templating.shims.libraries import serve_libraries  # noqa: PLC0415  # only if there are plugins
-            from pyplay.templating.shims.world import PluginWorld  # noqa: PLC0415  # only if there are plugins
 
-            self._made = PluginWorld(
+            self._made = PluginEnvironment(
                 self._settings,
                 self._on_warning,
                 verbosity=self._verbosity,
@@ -326,7 +332,7 @@ class UserPlugins:
     def function(self, kind: str, name: str) -> Callable[..., Any] | None:
         """Return the filter, test or lookup `name`, or None if there is none."""
         table = next(table for table in self._tables() if table.kind == kind)
-        every = layered(table, _ours(kind), table.find_short)
+        every = layer_functions(table, _ours(kind), table.find_short)
         return every.get(name) or every.get(short_name(name))
 
     def names(self, kind: str) -> Iterator[str]:

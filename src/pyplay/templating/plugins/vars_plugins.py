@@ -20,7 +20,7 @@ from pyplay.source.text import SourceMap
 from pyplay.source.vault import Secret
 from pyplay.templating.bases.members import Group, Host
 from pyplay.templating.bases.vars import VarsLoader
-from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.containment import contain_errors
 from pyplay.templating.plugins.process import EXIT_SECONDS, PluginProcess
 from pyplay.templating.shims.display import redirect
 
@@ -44,7 +44,7 @@ class _Plugin:
 
     def __init__(self, classes: ClassPlugins, file: PluginFile, settings: Settings, vault: VaultSecrets | None) -> None:
         self.file, self._seconds = file, settings.plugin_timeout
-        self._guest, self._world = _Guest(classes, file, settings, vault), classes.world()
+        self._guest, self._plugin_env = _Guest(classes, file, settings, vault), classes.plugin_env()
         self._process: PluginProcess | None = None
         self._version: tuple[int, int, int] | None = None
         self.must_be_enabled: bool = self._call("its setup", "must_be_enabled")
@@ -73,7 +73,7 @@ class _Plugin:
 
     def _call(self, step: str, method: str, *args: Any) -> Any:
         if self._process is None or not self._process.alive:
-            self._process = PluginProcess(self.file, self._world, lambda _: self._guest)
+            self._process = PluginProcess(self.file, self._plugin_env, lambda _: self._guest)
             self._process.close_at_exit()
         return self._process.call(step, method, *args, seconds=self._seconds)
 
@@ -93,18 +93,18 @@ class _Guest:
         self.inventory = inventory
 
     def must_be_enabled(self) -> bool:
-        with contained(self._file, "its setup", self._settings.plugin_timeout):
+        with contain_errors(self._file, "its setup", self._settings.plugin_timeout):
             return bool(getattr(self._classes.load(self._file).cls, "REQUIRES_ENABLED", False))
 
     def stage(self) -> str:
-        with contained(self._file, "its setup", self._settings.plugin_timeout):
+        with contain_errors(self._file, "its setup", self._settings.plugin_timeout):
             instance = self._instance
             stage = instance.get_option("stage") if "stage" in self._classes.load(self._file).definitions else None
         return stage or ("task" if self._settings.run_vars_plugins == "demand" else "inventory")
 
     def get_vars(self, directory: str, kind: type[Host | Group], name: str) -> Any:
         self._loader.set_basedir(directory)
-        with contained(self._file, f"get_vars for '{name}'", self._settings.plugin_timeout):
+        with contain_errors(self._file, f"get_vars for '{name}'", self._settings.plugin_timeout):
             values = self._instance.get_vars(self._loader, directory, [kind(name, inventory=self.inventory)])
             if values and not hasattr(values, "keys"):
                 raise TypeError("it must return a mapping")
@@ -139,7 +139,7 @@ class VarsPlugins:
         self, plugins: UserPlugins, folders: Sequence[str], settings: Settings, *,
         vault: VaultSecrets | None, on_warning: Callable[[Diagnostic], None],
     ) -> None:  # fmt: skip
-        self._classes, self._display, self._settings = plugins.classes, plugins.world().display, settings
+        self._classes, self._display, self._settings = plugins.classes, plugins.plugin_env().display, settings
         self._vault, self._lock = vault, threading.RLock()
         self._order = list(self._chosen(folders, on_warning))  # None means host_group_vars
         self._answers: dict[tuple[str, str], _Answers] = {}
@@ -168,12 +168,14 @@ class VarsPlugins:
                 if values := answers.host(host.name):
                     add_vars(host.own_vars(), values, merging=inventory.merging)
 
-    def beside_inventory(self, inventory: Inventory) -> list[VarsSource]:
+    def sources_for_inventory(self, inventory: Inventory) -> list[VarsSource]:
         """Return the sources of variables beside the inventory's sources, weakest first."""
         self._follow(inventory)
-        return self.beside(inventory, self._directories, inventory.vars_files)
+        return self.sources_for(inventory, self._directories, inventory.vars_files)
 
-    def beside(self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles]) -> list[VarsSource]:
+    def sources_for(
+        self, inventory: Inventory, directories: Sequence[str], files: Sequence[VarsFiles]
+    ) -> list[VarsSource]:
         """Return the plugins of the stage `task` for `directories`, with `files` in their places, weakest first."""
         self._follow(inventory)
         sources: list[VarsSource] = []

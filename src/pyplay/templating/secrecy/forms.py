@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-SHORTEST = 4
+MIN_LENGTH = 4
 """Shorter secrets are not searched for in texts: replacing every `1` would reveal more than it hides."""
 _INDENT = 250  # characters that a line break within a secret may add
 
 
-def either(forms: Iterable[str], depth: int = SHORTEST - 1) -> str:
+def alternation_pattern(forms: Iterable[str], depth: int = MIN_LENGTH - 1) -> str:
     """Return a pattern for the longest match among `forms`, branching on their first characters.
 
     Without that, all forms of all secrets would be tried at each character of a text.
@@ -22,7 +22,7 @@ def either(forms: Iterable[str], depth: int = SHORTEST - 1) -> str:
     for form in sorted(forms, key=len, reverse=True):
         groups.setdefault(form[0], []).append(form)
     return "|".join(
-        f"{re.escape(first)}(?:{either([form[1:] for form in group], depth - 1)})"
+        f"{re.escape(first)}(?:{alternation_pattern([form[1:] for form in group], depth - 1)})"
         if depth and first != " "
         else "|".join(map(_folded, group))
         for first, group in groups.items()
@@ -35,7 +35,7 @@ def _folded(form: str) -> str:
     return "".join(rf"[\s\\]{{1,{len(part) + _INDENT}}}+" if " " in part else re.escape(part) for part in parts)
 
 
-def alone(word: str) -> str:
+def word_pattern(word: str) -> str:
     """Return a pattern for `word` when it is not adjacent to a letter or digit, or part of a longer number."""
     return rf"(?<![\w.-]){re.escape(word)}(?!\w|[.]\d)"
 
@@ -70,7 +70,7 @@ def _within_base64(raw: bytes) -> set[str]:
     for before in range(3):
         whole = base64.b64encode(bytes(before) + raw).decode().rstrip("=")
         inner = whole[-(-before * 8 // 6) : (before + len(raw)) * 8 // 6]
-        forms |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * SHORTEST else set()
+        forms |= {inner, inner.replace("+", "-").replace("/", "_")} if len(inner) >= 2 * MIN_LENGTH else set()
     return forms
 
 

@@ -9,7 +9,7 @@ import re
 from typing import TYPE_CHECKING
 
 from pyplay.remote.module_utils.no_log import MASK
-from pyplay.templating.secrecy.forms import SHORTEST, forms_of
+from pyplay.templating.secrecy.forms import MIN_LENGTH, forms_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
@@ -34,9 +34,9 @@ class SecretIndex:
             for start in (*range(0, len(form) - size, size), len(form) - size):
                 piece = form[start : start + size]
                 self._pieces[piece] = is_word and size == len(form) and self._pieces.get(piece, True)
-                sizes = self._sizes.get(piece[:SHORTEST], ())
+                sizes = self._sizes.get(piece[:MIN_LENGTH], ())
                 if size not in sizes:
-                    self._sizes[piece[:SHORTEST]] = tuple(sorted((*sizes, size), reverse=True))
+                    self._sizes[piece[:MIN_LENGTH]] = tuple(sorted((*sizes, size), reverse=True))
 
     def __len__(self) -> int:
         return len(self._pieces)
@@ -44,15 +44,15 @@ class SecretIndex:
     def spans(self, text: str) -> Iterator[tuple[int, int]]:
         """Yield the start and end of each piece in `text`, from left to right."""
         sizes, pieces = self._sizes, self._pieces
-        for start in range(len(text) - SHORTEST + 1 if pieces else 0):
-            for size in sizes.get(text[start : start + SHORTEST], ()):
+        for start in range(len(text) - MIN_LENGTH + 1 if pieces else 0):
+            for size in sizes.get(text[start : start + MIN_LENGTH], ()):
                 piece = text[start : start + size]
                 if piece in pieces and (not pieces[piece] or _stands_alone(text, start, start + len(piece))):
                     yield start, start + len(piece)
                     break
 
 
-def masked_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
+def mask_spans(text: str, spans: Iterable[tuple[int, int]]) -> str:
     """Return `text` with one mask for each run of the sorted `spans`."""
     parts: list[str] = []
     done = 0

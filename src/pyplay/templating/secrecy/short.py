@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, cast
 
 from pyplay.source.text import VaultPath
 from pyplay.source.vault import VaultText, as_plain
-from pyplay.templating.secrecy.forms import SHORTEST
+from pyplay.templating.secrecy.forms import MIN_LENGTH
 
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
@@ -22,7 +22,7 @@ _MEMBERS = 100
 _STATUS = frozenset({"changed", "failed", "skipped", "unreachable", "rc"})  # reporters decide by these
 
 
-class Pair(str):
+class SecretPair(str):
     """A name and its secret value, spelled as a mapping shows them: `'tls': True`."""
 
     __slots__ = ()
@@ -34,18 +34,18 @@ def is_short(value: Any) -> bool:
         members = list[Any].copy(cast("Any", value)) if list[Any].__len__(cast("Any", value)) <= _MEMBERS else []
         return bool(members) and all(not isinstance(member, list) and is_short(member) for member in members)
     if isinstance(value, str):
-        return 0 < len(value) < SHORTEST
+        return 0 < len(value) < MIN_LENGTH
     return isinstance(value, bool) or (
-        isinstance(value, int | float) and abs(value) < 1000 and len(str(value)) < SHORTEST
+        isinstance(value, int | float) and abs(value) < 1000 and len(str(value)) < MIN_LENGTH
     )
 
 
-def pair_of(name: Any, value: Any) -> Pair | None:
+def pair_of(name: Any, value: Any) -> SecretPair | None:
     """Return the pair of a variable, key or path and its value, or None if that cannot be a short secret."""
     if not isinstance(name, str) or not (is_short(value) or (name == MESSAGE and isinstance(value, str))):
         return None
     last = last_name(name)
-    return None if last in _STATUS or last.startswith("_ansible") else Pair(f"{last!r}: {_plain(value)!r}")
+    return None if last in _STATUS or last.startswith("_ansible") else SecretPair(f"{last!r}: {_plain(value)!r}")
 
 
 def last_name(path: str) -> str:
@@ -64,6 +64,6 @@ def is_from_vault(raw: Any, origin: Origin | None) -> bool:
     return isinstance(raw, VaultText) or (origin is not None and isinstance(origin.path, VaultPath))
 
 
-def written_out(template: str) -> list[str]:
+def output_names(template: str) -> list[str]:
     """Return the last names of the variables that `template` writes out, alone or before a filter."""
     return [last_name(path) for path in re.findall(r"""\{\{[-+\s]{0,20}([\w.\[\]'"]{1,200})\s{0,20}[|}-]""", template)]

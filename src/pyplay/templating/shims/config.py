@@ -86,11 +86,11 @@ class PluginConfig:
         return PluginOptions(definitions, lambda: self._ini, direct=direct, variables=variables)
 
     def _setting(self, name: str) -> tuple[Any, str]:
-        from pyplay.source.config.catalogue import Catalogue, plain  # noqa: PLC0415  # long tables that few plugins ask for
+        from pyplay.source.config.catalogue import Catalogue, plain_value  # noqa: PLC0415  # long tables that few plugins ask for
 
         if self._settings is None:
             raise AnsibleError("settings are not available here")
         entry = Catalogue(self._settings, os.environ, outside.getcwd()).find(name)
         if entry is None:
             raise AnsibleUndefinedConfigEntry(f"unknown setting {name}")
-        return plain(entry.value), entry.origin
+        return plain_value(entry.value), entry.origin

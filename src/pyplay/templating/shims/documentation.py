@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import yaml
 
 from pyplay.source import outside
-from pyplay.source.collections import HOME, split_name
+from pyplay.source.collections import COLLECTIONS_PACKAGE, split_name
 from pyplay.source.prefixes import BUILTIN_PREFIX
 from pyplay.source.shapes import is_list, is_map
 
@@ -79,7 +79,7 @@ class PluginDocumentation:
         stem, variable = words[2], ".".join(words[3:])
         path = os.path.join(collection.directory("doc_fragments"), f"{stem}.py")  # noqa: PTH118  # str paths
         try:
-            module = self._importer.load(path, f"{HOME}.{parts[0]}.plugins.doc_fragments.{stem}")
+            module = self._importer.load(path, f"{COLLECTIONS_PACKAGE}.{parts[0]}.plugins.doc_fragments.{stem}")
             text: Any = getattr(module.ModuleDocFragment, (variable or "documentation").upper(), "")
             return self._definitions(_loaded(text))
         except Exception:  # noqa: BLE001  # a fragment only adds options; the plugin reports any missing one

@@ -20,14 +20,14 @@ from types import CodeType, ModuleType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
-from pyplay.source.collections import HOME
+from pyplay.source.collections import COLLECTIONS_PACKAGE
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Generator, Mapping, Sequence
 
     from pyplay.source.collections import Collections
 
-ROOTS = ("ansible", HOME)
+ROOTS = ("ansible", COLLECTIONS_PACKAGE)
 _SHIPPED = str(Path(__file__).parents[2] / "remote" / "ansible" / "module_utils")
 _MEMBERS = ("__version__", "__author__")
 _UTILS = "ansible.module_utils."
@@ -227,7 +227,7 @@ class Importer:
             rest = name.removeprefix(_UTILS).replace(".", os.sep)
             return [os.path.join(directory, rest) for directory in (*self.module_utils, _SHIPPED)]
         words = name.split(".")
-        if words[0] != HOME or self.collections is None:
+        if words[0] != COLLECTIONS_PACKAGE or self.collections is None:
             return []
         if len(words) < 3:
             return [os.path.join(root, *words[1:]) for root in self.collections.roots]

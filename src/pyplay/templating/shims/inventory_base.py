@@ -20,7 +20,7 @@ from pyplay.source import outside
 from pyplay.source.json_cache import JsonCache
 from pyplay.source.text import SourceMap, Trusted, may_be_evaluated
 from pyplay.templating.shims.errors import AnsibleError, AnsibleParserError
-from pyplay.templating.shims.kept_answers import Backing, CachedAnswers
+from pyplay.templating.shims.inventory_cache import CacheBackend, InventoryCache
 from pyplay.templating.shims.lookup_base import AnsiblePlugin
 
 if TYPE_CHECKING:
@@ -282,18 +282,18 @@ class BaseFileInventoryPlugin(BaseInventoryPlugin):
 class Cacheable:
     """Plugins that cache their results: in files between runs, or in memory (`cache_plugin: memory`)."""
 
-    _cached: CachedAnswers | None = None
+    _cached: InventoryCache | None = None
     _find_cache: Any = None
 
     @property
-    def cache(self) -> CachedAnswers:
+    def cache(self) -> InventoryCache:
         """The cached results by key."""
         if self._cached is None:
-            self._cached = CachedAnswers(self._files())
+            self._cached = InventoryCache(self._files())
         return self._cached
 
     @property
-    def _cache(self) -> CachedAnswers:
+    def _cache(self) -> InventoryCache:
         return self.cache
 
     @_cache.setter
@@ -304,7 +304,7 @@ class Cacheable:
         """Reload the cache from its files."""
         self._cached = None
 
-    def _files(self) -> Backing | None:
+    def _files(self) -> CacheBackend | None:
         """Return the files to keep answers in, None for none. Raises AnsibleError for jsonfile without a directory."""
         options: Any = getattr(self, "_options", None)
 

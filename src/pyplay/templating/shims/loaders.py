@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.playbook.action_table import traits_of
 from pyplay.source.collections import split_name
-from pyplay.source.plugin_refusals import refusal
+from pyplay.source.plugin_refusals import unsupported_reason
 from pyplay.source.prefixes import CORE_PREFIXES, short_name
 from pyplay.startup.dataclass import replace
 from pyplay.templating.context import VarsView
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 FUNCTIONS = ("filter", "test")
 
 
-class Finder(Protocol):
+class PluginFinder(Protocol):
     """Finds the user, collection and built-in plugins of a run."""
 
     @property
@@ -52,7 +52,7 @@ class PluginContext(SimpleNamespace):
 class PluginLoader:
     """The loader of one kind of plugins."""
 
-    def __init__(self, kind: str, finder: Finder) -> None:
+    def __init__(self, kind: str, finder: PluginFinder) -> None:
         self.type = kind
         self._kind = "modules" if kind == "module" else kind
         self._finder = finder
@@ -135,7 +135,7 @@ class PluginLoader:
         classes, collections = getattr(self._finder, "classes", None), named.pop("collection_list", None) or ()
         row = traits_of(name)
         file = classes.find("action", name, collections) if classes and name != row.full_name else None
-        if classes and file and not refusal("action", file.name):
+        if classes and file and not unsupported_reason("action", file.name):
             loaded = classes.load(file)
             return loaded.cls if class_only else loaded.create(*words, **named)
         if not row.file and short_name(name) not in MODULE_ACTIONS:
@@ -188,7 +188,7 @@ def _nothing(*_: Any) -> None:
     """Do nothing: plugins are found already."""
 
 
-def contents(finder: Finder) -> Mapping[str, Any]:
+def contents(finder: PluginFinder) -> Mapping[str, Any]:
     """Return the members that `ansible.plugins.loader` holds."""
     return {
         **{f"{kind}_loader": PluginLoader(kind, finder) for kind in LOADERS},

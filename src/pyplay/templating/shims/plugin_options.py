@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import UndefinedError
 from pyplay.source import outside
 from pyplay.templating.context import option_variable
-from pyplay.templating.filters.plain import is_listlike, shown
+from pyplay.templating.filters.plain import is_listlike, short_repr
 from pyplay.templating.shims.errors import AnsibleError, AnsibleRequiredOptionError
 from pyplay.templating.shims.values import boolean
 from pyplay.templating.undefined import Undefined, UndefinedUse
@@ -126,7 +126,7 @@ class PluginOptions:
         members = list(value) if is_listlike(value) else [value]
         if choices and not all(item in choices for item in members):
             raise AnsibleError(
-                f"Invalid value {shown(value)} for the option {name}",
+                f"Invalid value {short_repr(value)} for the option {name}",
                 help_text=f"it must be one of {', '.join(map(str, choices))}",
             )
         return value, origin
@@ -182,4 +182,4 @@ def _converted(name: str, value: Any, definition: Mapping[str, Any]) -> Any:
         element = _CONVERSIONS.get(str(definition.get("elements", "")).lower())
         return [element(item) for item in value] if element and is_listlike(value) else value
     except (TypeError, ValueError) as error:
-        raise AnsibleError(f"Invalid value {shown(value)} for the option {name}: it must be {kind}") from error
+        raise AnsibleError(f"Invalid value {short_repr(value)} for the option {name}: it must be {kind}") from error

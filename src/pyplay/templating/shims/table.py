@@ -114,7 +114,7 @@ def contents_table(
     verbosity: int = 0,
     *,
     config: PluginConfig | None = None,
-    finder: loaders.Finder | None = None,
+    finder: loaders.PluginFinder | None = None,
 ) -> dict[str, Contents]:
     """Return, by name of module, the functions that make its contents."""
     Display = display_class(on_warning or (lambda _: None), verbosity)  # noqa: N806  # a class
@@ -292,7 +292,7 @@ def _do_encrypt(
 
 
 def _random_password(length: int = 20, chars: str | None = None, seed: Any = None) -> str:
-    from pyplay.templating.lookups.password import Wish, make_password  # noqa: PLC0415
+    from pyplay.templating.lookups.password import PasswordSpec, make_password  # noqa: PLC0415
 
-    wish = Wish(length, seed=None if seed is None else str(seed))
-    return make_password(wish if chars is None else Wish(length, (chars,), seed=wish.seed))
+    wish = PasswordSpec(length, seed=None if seed is None else str(seed))
+    return make_password(wish if chars is None else PasswordSpec(length, (chars,), seed=wish.seed))

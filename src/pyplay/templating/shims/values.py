@@ -15,7 +15,7 @@ from typing import Any
 from pyplay.source.text import Trusted, may_be_evaluated
 from pyplay.source.vault import VaultText
 from pyplay.templating.filters.merging import merge
-from pyplay.templating.sealed import Opened
+from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.shims.errors import AnsibleError
 from pyplay.templating.values import plain
 
@@ -186,7 +186,7 @@ def native_type_name(value: Any, /) -> str:
 
 def transform_to_native_types(value: Any, redact: bool = True) -> Any:  # noqa: FBT001, FBT002  # its known signature
     """Return a value as plain data; vault values are redacted if `redact`."""
-    if isinstance(value, (Opened, VaultText)) and redact:
+    if isinstance(value, (DecryptedText, VaultText)) and redact:
         return "<redacted>"
     if isinstance(value, Mapping):
         return {transform_to_native_types(k, redact): transform_to_native_types(v, redact) for k, v in value.items()}  # type: ignore[misc]

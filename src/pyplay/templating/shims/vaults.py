@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import AuthorError
 from pyplay.source import vault
 from pyplay.source.vault import VaultText, is_vault_text
-from pyplay.templating.sealed import Opened
+from pyplay.templating.sealed import DecryptedText
 from pyplay.templating.shims.errors import AnsibleError
 from pyplay.templating.shims.text import to_bytes, to_text
 
@@ -28,7 +28,7 @@ class VaultHelper:
     def get_ciphertext(value: Any, *, with_tags: bool = False) -> str | None:
         """Return the ciphertext of `value`, or None if it was never encrypted."""
         del with_tags
-        if isinstance(value, Opened):
+        if isinstance(value, DecryptedText):
             return str.__str__(value.sealed)
         return str.__str__(value) if isinstance(value, VaultText) else None
 

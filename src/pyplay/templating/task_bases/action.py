@@ -51,10 +51,10 @@ class ActionBase(AnsiblePlugin):
         self._task, self._connection, self._play_context = task, connection, play_context
         self._loader, self._templar = loader, templar
         self.__host: ActionHost = connection.pyplay_host
-        self._shared_loader_obj = shared_loader_obj or self.__host.world.importer.import_module(
+        self._shared_loader_obj = shared_loader_obj or self.__host.plugin_env.importer.import_module(
             "ansible.plugins.loader"
         )
-        self._display = self.__host.world.display
+        self._display = self.__host.plugin_env.display
 
     def __setattr__(self, name: str, value: Any) -> None:
         """Set an attribute. Some plugins disable check mode only while running; a plan stops at that point."""
@@ -81,7 +81,7 @@ class ActionBase(AnsiblePlugin):
 
     def validate_argument_spec(self, argument_spec: Any = None, *rules: Any, **named: Any) -> tuple[Any, Any]:
         """Return the validation's result and the arguments with their defaults. Raises AnsibleActionFail."""
-        arg_spec = self.__host.world.importer.import_module("ansible.module_utils.common.arg_spec")
+        arg_spec = self.__host.plugin_env.importer.import_module("ansible.module_utils.common.arg_spec")
         result = arg_spec.ArgumentSpecValidator(argument_spec or {}, *rules, **named).validate(self._task.args)
         self.__host.keep_secret(list(result._no_log_values))
         if result.error_messages:
@@ -213,7 +213,7 @@ class ActionBase(AnsiblePlugin):
     def _get_diff_data(
         self, destination: str, source: str, task_vars: Any = None, content: Any = None, source_file: bool = True
     ) -> dict[str, Any]:
-        limit = self.__host.world.config.get_config_value("MAX_FILE_SIZE_FOR_DIFF")
+        limit = self.__host.plugin_env.config.get_config_value("MAX_FILE_SIZE_FOR_DIFF")
         status = self._execute_remote_stat(destination, follow=True, checksum=False)
         after = Path(source).read_bytes() if source_file else to_bytes(source)
         for side, size in (("dst", status.get("size", 0)), ("src", len(after))):

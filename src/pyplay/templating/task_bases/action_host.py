@@ -15,8 +15,8 @@ class ActionHost(Protocol):
     """
 
     @property
-    def world(self) -> Any:
-        """The `PluginWorld` that the plugin was loaded into."""
+    def plugin_env(self) -> Any:
+        """The `PluginEnvironment` that the plugin was loaded into."""
         ...
 
     def module(self, task: Any, name: str, args: Mapping[str, Any], *, background: bool, lenient: bool) -> Any:

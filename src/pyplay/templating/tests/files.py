@@ -9,14 +9,14 @@ from typing import Any
 
 from pyplay.source import outside
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown, type_name
+from pyplay.templating.filters.plain import short_repr, type_name
 from pyplay.templating.marks import reads_disk
 
 
 def _path(value: Any) -> str:
     if isinstance(value, (str, os.PathLike)):
         return str(value)  # type: ignore[arg-type]
-    raise FilterError(f"needs a path, not {type_name(value)}: {shown(value)}")
+    raise FilterError(f"needs a path, not {type_name(value)}: {short_repr(value)}")
 
 
 def _path_or_number(value: Any) -> str:
@@ -57,13 +57,13 @@ def is_link(value: Any) -> bool:
 @reads_disk
 def is_mount(value: Any) -> bool:
     """Whether a path is a mount point."""
-    return outside.view().look(os.path.ismount, _path(value))
+    return outside.view().query_path(os.path.ismount, _path(value))
 
 
 def is_absolute(value: Any) -> bool:
     """Whether a path is absolute; the disk is not looked at."""
     if not isinstance(value, (str, os.PathLike)):
-        raise FilterError(f"needs a path, not {type_name(value)}: {shown(value)}")
+        raise FilterError(f"needs a path, not {type_name(value)}: {short_repr(value)}")
     return os.path.isabs(_path(value))
 
 

@@ -7,9 +7,9 @@ from typing import Any
 from pyplay.source import outside
 from pyplay.source.vault import HEADER, Secret, VaultText
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import raise_undefined, shown
+from pyplay.templating.filters.plain import raise_undefined, short_repr
 from pyplay.templating.marks import lazy, reads_disk
-from pyplay.templating.sealed import Opened, Sealed
+from pyplay.templating.sealed import DecryptedText, Sealed
 
 
 @lazy
@@ -19,7 +19,7 @@ def vault_encrypted(value: Any) -> bool:
 
     if isinstance(value, Undefined):
         raise_undefined(value)
-    return isinstance(value, (VaultText, Sealed, Opened)) or (isinstance(value, Secret) and value.literal)
+    return isinstance(value, (VaultText, Sealed, DecryptedText)) or (isinstance(value, Secret) and value.literal)
 
 
 @reads_disk
@@ -29,4 +29,4 @@ def vaulted_file(value: Any) -> bool:
         with outside.open_bytes(str(value)) as stream:
             return stream.read(len(HEADER)) == HEADER.encode()
     except OSError as error:
-        raise FilterError(f"cannot read {shown(value)}: {(error.strerror or '').lower()}") from error
+        raise FilterError(f"cannot read {short_repr(value)}: {(error.strerror or '').lower()}") from error

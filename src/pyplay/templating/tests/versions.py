@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.startup.patterns import late_pattern
 from pyplay.templating.filters.errors import FilterError
-from pyplay.templating.filters.plain import shown
+from pyplay.templating.filters.plain import short_repr
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -48,7 +48,9 @@ def version(
         _ = left == right or left < right  # incomparable versions must raise TypeError, not be unequal
         return OPERATORS[operator](left, right)
     except TypeError as error:
-        message = f"cannot compare {shown(value)} and {shown(version)}: one has a word where the other has a number"
+        message = (
+            f"cannot compare {short_repr(value)} and {short_repr(version)}: one has a word where the other has a number"
+        )
         raise FilterError(message, help="try another version_type") from error
 
 
@@ -68,7 +70,7 @@ def parse_strict(text: str) -> tuple[Any, ...]:
     match = _STRICT.fullmatch(text)
     if match is None:
         raise FilterError(
-            f"{shown(text)} is not a strict version",
+            f"{short_repr(text)} is not a strict version",
             help="write two or three numbers and an optional suffix, such as 1.2.3 or 1.2b1",
         )
     major, minor, patch, stage, number = match.groups()
@@ -88,7 +90,7 @@ def parse_semver(text: str) -> tuple[Any, ...]:
     match = _SEMVER.fullmatch(text)
     if match is None:
         raise FilterError(
-            f"{shown(text)} is not a semantic version", help="write a version such as 1.2.3 or 1.2.3-rc.1"
+            f"{short_repr(text)} is not a semantic version", help="write a version such as 1.2.3 or 1.2.3-rc.1"
         )
     release = tuple(int(part) for part in match.groups()[:3])
     if match[4] is None:
@@ -133,7 +135,8 @@ def parse_pep440(text: str) -> tuple[Any, ...]:
     match = _PEP440.fullmatch(text.strip().lower())
     if match is None:
         raise FilterError(
-            f"{shown(text)} is not a PEP 440 version", help="write a version such as 1.2, 1.2rc1, 1.2.post1 or 1.2.dev3"
+            f"{short_repr(text)} is not a PEP 440 version",
+            help="write a version such as 1.2, 1.2rc1, 1.2.post1 or 1.2.dev3",
         )
     release = [int(part) for part in match["release"].split(".")]
     while len(release) > 1 and release[-1] == 0:

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, NoReturn, Self, cast
 
 from pyplay.diagnostics.errors import TemplateError
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.templating.atoms import StandIn
+from pyplay.templating.atoms import Placeholder
 from pyplay.templating.lazy import RAW_LIST, RAW_MAP
 from pyplay.templating.omit import OMIT
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 AFTER_APPLY = "(known after apply)"
 
 
-class Unknown(StandIn):
+class Unknown(Placeholder):
     """A value that cannot be known before the run.
 
     Attributes:
@@ -104,7 +104,7 @@ def unknown_in(value: Any) -> Unknown | None:
     return None
 
 
-def unknown_behind(error: BaseException | None) -> Unknown | None:
+def find_causing_unknown(error: BaseException | None) -> Unknown | None:
     """Return the unknown whose use caused `error`, or None if it has another cause."""
     while error is not None and not isinstance(error, UnknownUseError):
         error = error.__cause__

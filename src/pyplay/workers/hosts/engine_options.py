@@ -12,7 +12,7 @@ from pyplay.connection.login.names import check_no_option
 from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.source.collection_homes import home_hint, network_hint
-from pyplay.source.config.setting import Kind
+from pyplay.source.config.setting import SettingKind
 from pyplay.source.text import origin_of
 from pyplay.workers.contract.values import number, truth
 from pyplay.workers.hosts.option_words import text
@@ -82,7 +82,7 @@ def read_engine(
 
 
 def _as_text(row: Setting, value: Any) -> str:
-    if row.kind is Kind.BOOL:
+    if row.kind is SettingKind.BOOL:
         return str(truth(value, row.variables[0])).lower()
     return str(value)
 

@@ -26,7 +26,7 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.templating.syntax import is_template
-from pyplay.templating.unknowns.value import Unknown, unknown_behind, unknown_in
+from pyplay.templating.unknowns.value import Unknown, find_causing_unknown, unknown_in
 from pyplay.workers.contract import outcome
 from pyplay.workers.contract.doubts import Doubt
 from pyplay.workers.contract.values import author_failure
@@ -213,7 +213,7 @@ class PlannedItem(ProbedItem):
         try:
             answer = await action_of(call.task.resolved_action)(call)
         except ActionFailed as error:
-            if (unknown := unknown_behind(error)) is not None:
+            if (unknown := find_causing_unknown(error)) is not None:
                 unknown.refuse()
             if cause := self._journal.forecast(variables_of(self._host)).marked(OPEN_ENDED):
                 Unknown(f"what '{cause}' installs or creates").refuse()
@@ -328,7 +328,7 @@ class PlannedItem(ProbedItem):
 
 def doubt_behind(error: AuthorError, forecast: Forecast) -> Doubt | None:
     """Return why `error` may not happen in a run on the host with this `forecast`, or None if it certainly does."""
-    unknown = unknown_behind(error)
+    unknown = find_causing_unknown(error)
     if unknown is not None:
         return Doubt(unknown.reason, unknown.decided_by)
     cause = forecast.marked(OPEN_ENDED, NEW_FACTS) if isinstance(error, UndefinedError) else ""

@@ -20,7 +20,7 @@ from pyplay.source.shapes import is_map
 from pyplay.startup.dataclass import replace
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleConnectionFailure, AnsibleError
 from pyplay.templating.shims.plugin_scope import with_plugin_variables
-from pyplay.templating.unknowns.value import Unknown, UnknownUseError, unknown_behind, unknown_in
+from pyplay.templating.unknowns.value import Unknown, UnknownUseError, find_causing_unknown, unknown_in
 from pyplay.workers.contract import outcome
 from pyplay.workers.plugins.action_values import as_data, passed_on, texts_in
 from pyplay.workers.plugins.host_files import private_file
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
 
     from pyplay.diagnostics.model import Diagnostic
-    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.templating.shims.environment import PluginEnvironment
     from pyplay.workers.plugins.host_files import HostFiles
     from pyplay.workers.task.remote import TaskRemote
 
@@ -53,9 +53,9 @@ class TaskHost:
     """
 
     def __init__(
-        self, call: ActionCall, remote: TaskRemote, files: HostFiles, world: PluginWorld, *, plans: bool
+        self, call: ActionCall, remote: TaskRemote, files: HostFiles, plugin_env: PluginEnvironment, *, plans: bool
     ) -> None:
-        self._call, self._remote, self._files, self.world, self._plans = call, remote, files, world, plans
+        self._call, self._remote, self._files, self.plugin_env, self._plans = call, remote, files, plugin_env, plans
         self._loop = asyncio.get_running_loop()
         self._copies: dict[str, Any] = {}
         self._job = remote.request.background or Background(0, 0, call.settings.async_dir)
@@ -224,7 +224,7 @@ class TaskHost:
         """Return the unknown of a plan that is in `value`, or that caused it if it is an error."""
         if not self._plans:
             return None
-        return unknown_behind(value) if isinstance(value, Exception) else unknown_in(value)
+        return find_causing_unknown(value) if isinstance(value, Exception) else unknown_in(value)
 
     def make_copy(self, data: bytes) -> str:
         """Return the path of a private local file with `data`. It is removed when the task ends."""
@@ -246,13 +246,13 @@ class TaskHost:
 
     def warn(self, diagnostic: Diagnostic) -> None:
         """Show a message of a forked plugin."""
-        self.world.display.warning(diagnostic)
+        self.plugin_env.display.warning(diagnostic)
 
     def learn(self, secrets: Sequence[str], notices: Sequence[Diagnostic], records: Mapping[str, Any] | None) -> None:
         """Merge the secrets, notices and records from a forked plugin's process."""
         self.keep_secret(secrets)
         self._call.templar.notices.extend(notices)
-        outside.view().add_news(records or {})
+        outside.view().add_records(records or {})
 
     def _end(self, error: Exception) -> Interrupted:
         self.ending = self.ending or error

@@ -9,7 +9,7 @@ from __future__ import annotations
 import os
 from typing import TYPE_CHECKING, Any, NoReturn, TypeVar
 
-from pyplay.templating.plugins.forking import Child, Outcome, Parent, attempt, fork, unwrapped
+from pyplay.templating.plugins.forking import Child, Outcome, Parent, attempt, fork, unwrap_outcome
 from pyplay.templating.task_bases.action import ActionBase
 from pyplay.templating.task_bases.play_context import PlayContext
 from pyplay.templating.task_bases.shell import ShellBase
@@ -68,7 +68,7 @@ class ActionProcess:
         outcome = attempt(function)
         if isinstance(self._other, Parent):
             self._finish(self._other, outcome)
-        return unwrapped(self._outcome if self._is_left else outcome)
+        return unwrap_outcome(self._outcome if self._is_left else outcome)
 
     def load(self, marked: CodeType) -> LoadedPlugin:
         """Return the plugin with a new module and class. Raises PlaybookError, Moved."""
@@ -131,7 +131,7 @@ class ActionProcess:
         finally:
             other.close()
             self._printed.write(other.printed.decode("utf-8", "replace"))
-        return unwrapped(outcome)
+        return unwrap_outcome(outcome)
 
     def _finish(self, parent: Parent, outcome: Outcome) -> NoReturn:
         try:

@@ -17,8 +17,8 @@ from pyplay.playbook.action_table import traits_of
 from pyplay.shipping.sanitizer import sanitize
 from pyplay.source.shapes import is_map
 from pyplay.templating.bases.managers import VariableManager
-from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe
-from pyplay.templating.plugins.forking import MOST_PRINTED, ChildEndedError
+from pyplay.templating.plugins.class_plugins import LoadedPlugin, describe_exception
+from pyplay.templating.plugins.forking import MAX_PRINTED_BYTES, ChildEndedError
 from pyplay.templating.shims.errors import AnsibleActionFail, AnsibleActionSkip, AnsibleConnectionFailure
 from pyplay.templating.values import UnstorableError
 from pyplay.workers.plugins.action_host import TaskHost
@@ -49,7 +49,7 @@ class ActionRun:
         self._code, self._call, self._request = code, call, remote.request
         self._context = context
         files = HostFiles(context, remote.request)
-        self._host = TaskHost(call, remote, files, code.world, plans=bool(context.options.planning))
+        self._host = TaskHost(call, remote, files, code.plugin_env, plans=bool(context.options.planning))
 
     async def result(self, marked: CodeType, threads: PluginThreads, forks: threading.Semaphore) -> dict[str, Any]:
         """Run the plugin's `marked` code and return the task's result. Raises what pyplay's own actions raise."""
@@ -156,7 +156,7 @@ class ActionRun:
             raise HostUnreachable(self._request.target, self._request.target, str(error))
         if isinstance(error, (AuthorError, ActionFailed)):
             raise error
-        raise ActionRefused(f"Task failed: {describe(error)} ({self._code.file.origin_of(error)})")
+        raise ActionRefused(f"Task failed: {describe_exception(error)} ({self._code.file.origin_of(error)})")
 
     def _completed(self, result: dict[str, Any]) -> dict[str, Any]:
         """Add the side results of the plugin's calls, even if the plugin did not return them."""
@@ -184,8 +184,8 @@ def _user() -> str | None:
 
 def _shown(printed: str) -> str:
     """Return what a plugin printed. A text that was cut is withheld: part of a secret would not be masked."""
-    is_cut = len(printed.encode("utf-8", "replace")) >= MOST_PRINTED
-    return f"{MOST_PRINTED // 1024} kB or more, which are not shown" if is_cut else printed.strip()
+    is_cut = len(printed.encode("utf-8", "replace")) >= MAX_PRINTED_BYTES
+    return f"{MAX_PRINTED_BYTES // 1024} kB or more, which are not shown" if is_cut else printed.strip()
 
 
 def _sanitized(result: Any) -> dict[str, Any]:

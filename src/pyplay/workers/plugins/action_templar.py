@@ -167,7 +167,7 @@ class ActionTemplar(PluginTemplar):
             self._own, passed_on(self._variables), only=not isinstance(self._variables, TaskVars)
         )
         for directory in reversed(self._search_path()):
-            templar = templar.searching_first(directory)
+            templar = templar.with_search_directory(directory)
         try:
             value = render(templar)
         except AuthorError as error:

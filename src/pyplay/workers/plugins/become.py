@@ -12,7 +12,7 @@ from pyplay.connection.base import PLAIN_SHELL, BecomeOptions, missing_password,
 from pyplay.connection.become.sudo import for_login_shell
 from pyplay.diagnostics.errors import AuthorError, BecomeError, OptionsError
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.containment import contain_errors
 from pyplay.templating.plugins.process import PluginProcess
 from pyplay.templating.task_bases.shell import ShellBase
 from pyplay.workers.hosts.option_words import OptionSources, first, text
@@ -82,7 +82,7 @@ class _PluginMethod:
         code, seconds = configured.plugin, configured.seconds
         inner = for_login_shell([PLAIN_SHELL, "-c", f"{_RAW_TERMINAL}exec {shlex.join(argv)}"])[-1]
         with self._as_become_error():
-            self._process = PluginProcess(code.file, code.world, lambda _: _Guest(code), session=True)
+            self._process = PluginProcess(code.file, code.plugin_env, lambda _: _Guest(code), session=True)
             arguments = configured.values, inner, seconds
             self._line, self.pty = self._process.call("build_become_command", "build", *arguments, seconds=seconds)
 
@@ -126,7 +126,7 @@ class _Guest:
 
     def build(self, values: Mapping[str, Any], command: str, seconds: float) -> tuple[str, bool]:
         """Return the command line, and whether it needs a terminal."""
-        with contained(self._code.file, "build_become_command", seconds):
+        with contain_errors(self._code.file, "build_become_command", seconds):
             self._plugin = plugin = self._code.fresh().create()
             plugin.set_options(direct=values)
             line = plugin.build_become_command(command, ShellBase())
@@ -135,5 +135,5 @@ class _Guest:
             return line, bool(plugin.require_tty or not plugin.pipelining or plugin.expect_prompt())
 
     def check(self, method: str, output: bytes) -> bool:
-        with contained(self._code.file, method, _CHECK_SECONDS):
+        with contain_errors(self._code.file, method, _CHECK_SECONDS):
             return bool(getattr(self._plugin, method)(output))

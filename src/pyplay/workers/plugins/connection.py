@@ -109,7 +109,7 @@ class PluginConnection:
     def __init__(self, options: ConnectionOptions, code: PluginCode, threads: PluginThreads) -> None:
         self._options, self._code, self._threads = options, code, threads
         self._process: PluginProcess | None = None
-        self._served = _Served(code.world.display.warning)
+        self._served = _Served(code.plugin_env.display.warning)
         self._turn = asyncio.Lock()
         self._programs: list[LocalProcess] = []
         self._resets = self._hands_out_programs = False
@@ -207,7 +207,7 @@ class PluginConnection:
     def _started(self) -> PluginProcess:
         if self._process is None:
             code = self._code
-            self._process = PluginProcess(code.file, code.world, partial(Guest, code, self._options), session=True)
+            self._process = PluginProcess(code.file, code.plugin_env, partial(Guest, code, self._options), session=True)
             self._process.served = self._served
         return self._process
 

@@ -14,7 +14,7 @@ from pyplay.connection.base import PLAIN_SHELL, Completed, ConnectionOptions
 from pyplay.diagnostics.errors import BecomeError, HostUnreachable, RunnerError
 from pyplay.remote.module_utils.no_log import MASK
 from pyplay.shipping.session import MAX_OUTPUT
-from pyplay.templating.plugins.class_plugins import describe
+from pyplay.templating.plugins.class_plugins import describe_exception
 from pyplay.templating.plugins.process import WithDescriptors
 from pyplay.templating.shims.errors import AnsibleConnectionFailure
 from pyplay.templating.shims.text import to_bytes
@@ -75,7 +75,7 @@ class Guest:
         except BaseException as error:  # noqa: BLE001  # the top-level handler for plugin code
             self._parent.end_if_forked(error)
             file = self._code.file
-            reason = f"{describe(error)} ({file.origin_of(error)})"
+            reason = f"{describe_exception(error)} ({file.origin_of(error)})"
             raise RunnerError(f"the connection plugin '{file.name}' failed: {reason}") from None
 
     def connect(self, values: Mapping[str, Any]) -> bool:

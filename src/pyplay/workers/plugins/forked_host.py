@@ -26,12 +26,12 @@ class ForkedHost:
     """Has the methods of `TaskHost`, and runs them in the worker. Only plain data goes there."""
 
     def __init__(self, parent: Parent, inherited: TaskHost, templar: Templar) -> None:
-        self._parent, self._inherited, self._templar, self.world = parent, inherited, templar, inherited.world
+        self._parent, self._inherited, self._templar, self.plugin_env = parent, inherited, templar, inherited.plugin_env
         self._secrets_sent = len(templar.environment.secrets)
         templar.notices.clear()
-        outside.view().take_news()
-        redirect(self.world.display, partial(self._call, "warn"))
-        self.world.display.prompt = self._prompt
+        outside.view().take_records()
+        redirect(self.plugin_env.display, partial(self._call, "warn"))
+        self.plugin_env.display.prompt = self._prompt
 
     def __getattr__(self, method: str) -> Any:
         def call(*args: Any, **kwargs: Any) -> Any:
@@ -68,7 +68,7 @@ class ForkedHost:
     def share(self) -> None:
         """Send this process's new secrets, warnings and plan records to the worker."""
         secrets = list(self._templar.environment.secrets)[self._secrets_sent :]
-        news = secrets, self._templar.take_notices(), outside.view().take_news()
+        news = secrets, self._templar.take_notices(), outside.view().take_records()
         self._secrets_sent += len(secrets)
         if any(news):
             self._parent.call("learn", *news)

@@ -12,7 +12,7 @@ from contextlib import suppress
 from queue import SimpleQueue
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from pyplay.templating.plugins.forking import MOST_PRINTED, attempt
+from pyplay.templating.plugins.forking import MAX_PRINTED_BYTES, attempt
 
 if TYPE_CHECKING:
     import io
@@ -43,7 +43,7 @@ class _Stream:
         printed = getattr(self._local, "printed", None)
         if printed is None:
             return self._stream.write(text)
-        printed.write(text[: max(0, MOST_PRINTED - printed.tell())])
+        printed.write(text[: max(0, MAX_PRINTED_BYTES - printed.tell())])
         return len(text)
 
     def __getattr__(self, name: str) -> Any:

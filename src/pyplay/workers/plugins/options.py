@@ -6,7 +6,7 @@ import re
 from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import OptionsError
-from pyplay.source.reads import By, data_as_option, is_data, set_by_for_plugin
+from pyplay.source.reads import SetBy, data_as_option_error, is_data, who_may_set_plugin_option
 from pyplay.source.shapes import is_map
 from pyplay.templating.omit import OMIT
 from pyplay.templating.own_variables import for_option
@@ -36,7 +36,7 @@ def read_options(plugin: PluginCode, words: OptionSources, keywords: Mapping[str
         for option, definition in definitions.items()
         for place in definition.get("vars") or ()
     }
-    options = plugin.world.config.new_options(definitions)
+    options = plugin.plugin_env.config.new_options(definitions)
     try:
         options.use({}, variables, keywords)
         values = {name: as_data(options.get(name)[0]) for name in definitions}
@@ -57,9 +57,9 @@ def _variable(words: OptionSources, name: str, option: str) -> Any:
     raw = MISSING if name == "inventory_hostname" else _without_facts(words, name)
     if raw is MISSING:
         return words.host if name in ("ansible_host", "inventory_hostname") else None
-    strict = set_by_for_plugin(name, option) is By.USERS
+    strict = who_may_set_plugin_option(name, option) is SetBy.USERS
     if strict and is_data(raw):
-        raise data_as_option(name, words.task.origin)
+        raise data_as_option_error(name, words.task.origin)
     value, from_data = resolve_tracking_data(raw, for_option(words.templar, raw, strict=strict))
     if value is OMIT:
         return None

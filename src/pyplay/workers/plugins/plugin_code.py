@@ -11,14 +11,20 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any
 
 from pyplay.source import outside
-from pyplay.templating.plugins.class_plugins import CLASS_NAMES, PLUGIN_FAILURES, LoadedPlugin, PluginFile, loading
-from pyplay.templating.plugins.containment import contained
+from pyplay.templating.plugins.class_plugins import (
+    CLASS_NAMES,
+    PLUGIN_FAILURES,
+    LoadedPlugin,
+    PluginFile,
+    report_load_errors,
+)
+from pyplay.templating.plugins.containment import contain_errors
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
     from types import CodeType
 
-    from pyplay.templating.shims.world import PluginWorld
+    from pyplay.templating.shims.environment import PluginEnvironment
 
 
 class PluginCode:
@@ -27,9 +33,9 @@ class PluginCode:
     `definitions` are its documented options, once it has been loaded.
     """
 
-    def __init__(self, file: PluginFile, world: PluginWorld) -> None:
-        self.file, self.world = file, world
-        with loading(file):
+    def __init__(self, file: PluginFile, plugin_env: PluginEnvironment) -> None:
+        self.file, self.plugin_env = file, plugin_env
+        with report_load_errors(file):
             self.source = outside.read_bytes(file.path)
             self._tree = ast.parse(self.source, file.path)
             self._code = compile(self._tree, file.path, "exec", dont_inherit=True)
@@ -41,11 +47,11 @@ class PluginCode:
         `code` runs in place of the file's own, with the further global `names`.
         """
         file = self.file
-        with loading(file):
+        with report_load_errors(file):
             module = self._run(code or self._code, names)
             if self.definitions is None:
-                self.definitions = self.world.options(file.kind, file.name, module, file.path)
-            return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.world)
+                self.definitions = self.plugin_env.options(file.kind, file.name, module, file.path)
+            return LoadedPlugin(file, getattr(module, CLASS_NAMES[file.kind]), self.definitions, self.plugin_env)
 
     def import_libraries(self) -> bool:
         """Run the imports at the top of the file, for all later calls. Return whether none failed, unless missing."""
@@ -62,7 +68,7 @@ class PluginCode:
         """Import the libraries, and return whether that left this process as it was. Runs in a trial process."""
         modules = [vars(module) for module in sys.modules.values() if type(module) is ModuleType]
         functions = [(names, name, value) for names in modules for name, value in names.items() if callable(value)]
-        with contained(self.file, "its setup", seconds):
+        with contain_errors(self.file, "its setup", seconds):
             before = _process_state()
             is_loaded = self.import_libraries()
             is_same = before == _process_state()
@@ -70,12 +76,12 @@ class PluginCode:
 
     def documented_options(self, seconds: float) -> Mapping[str, Any]:
         """Load the plugin, and return its options. Runs in a trial process. Raises AuthorError."""
-        with contained(self.file, "its setup", seconds):
+        with contain_errors(self.file, "its setup", seconds):
             return self.fresh().definitions
 
     def _run(self, code: CodeType, names: Mapping[str, Any] | None = None) -> ModuleType:
         name = self.file.module
-        return self.world.importer.load_code(code, name, name.rpartition(".")[0], names or {})
+        return self.plugin_env.importer.load_code(code, name, name.rpartition(".")[0], names or {})
 
 
 def top_imports(tree: ast.Module) -> list[ast.stmt]:

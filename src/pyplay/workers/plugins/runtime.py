@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import AuthorError, OptionsError, PlaybookError
 from pyplay.source.collection_homes import install_hint
-from pyplay.source.plugin_refusals import refused
+from pyplay.source.plugin_refusals import diagnose_unsupported
 from pyplay.templating.plugins.class_plugins import PluginFile
 from pyplay.templating.plugins.process import PluginProcess
 from pyplay.templating.shims.display import redirect
@@ -47,7 +47,7 @@ class PluginRuntime:
     """Implements `TaskPlugins`."""
 
     def __init__(self, plugins: UserPlugins) -> None:
-        self._classes, self._world = plugins.classes, plugins.world
+        self._classes, self._plugin_env = plugins.classes, plugins.plugin_env
         self._actions: dict[ResolvedPlugin, tuple[PluginCode, CodeType]] = {}
         self._loaded: dict[PluginFile, PluginCode] = {}
         self._preparing: defaultdict[ResolvedPlugin, asyncio.Lock] = defaultdict(asyncio.Lock)
@@ -75,10 +75,10 @@ class PluginRuntime:
 
     def _prepared(self, file: PluginFile, seconds: float) -> tuple[PluginCode, CodeType]:
         """Return an action plugin and its marked code. The worker imports its libraries if a trial did no harm."""
-        code, has_libraries = PluginCode(file, self._world()), False
+        code, has_libraries = PluginCode(file, self._plugin_env()), False
         if needs_libraries(code.source):
             for name in _ACTION_SHIMS:
-                code.world.importer.import_module(f"ansible.{name}")
+                code.plugin_env.importer.import_module(f"ansible.{name}")
             with suppress(AuthorError), _trial(code) as trial:  # each call runs into the error again, and reports it
                 has_libraries = trial("imports_are_harmless", seconds) and code.import_libraries()
         return code, marked(code.source, file.path, has_libraries=has_libraries)
@@ -86,7 +86,7 @@ class PluginRuntime:
     def become(self, name: str, become: BecomeOptions, words: OptionSources) -> BecomeOptions:
         """Return `become` with the plugin `name`, or unchanged if there is none. Raises AuthorError."""
         plugin = self._find("become", name, words, "become_method")
-        if plugin is None and (fault := refused("become", name, words.task.origin, installed=False)):
+        if plugin is None and (fault := diagnose_unsupported("become", name, words.task.origin, installed=False)):
             raise OptionsError([fault])
         return become if plugin is None else with_become_plugin(become, plugin, words, self._threads)
 
@@ -100,7 +100,7 @@ class PluginRuntime:
         file = self._classes.find(kind, name, words.task.collections)
         if file is None:
             return None
-        if fault := refused(kind, file.name, words.task.origin):
+        if fault := diagnose_unsupported(kind, file.name, words.task.origin):
             raise OptionsError([fault])
         _check_choice(file, words, keyword)
         if file not in self._loaded:
@@ -112,11 +112,11 @@ class PluginRuntime:
 
     def _described(self, file: PluginFile, seconds: float) -> PluginCode:
         """Return a plugin with its options, which a trial process reads. Raises AuthorError."""
-        code = PluginCode(file, self._world())
+        code = PluginCode(file, self._plugin_env())
         with _trial(code) as trial:
             is_harmless = trial("imports_are_harmless", seconds)
             definitions = code.definitions = trial("documented_options", seconds)
-        code.world.config.initialize_plugin_configuration_definitions(file.kind, file.name, definitions)
+        code.plugin_env.config.initialize_plugin_configuration_definitions(file.kind, file.name, definitions)
         if is_harmless:
             code.import_libraries()
         return code
@@ -125,7 +125,7 @@ class PluginRuntime:
 @contextmanager
 def _trial(code: PluginCode) -> Generator[Callable[[str, float], Any]]:
     """Yield a function that calls a method of `code` with a time limit, in a process that ends with the block."""
-    process = PluginProcess(code.file, code.world, lambda _: _silenced(code), session=True)
+    process = PluginProcess(code.file, code.plugin_env, lambda _: _silenced(code), session=True)
     try:
         yield lambda method, seconds: process.call("its setup", method, seconds, seconds=seconds)
     finally:
@@ -137,13 +137,13 @@ def _silenced(code: PluginCode) -> PluginCode:
     nothing = os.open(os.devnull, os.O_WRONLY)
     os.dup2(nothing, 1)
     os.dup2(nothing, 2)
-    redirect(code.world.display, lambda _: None)
+    redirect(code.plugin_env.display, lambda _: None)
     return code
 
 
 def _action_file(plugin: ResolvedPlugin, call: ActionCall) -> PluginFile:
     """Return the file of an action plugin. Raises PlaybookError if it is refused or missing."""
-    if fault := refused("action", plugin.name, call.task.origin):
+    if fault := diagnose_unsupported("action", plugin.name, call.task.origin):
         raise PlaybookError([fault])
     if not plugin.path:
         message = f"'{call.task.action}' needs the action plugin '{plugin.name}', which was not found"

@@ -42,5 +42,5 @@ class WorkerInputs:
     progress: bool = False
     mode: RunMode | Callable[[], RunMode] | None = None  # a function is called in the zygote; None: a plain run
     witness: Any = None  # of a run with a ledger: `planning.ledger.witness.StackObserver`
-    view: outside.View = field(default_factory=outside.view)
+    view: outside.InputView = field(default_factory=outside.view)
     vars_plugins: VarsPlugins | None = None  # inherited by fork, with their answers so far

@@ -59,7 +59,7 @@ class Outbox:
         if len(self._secrets) != self._secrets_sent:
             messages.insert(0, Secrets(tuple(self._secrets)[self._secrets_sent :]))
             self._secrets_sent = len(self._secrets)
-        if news := outside.view().take_news():
+        if news := outside.view().take_records():
             messages.insert(0, Records(news))
         if messages and not self._writer.is_closing():
             self._writer.write(frame(self._encoded(messages)))

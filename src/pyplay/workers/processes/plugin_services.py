@@ -63,7 +63,7 @@ class PluginServices:
             options=self._options,
         )
         for directory in self.directories:
-            plugins.add_beside(directory)
+            plugins.add_base_directory(directory)
         plugins.add_configured()
         return plugins
 
@@ -72,7 +72,7 @@ class PluginServices:
         """Every lookup, users' own and ours; the template engine is not needed to look for one."""
         from pyplay.templating.plugins.layered import all_lookups  # noqa: PLC0415  # few playbooks name one outside of templates
 
-        return all_lookups(self.plugins.lookups, self.plugins.elsewhere["lookup"])
+        return all_lookups(self.plugins.lookups, self.plugins.short_name_finders["lookup"])
 
     @cached_property
     def search(self) -> ModuleSearch:
@@ -95,13 +95,13 @@ class PluginServices:
         self.directories.append(directory)
         made = vars(self)
         if "plugins" in made:
-            self.plugins.add_beside(directory)
+            self.plugins.add_base_directory(directory)
         if "search" in made:
             self.search.add_playbook(directory)
 
     def add_role(self, directory: str) -> None:
         """Add the plugins and modules of the role in `directory` to the search paths."""
-        self.plugins.add_beside(directory)
+        self.plugins.add_base_directory(directory)
         self.search.add_role(directory)
 
     @cached_property
@@ -123,7 +123,7 @@ class PluginServices:
             filters=plugins.filters,
             tests=plugins.tests,
             lookups=plugins.lookups,
-            elsewhere=plugins.elsewhere,
+            short_name_finders=plugins.short_name_finders,
             secrets=self._secrets,
             inventory_hostnames=self._inventory_hostnames,
             read_bytes=self._read_bytes,

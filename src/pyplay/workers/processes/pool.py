@@ -232,7 +232,7 @@ class WorkerPool:
             worker.bug = message.message
             return
         if isinstance(message, Records):
-            outside.view().add_news(message.records)
+            outside.view().add_records(message.records)
             return
         if isinstance(message, Secrets):
             for text in message.texts:

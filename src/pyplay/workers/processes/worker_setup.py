@@ -61,9 +61,9 @@ def set_up(inputs: WorkerInputs, log: int) -> RunWorker:
     Optional code is imported here if this run will probably need it: its actions, module shipping, and asyncssh.
     """
     outside.install(inputs.view)
-    inputs.view.take_news()  # the controller has those
+    inputs.view.take_records()  # the controller has those
     setup = setup_of(inputs, log)
-    setup.environment.make_ready()
+    setup.environment.warm_up()
     for name in actions_of(inputs):
         find_action(name)
     load_for_hosts(talks=will_talk(inputs), connects=will_connect(inputs))
@@ -105,7 +105,7 @@ def setup_of(inputs: WorkerInputs, log: int) -> WorkerSetup:
         installed.add_role(role.path)
     given = inputs.mode or (_record_mode if inputs.witness else _PlainMode)
     mode = given if isinstance(given, RunMode) else given()
-    environment = installed.new_environment(guard_lookups=partial(_guarded, mode), outside=refuse_outside)
+    environment = installed.new_environment(guard_lookups=partial(_guarded, mode), on_external_read=refuse_outside)
     cache = fact_cache(settings, notices, installed.plugins)
     variables = VariableManager(
         inventory,

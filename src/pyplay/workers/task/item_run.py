@@ -16,7 +16,7 @@ from pyplay.actions.registry import action_of
 from pyplay.diagnostics.errors import AuthorError, BecomeError, HostUnreachable, RunnerError
 from pyplay.playbook.action_table import traits_of
 from pyplay.playbook.model import TaskKind
-from pyplay.source.reads import check_words
+from pyplay.source.reads import check_user_written
 from pyplay.startup.dataclass import dataclass, replace
 from pyplay.templating.syntax import is_template
 from pyplay.workers.contract import outcome
@@ -184,7 +184,7 @@ class ItemRun:
         there = context.variables.templar(delegate, self._play, self._task).scope
         names = defined_names(there, {})
         if "ansible_connection" in names:
-            check_words("ansible_connection", there.get("ansible_connection"))
+            check_user_written("ansible_connection", there.get("ansible_connection"))
         transport = str(context.options.connection or context.settings.transport)
         return delegate_words(
             delegate,

@@ -12,7 +12,7 @@ from pyplay.playbook.model import LoopControl
 from pyplay.source.prefixes import short_name
 from pyplay.source.text import TemplateKey, origin_of
 from pyplay.startup.dataclass import dataclass, replace
-from pyplay.templating.atoms import StandIn
+from pyplay.templating.atoms import Placeholder
 from pyplay.templating.lazy import LazyMap
 from pyplay.templating.omit import OMIT
 from pyplay.templating.scope import MISSING
@@ -171,7 +171,7 @@ def _read(raw: Any, value: Any) -> Any:
 
 def _loop_items(task: Task, templar: Templar, warnings: list[str]) -> list[Any]:
     items = templar.resolve(task.loop)
-    if isinstance(items, (list, tuple, StandIn)):
+    if isinstance(items, (list, tuple, Placeholder)):
         return list(cast("Any", items))  # a stand-in refuses
     spelled = _spelled(items) if isinstance(items, str) else None
     if isinstance(spelled, list):

@@ -12,7 +12,7 @@ from pyplay.source.text import Trusted
 from pyplay.templating.plugins.standard import standard_environment
 from pyplay.templating.scope import MapScope
 from pyplay.templating.templar import Templar
-from pyplay.templating.watchful import templar_class
+from pyplay.templating.untrusted_templates import templar_class
 
 VARIABLES = {
     "answer": {"lines": ["a", "{{ x }}"]},

@@ -17,10 +17,10 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.source.collections import Collections
     from pyplay.source.options import RunOptions
-    from pyplay.templating.shims.loaders import Finder
+    from pyplay.templating.shims.loaders import PluginFinder
 
 
-class PluginWorld:
+class PluginEnvironment:
     """Loads plugin files and stores their documented options."""
 
     def __init__(
@@ -31,7 +31,7 @@ class PluginWorld:
         verbosity: int = 0,
         module_utils: Sequence[str] = (),
         collections: Collections | None = None,
-        finder: Finder | None = None,
+        finder: PluginFinder | None = None,
         options: RunOptions | None = None,
     ) -> None:
         self.config = PluginConfig(settings)

@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.source.yaml_fixes import Edit, Typo, find_edit, requoted
+from pyplay.source.yaml_fixes import Edit, Typo, find_edit, requote
 from pyplay.startup.dataclass import replace
 from pyplay.startup.patterns import late_pattern
 from pyplay.startup.yaml_library import yaml
@@ -18,7 +18,7 @@ from pyplay.startup.yaml_library import yaml
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from pyplay.source.yaml_fixes import Judge
+    from pyplay.source.yaml_fixes import NodeScorer
 
 DEPTH_HINT = "move nested parts into separate variables or files"
 _CLOSING = {"[": "]", "{": "}"}
@@ -34,20 +34,20 @@ def explain(
     name: str,
     first_line: int,
     *,
-    judge: Judge | None = None,
+    scorer: NodeScorer | None = None,
     secret: bool = False,
 ) -> Diagnostic:
     """Return the diagnostic for a YAML parser `error` in `text`, which starts at `first_line` of the file `name`.
 
-    `judge` ranks the edits that would make it valid (see `yaml_fixes`). The help never quotes a `secret` text.
+    `scorer` ranks the edits that would make it valid (see `yaml_fixes`). The help never quotes a `secret` text.
     """
-    fault = _explained(error, text, name, first_line, judge, secret=secret)
+    fault = _explained(error, text, name, first_line, scorer, secret=secret)
     shows_text = secret and fault.help.startswith(("write", "quote the whole value:"))
     return replace(fault, help="quote values that contain quotes, brackets or ': '") if shows_text else fault
 
 
 def _explained(
-    error: yaml.YAMLError, text: str, name: str, first_line: int, judge: Judge | None, *, secret: bool
+    error: yaml.YAMLError, text: str, name: str, first_line: int, scorer: NodeScorer | None, *, secret: bool
 ) -> Diagnostic:
     mark = getattr(error, "problem_mark", None) or getattr(error, "context_mark", None)
     lines = text.split("\n")
@@ -59,7 +59,7 @@ def _explained(
     for check in _SURE:
         if fault := check(place):
             return fault
-    if not secret and (edit := find_edit(lines, place.row, place.context_line, judge)) is not None:
+    if not secret and (edit := find_edit(lines, place.row, place.context_line, scorer)) is not None:
         return _undone(place, edit)
     for check in _CHECKS:
         if fault := check(place):
@@ -232,7 +232,7 @@ def _template_fault(origin: Origin, line: str) -> Diagnostic:
         origin,
         length=min(len(value), 80),
         label="not quoted",
-        help=f"write: {(before + requoted(value) + after).strip()}",
+        help=f"write: {(before + requote(value) + after).strip()}",
     )
 
 
@@ -289,7 +289,7 @@ def _text_after_quote(place: _Place) -> Diagnostic | None:
 
 
 def _requote(value: str) -> str:
-    return requoted(value)
+    return requote(value)
 
 
 def _colon_in_value(place: _Place) -> Diagnostic | None:

@@ -10,10 +10,10 @@ from pyplay.templating.shims.errors import AnsibleError
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    FindCache = Callable[[str, Mapping[str, Any]], "Backing | None"]
+    FindCache = Callable[[str, Mapping[str, Any]], "CacheBackend | None"]
 
 
-class Backing(Protocol):
+class CacheBackend(Protocol):
     """Where answers are kept between runs: JSON files, or a cache plugin."""
 
     def load(self, key: str, /) -> Any:
@@ -26,10 +26,10 @@ class Backing(Protocol):
         """Remove the value of `key`."""
 
 
-class CachedAnswers(MutableMapping[str, Any]):
+class InventoryCache(MutableMapping[str, Any]):
     """A mapping backed by `files`, or by memory if None. `write` saves new entries; stale ones count as missing."""
 
-    def __init__(self, files: Backing | None) -> None:
+    def __init__(self, files: CacheBackend | None) -> None:
         self._files = files
         self._values: dict[str, Any] = {}
         self._new: set[str] = set()

@@ -23,7 +23,7 @@ _HELP = (
 
 def templar_class(behaviour: str) -> type[Templar]:
     """Return the class of templars for a value of the setting: `ignore`, `warning` or `error`."""
-    return {"warning": WarningTemplar, "error": RefusingTemplar}.get(behaviour, Templar)
+    return {"warning": WarningTemplar, "error": StrictTemplar}.get(behaviour, Templar)
 
 
 class WarningTemplar(Templar):
@@ -43,7 +43,7 @@ class WarningTemplar(Templar):
         self.notices.append(Diagnostic("untrusted-template", message, severity=Severity.WARNING, help=_HELP))
 
 
-class RefusingTemplar(WarningTemplar):
+class StrictTemplar(WarningTemplar):
     """Raises TemplateError instead of warning."""
 
     __slots__ = ()

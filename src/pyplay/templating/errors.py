@@ -145,7 +145,7 @@ def _hint(text: str, origin: Origin | None, templar: Renderer) -> str:
         tables = {"filter": jinja.filters, "test": jinja.tests}
         return all(name in tables[kind] for kind, name, _ in named_calls(tree))
 
-    fixed = template_fixes.fixed(text, is_good)
+    fixed = template_fixes.find_fix(text, is_good)
     if not fixed or "\n" in text.strip("\n"):
         return ""
     line = (source_line(origin) or "").strip() if origin is not None else ""
@@ -175,7 +175,7 @@ def _narrowed_to_token(origin: Origin | None, text: str, message: str) -> tuple[
     return Origin(origin.path, origin.line, at + 1), len(token)
 
 
-def place_in_files(path: str, error: BaseException, shift: int) -> Origin | None:
+def locate_in_files(path: str, error: BaseException, shift: int) -> Origin | None:
     """Return the line where `error` came up in the template file at `path`, or in one that it includes, if known.
 
     `shift` is the number of lines in that file that were not part of the template.
@@ -190,7 +190,7 @@ def place_in_files(path: str, error: BaseException, shift: int) -> Origin | None
     return place
 
 
-def placed_in_file(error: AuthorError, path: str, place: Origin | None) -> AuthorError:
+def add_file_location(error: AuthorError, path: str, place: Origin | None) -> AuthorError:
     """Return `error` of rendering the template file at `path` with the `place` where it happened, if that is known."""
     if place is None:
         return error
