@@ -102,7 +102,7 @@ def test_only_declared_resources_are_believed(lie: dict[str, str]) -> None:
         ("general.pacman", {"pkg": "a, b", "state": "removed"}, (["a", "b"], "", False)),
         ("general.pacman", {"update_cache": True}, None),
         ("general.timezone", {"name": "UTC"}, (["system"], "", True)),
-        ("general.ufw", {"rule": "allow", "port": 22, "delete": "yes"}, (["allow:22"], "", False)),
+        ("general.ufw", {"rule": "allow", "port": 22, "delete": "yes"}, (["allow:22:::any::any"], "", False)),
         ("general.ufw", {"policy": "deny", "direction": "incoming"}, None),
         ("postgresql.postgresql_db", {"db": "a", "login_host": "127.0.0.1"}, (["a"], "", True)),
         ("postgresql.postgresql_db", {"name": "a", "port": 5433}, (["a@5433"], "", True)),

@@ -20,7 +20,7 @@ pyplay_resources:
     created: {changed: "true"}
     undo: {remove: {state: absent}}
   community.general.apk: {kind: apk_package, each: name, absent: {state: [absent, removed]}}
-  community.general.filesystem: {kind: filesystem, identity: [dev|device], attributes: [fstype|type, label]}
+  community.general.filesystem: {kind: filesystem, identity: [dev|device], attributes: [fstype|type]}
   community.general.gem: {kind: gem, identity: [install_dir, name], attributes: [version]}
   community.general.git_config: {kind: git_setting, identity: [scope=system, repo|file, name]}
   community.general.homebrew:
@@ -67,9 +67,9 @@ pyplay_resources:
       - to_port|port
       - proto|protocol
       - name|app
-      - from_ip|from|src
+      - from_ip|from|src=any
       - from_port
-      - to_ip|dest|to
+      - to_ip|dest|to=any
       - direction
       - interface|if
       - interface_in|if_in
@@ -129,7 +129,7 @@ pyplay_resources:
   community.postgresql.postgresql_pg_hba:
     kind: postgresql_access_rule
     file: dest
-    identity: [contype, databases=all, users=all, address|source|src]
+    identity: [contype, databases=all, users=all, address|source|src=samehost]
     attributes: [method]
     actions: {contype: [""]}
   community.postgresql.postgresql_privs:
