@@ -165,9 +165,11 @@ class ScopeView:
 
 
 def _used_by(step: Step) -> Iterator[ResourceId]:
-    """Yield what `step` relies on: the user that it runs as, its sources and links, the file that it `creates`."""
+    """Yield what `step` relies on: the user that it runs as, its sources and links, its `chdir` and `creates`."""
     yield from users_of(step.route)
     creates = (step.arguments or {}).get("creates")
+    if isinstance(directory := (step.arguments or {}).get("chdir"), str):
+        yield ResourceId("path", directory.rstrip("/"))
     for resource in step.resources:
         if resource.id.kind in _READERS and (creates if resource.change is Change.READ else resource.after is not None):
             yield from (ResourceId("path", path.rstrip("/")) for path in resource.reads)

@@ -132,3 +132,11 @@ def test_what_other_tasks_rely_on_is_not_pruned(pyplay: CommandLine) -> None:
     ]
     assert "the task 'command' uses it" in apply(pyplay, tasks, "--prune").out
     assert tree(pyplay) == dict.fromkeys(("source", "created", "copy"), "ours") | {"lines": "port 2\n"}
+
+
+def test_the_working_directory_of_a_command_is_not_pruned(pyplay: CommandLine) -> None:
+    directory = pyplay.root / "build"
+    command = {"command": "true", "args": {"chdir": f"{directory}/"}}
+    apply(pyplay, [{"file": {"path": str(directory), "state": "directory"}}, command])
+    assert "the task 'command' uses it" in apply(pyplay, [command], "--prune").out
+    assert directory.is_dir()

@@ -12,7 +12,7 @@ from pyplay.engine.render import flattened
 from pyplay.engine.selection import walk
 from pyplay.ledger.errors import LedgerError
 from pyplay.plan.approvals import lasting
-from pyplay.plan.basis import hosts_by_scope
+from pyplay.plan.basis import hosts_by_scope, planned_hosts
 from pyplay.plan.removals.actions import with_actions
 from pyplay.plan.removals.fates import decide, describe
 from pyplay.plan.removals.model import Fate, Orphans, Removal
@@ -90,7 +90,7 @@ def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
         why = "a play is undecided" if plan.is_complete else "a host was not planned; exclude it with --limit"
         return Orphans(notes=(f"Nothing is pruned: {why}.",) if prunes else ())
     removals, undecided = list[Removal](), set[str]()
-    coverage, users = _coverage(remover, plan, basis.stack), hosts_by_scope(plan)
+    coverage, users = _coverage(remover, plan, basis.stack), _hosts_acting_in_scopes(plan)
     for scope in sorted(set(ledger.scopes(basis.stack)) - set(basis.void)):
         entries = ledger.entries(scope)
         view = ScopeView(coverage, scope, users.get(scope, ()), entries.values())
@@ -106,6 +106,15 @@ def _orphans_of(remover: Remover, plan: Plan, basis: Basis) -> Orphans:
         for name in sorted(undecided)
     ]
     return Orphans(removals=tuple(removals), prunes=True, notes=(*remover.notes(), *notes))
+
+
+def _hosts_acting_in_scopes(plan: Plan) -> dict[str, list[str]]:
+    """Return, for each scope, the hosts whose tasks manage a resource in it or run on it, such as a command."""
+    hosts = {scope: dict.fromkeys(names) for scope, names in hosts_by_scope(plan).items()}
+    for name, host in planned_hosts(plan):
+        for scope in {step.scope or name for step in host.steps}:
+            hosts.setdefault(scope, {})[name] = None
+    return {scope: list(names) for scope, names in hosts.items()}
 
 
 def _coverage(remover: Remover, plan: Plan, stack: str) -> PlanCoverage:
