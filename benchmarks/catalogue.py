@@ -39,7 +39,7 @@ class Workload:
 
 @dataclass(frozen=True)
 class Field:
-    """The setting of the workloads: the hosts, a directory for generated files, and the installed rivals."""
+    """What the workloads run with: the hosts, a directory for generated files, and the installed rivals."""
 
     hosts: Hosts
     directory: Path

@@ -1,4 +1,4 @@
-"""The floor: what the workloads cost when nothing but the wire and the work remains.
+"""The floor: the cost of the workloads with only the network traffic and the work itself.
 
     python benchmarks/floor.py INVENTORY [w1|w1x10|w3|ping|facts]
 

@@ -1,4 +1,4 @@
-"""Make the tables and plots of docs/performance.md from the figures that `run.py` kept.
+"""Make the tables and plots of docs/performance.md from the figures that `run.py` saved.
 
     python benchmarks/report.py [benchmarks/results.json] [docs/performance.md]
 
@@ -44,7 +44,7 @@ def lines(kept: Mapping[str, Any]) -> Iterator[str]:
 
 
 def cells(figures: Figures, workload: str, who: str) -> Iterator[str]:
-    """Yield a contestant's figures of a workload; one that was ended at its first result has nothing else."""
+    """Yield a contestant's figures for a workload. A run stopped at its first result has only that time."""
     runs = figures.runs(workload, who)
     stopped = workload == "w8@10000" and who != "pyplay"
     yield "-" if stopped else f"{middle(runs, 'wall'):.2f}"

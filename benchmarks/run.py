@@ -98,7 +98,7 @@ def versions(options: argparse.Namespace) -> dict[str, str]:
 
 
 def main() -> None:
-    """Measure and keep the figures."""
+    """Measure the workloads and save the figures."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--only", nargs="*", help="names of workloads, such as w1-warm@10, or forks, growth")
     parser.add_argument("--runs", type=int, default=5)

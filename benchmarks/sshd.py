@@ -69,7 +69,7 @@ class Hosts:
 
     @property
     def big(self) -> Path:
-        """The large file that is carried there and back."""
+        """The large file that is uploaded and downloaded."""
         return self.inventory.with_name("big.bin")
 
     def make_big(self) -> None:

@@ -28,7 +28,7 @@ def children(pid: int) -> list[int]:
 
 
 def reap() -> None:
-    """Wait for all orphans; end those that stay (ssh masters that other tools leave)."""
+    """Wait for all orphans, and kill those that keep running (ssh masters that other tools leave)."""
     until = time.monotonic() + LEFT_OVER_SECONDS
     while True:
         try:

@@ -1,4 +1,4 @@
-"""What holds for all tests: how hypothesis runs, and which comparisons with ansible-core are `slow`."""
+"""Settings for all tests: how hypothesis runs, and which comparisons with ansible-core are `slow`."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections import Counter
 import pytest
 from hypothesis import settings
 
-settings.register_profile("pyplay", deadline=None)  # how long an example takes tells of the machine, not of pyplay
+settings.register_profile("pyplay", deadline=None)  # the time of an example depends on the machine, not on pyplay
 settings.load_profile("pyplay")
 
 SAMPLE = 8

@@ -35,7 +35,7 @@ ORDER = (
     "startup",
 )
 SEAMS = {
-    "report.events",  # plain values and a Protocol: the engine speaks to reporters through them
+    "report.events",  # plain values and a Protocol: the engine reaches reporters through them
     "source.outside",  # imports nothing of pyplay; diagnostics quote lines of the files that it serves
 }
 HOST_SIDE = "remote"

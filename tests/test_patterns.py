@@ -1,6 +1,6 @@
-"""No pattern goes back over what a host wrote: every regular expression that may meet a host's text takes linear time.
+"""Every regular expression that may meet a host's text takes linear time.
 
-The patterns are found in the source; the texts are made of what each of them names, again and again.
+The patterns are found in the source; the test texts repeat the literals of each pattern.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ HOST_TEXT = (
     "variables",
     "workers",
 )
-"""Packages in which texts of hosts come by."""
+"""Packages that handle text from hosts."""
 USERS_TEXT = {
     "workers/task/result_keys.py": "sources of modules",
     "actions/assemble.py": "the pattern is the user's",
@@ -53,7 +53,7 @@ USERS_TEXT = {
 SUDO_FLAGS = (r"-[A-Za-z]*S[A-Za-z]*|--stdin", r"-[A-Za-z]*[is][A-Za-z]*|--login|--shell")
 """Patterns for options that users write, beside those for what hosts say."""
 COMMON = ["a", "1", " ", "\n", '"', "\\", "a ", "a\n"]
-PARSER: Any = importlib.import_module("re._parser")  # how a pattern is read, which the library keeps to itself
+PARSER: Any = importlib.import_module("re._parser")  # the library's private pattern parser
 METHODS = ("match", "fullmatch", "search", "sub", "split", "findall", "finditer")
 
 
@@ -104,7 +104,7 @@ def evaluated(node: ast.expr, known: dict[str, Any]) -> Any:
 
 
 def made_there(node: ast.expr, known: dict[str, Any]) -> list[Any]:
-    """The patterns of a table that a loop goes through; a pattern that cannot be found must be named above."""
+    """The patterns of a table that a loop iterates over. A pattern that cannot be found must be listed above."""
     assert isinstance(node, ast.Name), f"{ast.unparse(node)}: what does this pattern meet?"
     tables = [table for table in known.values() if isinstance(table, tuple) and table and isinstance(table[0], tuple)]
     rows = [row[0] for table in tables for row in table if isinstance(row[0], str | bytes)]
@@ -187,7 +187,7 @@ def test_patterns_are_found() -> None:
     assert len(ALL) > 40
 
 
-def test_files_of_users_text_are_there() -> None:
+def test_the_listed_files_with_user_text_exist() -> None:
     assert all((ROOT / name).is_file() for name in USERS_TEXT)
 
 
@@ -198,6 +198,6 @@ def test_a_pattern_takes_linear_time(use: Use) -> None:
 
 
 @pytest.mark.parametrize("text", [r"[^\n]*(?:ab)[^\n]*", r"key '?([^']+?)'?(?: \([^)]*\))?:\s*$"])
-def test_a_pattern_that_goes_back_is_noticed(text: str) -> None:
+def test_a_backtracking_pattern_is_noticed(text: str) -> None:
     use = Use("here", re.compile(text), "search")
     assert not all(is_linear(work, small=1 << 10) for _, work in works(use))

@@ -56,7 +56,7 @@ def test_the_table_is_that_of_the_settings() -> None:
     assert written == tables(), "write it anew: PYPLAY_WRITE_DOCS=1 pytest tests/test_settings_document.py"
 
 
-def test_every_name_in_the_text_is_one() -> None:
+def test_every_name_in_the_text_is_a_setting() -> None:
     text = DOCUMENT.read_text().partition(MARK)[0]
     known = {name for row in BASE_SETTINGS for name in row.env} | {"ANSIBLE_CONFIG"}
     assert set(re.findall(r"ANSIBLE_[A-Z_]+\b", text)) <= known | {"ANSIBLE_HOME"}

@@ -1,4 +1,4 @@
-"""The wheel is whole: installed into an empty environment it runs, built-in modules included."""
+"""The wheel is complete: it runs in an empty environment, including the built-in modules."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Stand-ins for the servers that plugins talk to. They answer from `answers.yml`, and keep what they are sent."""
+"""Stand-ins for the servers that plugins talk to. They answer from `answers.yml`, and record requests."""
 
 from __future__ import annotations
 

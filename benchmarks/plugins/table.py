@@ -129,7 +129,7 @@ def unanswered(outcome: dict[str, Any]) -> bool:
 
 
 def alike(one: dict[str, Any], two: dict[str, Any], mine: dict[str, Any], *, own: bool) -> bool:
-    """Whether the outcome `mine` is that of ansible-core, which gave `one` and then `two`."""
+    """Whether `mine` matches the outcome of ansible-core, whose two runs gave `one` and `two`."""
     if ("value" in one) != ("value" in mine):
         return ("value" in one) != ("value" in two)
     if "value" in one:

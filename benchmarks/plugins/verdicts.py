@@ -36,7 +36,7 @@ BY_TIME = re.compile(r".* -+ …")
 
 
 def parsed(text: str) -> Any:
-    """Return a text as its parts, of which one may be a mapping: the order of keys does not count."""
+    """Split a text into parts, one of which may be a mapping, so that the order of keys is ignored."""
     if (start := text.find("{")) >= 0:
         with suppress(ValueError):
             mapping, end = json.JSONDecoder().raw_decode(text, start)

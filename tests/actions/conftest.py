@@ -1,4 +1,4 @@
-"""What the actions' tests share."""
+"""Fixtures for the tests of actions."""
 
 from __future__ import annotations
 

@@ -14,12 +14,12 @@ if TYPE_CHECKING:
     from bench import Bench
 
 LONG = 3000
-"""Seconds, and so many times a job is asked for: the bench does not wait in between."""
+"""A job's time limit in seconds, and also its number of polls: the bench does not wait between polls."""
 
 
 @pytest.fixture
 def there(tmp_path: Path) -> Path:
-    """The directory that plays the host's part."""
+    """The directory that represents the host."""
     path = tmp_path / "there"
     path.mkdir()
     return path
@@ -48,7 +48,7 @@ def test_copy_says_what_is_wrong(bench: Bench, options: str, said: str) -> None:
     assert said in bench.run(f"copy: {{{options}}}").result["msg"]
 
 
-def test_structures_become_json_and_all_else_is_text(bench: Bench, there: Path) -> None:
+def test_structures_become_json_and_other_values_become_text(bench: Bench, there: Path) -> None:
     bench.run(f"copy: {{content: {{a: [1, é]}}, dest: {there}/f}}")
     assert (there / "f").read_text() == '{"a": [1, "\\u00e9"]}'
     bench.run(f"copy: {{content: true, dest: {there}/f}}")
@@ -69,7 +69,7 @@ def test_a_file_is_found_in_files_and_may_keep_its_mode(bench: Bench, tmp_path: 
     assert (diff["after"], diff["after_header"]) == ("x", str(source))
 
 
-def test_content_has_no_mode_to_keep_but_that_of_a_temporary_file(bench: Bench, there: Path) -> None:
+def test_preserving_the_mode_of_content_gives_that_of_a_temporary_file(bench: Bench, there: Path) -> None:
     for _ in range(2):
         assert bench.run(f"copy: {{content: x, dest: {there}/f, mode: preserve}}").changed
         assert stat.S_IMODE((there / "f").stat().st_mode) == 0o600
@@ -84,7 +84,7 @@ def test_a_large_file_is_streamed(bench: Bench, tmp_path: Path, there: Path) -> 
 
 
 @pytest.mark.parametrize(("slash", "base"), [("", "tree/"), ("/", "")])
-def test_a_directory_is_copied_with_all_below(bench: Bench, tmp_path: Path, there: Path, slash: str, base: str) -> None:
+def test_a_directory_is_copied_recursively(bench: Bench, tmp_path: Path, there: Path, slash: str, base: str) -> None:
     tree = tmp_path / "tree"
     (tree / "sub" / "empty").mkdir(parents=True)
     (tree / "a").write_text("A")
@@ -99,7 +99,7 @@ def test_a_directory_is_copied_with_all_below(bench: Bench, tmp_path: Path, ther
     assert stat.S_IMODE((there / base / "sub").stat().st_mode) == 0o711
 
 
-def test_check_mode_foretells_and_touches_nothing(bench: Bench, there: Path) -> None:
+def test_check_mode_predicts_and_touches_nothing(bench: Bench, there: Path) -> None:
     result = bench.run(f"copy: {{content: a, dest: {there}/f}}\ncheck_mode: true\ndiff: true")
     assert result.changed
     assert result.result["diff"][0]["after"] == "a"
@@ -137,14 +137,14 @@ def test_template_options(
     assert (there / "f").read_bytes() == expected
 
 
-def test_a_fault_in_a_template_names_its_file_and_line(bench: Bench, tmp_path: Path, there: Path) -> None:
+def test_an_error_in_a_template_names_its_file_and_line(bench: Bench, tmp_path: Path, there: Path) -> None:
     (tmp_path / "t.j2").write_text("a\n{{ nowhere }}\n")
     said = bench.run(f"template: {{src: t.j2, dest: {there}/f}}").result["msg"]
     assert "'nowhere' is undefined" in said
     assert "t.j2:2" in said
 
 
-def test_fetch_brings_only_what_differs(bench: Bench, tmp_path: Path, there: Path) -> None:
+def test_fetch_downloads_only_changed_files(bench: Bench, tmp_path: Path, there: Path) -> None:
     (there / "f").write_text("content")
     text = f"fetch: {{src: {there}/f, dest: got/}}"
     found = bench.run_all(f"- {text}\n- {text}")
@@ -174,7 +174,7 @@ def test_script_runs_and_leaves_nothing(bench: Bench, tmp_path: Path) -> None:
     assert not Path(name).parent.exists()
 
 
-def test_what_a_script_writes_others_may_read(bench: Bench, there: Path, tmp_path: Path) -> None:
+def test_files_that_a_script_writes_are_readable_by_others(bench: Bench, there: Path, tmp_path: Path) -> None:
     (tmp_path / "s.sh").write_text("#!/bin/sh\numask; touch made\n")
     mask = os.umask(0o027)
     try:
@@ -193,7 +193,7 @@ def test_where_a_script_cannot_run(bench: Bench, tmp_path: Path) -> None:
     assert (gone["failed"], gone["rc"]) == (True, 2)
 
 
-def test_raw_with_a_shell_that_is_not_there(bench: Bench) -> None:
+def test_raw_with_a_shell_that_is_missing(bench: Bench) -> None:
     result = bench.run("raw: echo\nargs: {executable: /no/shell}").result
     assert (result["failed"], result["changed"], result["rc"]) == (True, True, 127)
     assert "/no/shell" in result["stderr"]
@@ -230,7 +230,7 @@ def test_a_task_in_the_background(bench: Bench, tmp_path: Path) -> None:
     assert "does not support async" in bench.run("debug:\nasync: 5").result["msg"]
 
 
-def test_a_background_job_is_told_of_check_mode(bench: Bench, tmp_path: Path) -> None:
+def test_a_background_job_knows_about_check_mode(bench: Bench, tmp_path: Path) -> None:
     bench.variables["ansible_async_dir"] = str(tmp_path / "jobs")
     touched = tmp_path / "touched"
     result = bench.run(f"file: {{path: {touched}, state: touch}}\nasync: {LONG}\npoll: 1\ncheck_mode: true")
@@ -242,7 +242,7 @@ def test_wait_for_connection(bench: Bench) -> None:
     assert bench.run("wait_for_connection: {timeout: 5}").result["elapsed"] == 0
 
 
-def test_a_program_or_directory_that_is_not_there_fails_with_rc(bench: Bench) -> None:
+def test_a_program_or_directory_that_is_missing_fails_with_rc(bench: Bench) -> None:
     result = bench.run("command: no-such-program-here").result
     assert (result["failed"], result["rc"], result["cmd"]) == (True, 2, "no-such-program-here")
     result = bench.run("command: pwd\nargs: {chdir: /no/such/place}").result
@@ -256,7 +256,7 @@ def test_a_users_ansible_managed_wins(bench: Bench, tmp_path: Path, there: Path)
     assert (there / "f").read_text() == "mine t.j2\n"
 
 
-def test_bytes_that_are_no_text_pass_through_a_template(bench: Bench, tmp_path: Path, there: Path) -> None:
+def test_binary_bytes_pass_through_a_template(bench: Bench, tmp_path: Path, there: Path) -> None:
     (tmp_path / "t.j2").write_text("{{ 'Y2Fm6Q==' | b64decode }}\n")
     bench.run(f"template: {{src: t.j2, dest: {there}/f}}")
     assert (there / "f").read_bytes() == b"caf\xe9\n"
@@ -269,7 +269,7 @@ def test_the_diff_of_local_fragments_is_one_mapping(bench: Bench, tmp_path: Path
     assert (found.result["diff"]["before"], found.result["diff"]["after"]) == ("", "one\n")
 
 
-def test_async_status_looks_where_the_variable_says_that_jobs_are(bench: Bench, tmp_path: Path) -> None:
+def test_async_status_uses_the_job_directory_from_the_variable(bench: Bench, tmp_path: Path) -> None:
     jobs = tmp_path / "jobs"
     jobs.mkdir()
     (jobs / "j1").write_text('{"finished": true, "rc": 0}')
@@ -280,7 +280,7 @@ def test_async_status_looks_where_the_variable_says_that_jobs_are(bench: Bench, 
     assert (result["failed"], result["rc"], result["results_file"]) == (False, 0, str(jobs / "j1"))
 
 
-def test_a_shell_cannot_leave_variables_alone(bench: Bench) -> None:
+def test_shell_refuses_to_turn_off_variable_expansion(bench: Bench) -> None:
     found = bench.run("shell: echo hi\nargs: {expand_argument_vars: false}")
     assert found.failed
     assert "expand_argument_vars" in found.result["msg"]

@@ -96,7 +96,7 @@ def test_assert_takes_no_empty_condition(bench: Bench, that: str) -> None:
     assert "the condition is empty" in result.result["msg"]
 
 
-def test_a_type_that_there_is_not_is_a_fault_of_the_specification(bench: Bench) -> None:
+def test_an_unknown_type_is_an_error_in_the_specification(bench: Bench) -> None:
     text = "validate_argument_spec: {argument_spec: {a: {type: nope}}, provided_arguments: {a: 1}}"
     (fault,) = bench.run(text).result["argument_errors"]
     assert fault.startswith("type 'nope' of option 'a' is not one of: ")
@@ -116,13 +116,13 @@ def test_an_unknown_option_is_named_with_the_nearest_one(bench: Bench) -> None:
     assert said.startswith("Unsupported parameters for (debug) module: mgs. Did you mean msg?")
 
 
-def test_debug_of_something_undefined_says_so_and_goes_on(bench: Bench) -> None:
+def test_debug_reports_an_undefined_variable_and_continues(bench: Bench) -> None:
     result = bench.run("debug: {var: nowhere}").result
     assert result["nowhere"] == "<< error 1 - 'nowhere' is undefined >>"
     assert not result["failed"]
 
 
-def test_debug_shows_what_is_defined_around_what_is_not(bench: Bench) -> None:
+def test_debug_shows_the_defined_parts_of_a_partly_undefined_value(bench: Bench) -> None:
     text = "debug: {var: d}\nvars: {d: {a: '{{ nope }}', b: 1, l: [2, 'x{{ gone }}']}}"
     result = bench.run(text).result
     assert result["d"] == {
@@ -139,12 +139,12 @@ def test_debug_evaluates_no_text_that_is_not_trusted(bench: Bench, text: str) ->
     assert "not trusted" in result["msg"]
 
 
-def test_verbosity_lets_debug_speak(bench: Bench) -> None:
+def test_verbosity_enables_debug_output(bench: Bench) -> None:
     bench.options = RunOptions(verbosity=2)
     assert bench.run("debug: {msg: hi, verbosity: 2}").result["msg"] == "hi"
 
 
-def test_what_the_controller_must_do_is_told_apart(bench: Bench) -> None:
+def test_work_for_the_controller_is_returned_separately(bench: Bench) -> None:
     result = bench.run("add_host: {name: '{{ item }}'}\nloop: [a, b]")
     assert [call["host_name"] for call in result.add_hosts] == ["a", "b"]
     assert bench.run("group_by: {key: k}").add_groups == ({"add_group": "k", "parent_groups": ["all"]},)
@@ -178,7 +178,7 @@ def test_a_variable_names_the_modules_that_gather_facts(bench: Bench, tmp_path: 
 
 
 class TestIncludeVars:
-    """include_vars: files, directories, and what becomes of names that exist."""
+    """include_vars: files, directories, and what happens to existing variables."""
 
     @pytest.fixture(autouse=True)
     def files(self, tmp_path: Path) -> None:
@@ -228,13 +228,13 @@ class TestIncludeVars:
         assert found[0].store["include_vars"]["h1"]["later"] == "{{ v + 1 }}"
         assert found[1].result["msg"] == 2
 
-    def test_merging_keeps_what_is_there(self, bench: Bench, tmp_path: Path) -> None:
+    def test_merging_keeps_existing_keys(self, bench: Bench, tmp_path: Path) -> None:
         (tmp_path / "vars/m.yml").write_text("m: {b: {d: 2}}")
         bench.variables["m"] = {"a": 1, "b": {"c": 1}}
         result = bench.run("include_vars: {file: m.yml, hash_behaviour: merge}").result
         assert result["ansible_facts"] == {"m": {"a": 1, "b": {"c": 1, "d": 2}}}
 
-    def test_merging_is_not_among_the_files_of_a_directory(self, bench: Bench, tmp_path: Path) -> None:
+    def test_the_files_of_a_directory_are_not_merged_with_each_other(self, bench: Bench, tmp_path: Path) -> None:
         (tmp_path / "vars/ms").mkdir()
         (tmp_path / "vars/ms/1.yml").write_text("m: {a: 1}")
         (tmp_path / "vars/ms/2.yml").write_text("m: {b: 2}")
@@ -256,7 +256,7 @@ class TestIncludeVars:
             ("file: list.yml", "must contain a mapping (dictionary) of variables, not list"),
         ],
     )
-    def test_faults_have_the_words_that_scripts_look_for(self, bench: Bench, options: str, said: str) -> None:
+    def test_errors_have_the_wording_that_scripts_look_for(self, bench: Bench, options: str, said: str) -> None:
         assert said in bench.run(f"include_vars: {{{options}}}").result["msg"]
 
     def test_a_broken_file_is_shown_where_it_is_broken(self, bench: Bench) -> None:
@@ -268,7 +268,7 @@ class TestIncludeVars:
 
 
 class Person(NoTerminal):
-    """Types an answer; keeps whether it was to be seen."""
+    """Types an answer, and records whether it was echoed."""
 
     interactive = True
 
@@ -290,7 +290,7 @@ def test_what_a_person_types_may_be_hidden(bench: Bench, text: str, shown: str) 
 
 
 @pytest.mark.parametrize(("args", "pause", "each"), [({}, 1, 5), ({"sleep": 3}, 3, 5), ({"connect_timeout": 9}, 1, 9)])
-def test_how_patiently_a_host_is_waited_for(args: dict[str, int], pause: int, each: int) -> None:
+def test_timeouts_and_pauses_of_waiting_for_a_host(args: dict[str, int], pause: int, each: int) -> None:
     ends: list[float] = []
 
     class Remote:

@@ -1,4 +1,4 @@
-"""An action's arguments come out as the rules of its table say, however quickly that is found."""
+"""The fast path for an action's arguments gives the same result as the rules of its table."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def test_every_value_of_every_option(name: str) -> None:
         assert found == by_the_rules(table, args), args
 
 
-def test_what_calls_get_is_their_own() -> None:
+def test_calls_share_no_mutable_arguments() -> None:
     options = Options("mixed", {"options": {"list": {"type": "list", "default": ["a"]}, "text": {}}})
     options.check({"text": "x"})["list"].append("b")
     assert options.check({"text": "x"})["list"] == ["a"]

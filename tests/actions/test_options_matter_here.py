@@ -13,7 +13,7 @@ from bench import Bench
 
 
 def outcome(top: Path, call: tuple[str, dict[str, Any], Files], options: dict[str, Any]) -> str:
-    """Run a task on a bench of its own; returns its result, what is there then, and the pauses that were made."""
+    """Run a task on a new bench. Return its result, the files afterwards, and the pauses that it made."""
     module, args, files = call
     there = top / "there"
     there.mkdir(parents=True)

@@ -1,4 +1,4 @@
-"""The option tables of actions and statements: literal data that holds together, and agrees with ansible-core's documents."""
+"""The option tables of actions and statements are consistent literals that match ansible-core's documentation."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ EXPECTED = {
 
 
 @pytest.mark.parametrize("name", sorted(TABLES))
-def test_a_table_holds_together(name: str) -> None:
+def test_a_table_is_consistent(name: str) -> None:
     table = TABLES[name]
     assert set(table) <= KEYS
     assert table.get("others", "taken") in ("taken", "ignored")
@@ -60,7 +60,7 @@ def test_a_table_holds_together(name: str) -> None:
 
 @pytest.fixture(scope="module")
 def documented() -> dict[str, dict[str, Any]]:
-    """Return the documented options by name, asked for at once."""
+    """Return the documented options by name, fetched in one call."""
     done = subprocess.run([f"{ORACLE}/ansible-doc", "--json", *OWN], capture_output=True, check=True)
     return {name.rpartition(".")[2]: entry["doc"].get("options", {}) for name, entry in json.loads(done.stdout).items()}
 

@@ -1,4 +1,4 @@
-"""package: which module it runs, and what it says where that is not installed."""
+"""package: which module it runs, and what it reports if that module is not installed."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def test_a_manager_whose_collection_is_missing(bench: Bench, manager: str) -> No
     ["{ansible_pkg_mgr: pacman}", "{ansible_facts: {pkg_mgr: pacman}}",
      "{ansible_facts: {pkg_mgr: pacman}, ansible_pkg_mgr: zypper}", "{ansible_facts: {}, ansible_pkg_mgr: pacman}"],
 )  # fmt: skip
-def test_looking_for_the_manager_says_nothing_of_the_playbook(bench: Bench, variables: str) -> None:
+def test_detecting_the_manager_gives_no_warnings(bench: Bench, variables: str) -> None:
     found = bench.run(f"package: {{name: a}}\nvars: {variables}")
     assert "module `pacman` not found" in found.result["msg"]
     assert not {"deprecations", "warnings"} & set(found.result)
@@ -76,5 +76,5 @@ def test_a_host_without_a_manager(bench: Bench, manager: str, words: str) -> Non
     "name",
     ["portage", "xbps", "opkg", "urpmi", "swupd", "openbsd_pkg", "homebrew", "pkgin", "pkg5", "apt_rpm", "slackpkg"],
 )
-def test_every_manager_that_facts_name_has_a_home(name: str) -> None:
+def test_every_manager_that_facts_name_has_a_collection(name: str) -> None:
     assert full_name("modules", name) == f"community.general.{name}"

@@ -21,7 +21,7 @@ TAIL = "--out-format=%i %n%L "
 
 @pytest.fixture
 def rsync(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """Put a program that shows its words in the place of rsync."""
+    """Replace rsync with a program that prints its arguments."""
     folder = tmp_path / "bin"
     folder.mkdir()
     (folder / "rsync").write_text('#!/bin/sh\necho "$*"\n')
@@ -59,7 +59,7 @@ def test_rsync_may_find_the_user_by_itself(bench: Bench) -> None:
     ],
     ids=str,
 )  # fmt: skip
-def test_where_rsync_goes(
+def test_the_destination_of_rsync(
     bench: Bench, tmp_path: Path, options: str, variables: dict[str, Any], ssh: str, path: str, ends: str
 ) -> None:
     (tmp_path / "files" / "d").mkdir(parents=True)
@@ -68,7 +68,7 @@ def test_where_rsync_goes(
 
 
 @pytest.mark.usefixtures("rsync")
-def test_arguments_of_ssh_where_asked(bench: Bench) -> None:
+def test_ssh_arguments_are_passed_on_request(bench: Bench) -> None:
     found = words(
         bench, "synchronize: {src: /a, dest: /b, use_ssh_args: true}", ansible_ssh_common_args="-J jump", **SSH
     )
@@ -96,7 +96,7 @@ def test_what_synchronize_refuses(bench: Bench, text: str, variables: dict[str, 
 
 
 @pytest.mark.skipif(shutil.which("patch") is None, reason="patch is not installed")
-def test_a_patch_of_the_controller(bench: Bench, tmp_path: Path) -> None:
+def test_a_patch_file_on_the_controller(bench: Bench, tmp_path: Path) -> None:
     (tmp_path / "files").mkdir()
     (tmp_path / "files" / "p").write_text("--- f\n+++ f\n@@ -1 +1 @@\n-1\n+2\n")
     path = tmp_path / "f"

@@ -1,4 +1,4 @@
-"""Waiting until a host answers: for as long as was said, whatever the attempts meet."""
+"""Waiting for a host to answer lasts as long as requested, however the attempts fail."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ async def refuse() -> None:
 
 
 def attempts(*each: Any) -> Any:
-    """The attempts one after another; the last one again and again."""
+    """Return the given attempts in order, and then repeat the last one."""
     left = list(each)
 
     async def attempt() -> None:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 @pytest.fixture
 def echo() -> Iterator[str]:
-    """Serve what is posted; yields the address."""
+    """Run a server that echoes what is posted, and yield its address."""
 
     class Echo(BaseHTTPRequestHandler):
         def do_POST(self) -> None:

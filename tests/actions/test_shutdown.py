@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Elsewhere:
-    """A host that is not this machine, though its shell is."""
+    """A host that counts as remote, although its shell runs locally."""
 
     def __init__(self, *, local: bool = False) -> None:
         self.local = local
@@ -38,7 +38,7 @@ def shut_down(args: dict[str, Any], *, check_mode: bool = False, local: bool = F
 
 @pytest.fixture
 def folder(tmp_path: Path) -> Path:
-    """A directory with a shutdown that writes its words down."""
+    """A directory with a fake `shutdown` that records its arguments."""
     folder = tmp_path / "s bin"
     folder.mkdir()
     (folder / "shutdown").write_text(f'#!/bin/sh\nfor word; do echo "$word"; done > "{folder}/said"\n')
@@ -79,7 +79,7 @@ def test_what_is_refused(args: dict[str, Any], message: str, *, local: bool) -> 
     assert message in failed.value.msg
 
 
-def test_a_shutdown_that_fails_is_told(folder: Path) -> None:
+def test_a_shutdown_that_fails_is_reported(folder: Path) -> None:
     (folder / "shutdown").write_text("#!/bin/sh\necho no >&2\nexit 1\n")
     with pytest.raises(ActionFailed) as failed:
         shut_down({"search_paths": [str(folder)]})

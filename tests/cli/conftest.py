@@ -39,7 +39,7 @@ class CommandLine:
                 path.chmod(0o755)
 
     def __call__(self, *words: str, stdin: str | None = "", **environ: str) -> Done:
-        """Run `pyplay` with `words`; `environ` are more variables."""
+        """Run `pyplay` with `words`; `environ` adds environment variables."""
         return self._run([sys.executable, "-m", "pyplay", *words], stdin, environ)
 
     def called(self, name: str, *words: str, stdin: str | None = "", **environ: str) -> Done:

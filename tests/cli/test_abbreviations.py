@@ -1,4 +1,4 @@
-"""Words of a command line as argparse takes them."""
+"""Options may be abbreviated, as argparse allows."""
 
 from __future__ import annotations
 
@@ -36,11 +36,11 @@ def words(*args: str) -> list[str]:
         (["-vC"], ["-vC"]),
     ],
 )
-def test_words(given: list[str], meant: list[str]) -> None:
+def test_abbreviations(given: list[str], meant: list[str]) -> None:
     assert words(*given) == meant
 
 
 @pytest.mark.parametrize("word", ["--list", "--s", "--v=1"])
-def test_a_beginning_that_several_share(word: str) -> None:
+def test_an_ambiguous_prefix(word: str) -> None:
     with pytest.raises(click.UsageError, match="is ambiguous: it matches"):
         words(word)

@@ -116,7 +116,7 @@ def test_modules_run_by_full_name_keyword_and_short_name(project: CommandLine) -
     assert "'acme.tools.older' will be removed in version 9.0.0: say teller" in done.err
 
 
-def test_plugins_go_by_full_name_and_by_short_name(project: CommandLine) -> None:
+def test_plugins_are_found_by_full_name_and_by_short_name(project: CommandLine) -> None:
     done = project.play("""
         - debug:
             msg: "{{ ['a' | acme.tools.shout, 'A' | acme.tools.whisper, 'a' | acme.tools.cry, 'b' | shout] }}"
@@ -140,7 +140,9 @@ def test_plugins_go_by_full_name_and_by_short_name(project: CommandLine) -> None
         ("lookup('community.hashi_vault.vault_read', 'x')", "install community.hashi_vault"),
     ],
 )
-def test_plugins_that_are_not_there_say_where_they_would_be(project: CommandLine, expression: str, told: str) -> None:
+def test_a_missing_plugin_is_reported_with_its_expected_location(
+    project: CommandLine, expression: str, told: str
+) -> None:
     done = project.play(f"""
         - debug: {{msg: "{{{{ {expression} }}}}"}}
     """)
@@ -148,7 +150,7 @@ def test_plugins_that_are_not_there_say_where_they_would_be(project: CommandLine
     assert told in done.out + done.err
 
 
-def test_faults_are_told_before_any_task_runs(project: CommandLine) -> None:
+def test_errors_are_reported_before_any_task_runs(project: CommandLine) -> None:
     done = project.play("""
         - debug: {msg: first}
         - acme.tools.gone:
@@ -171,7 +173,7 @@ def test_several_collections_with_one_name_are_named(project: CommandLine) -> No
     assert project.play("- acme.tools.teller:").code == 0
 
 
-def test_a_module_whose_other_half_is_foreign_is_refused_when_reached(project: CommandLine) -> None:
+def test_a_module_that_needs_an_unsupported_action_is_refused_when_reached(project: CommandLine) -> None:
     done = project.play("""
         - acme.tools.halved:
           when: false
@@ -247,7 +249,7 @@ def test_module_defaults_know_all_names_of_a_module(project: CommandLine) -> Non
         assert text in done.out
 
 
-def test_module_defaults_name_what_is_there(project: CommandLine) -> None:
+def test_module_defaults_must_name_existing_modules(project: CommandLine) -> None:
     done = project.play("""
         - debug: {msg: x}
           module_defaults: {acme.tools.nope: {}, group/acme.tools.nope: {}, group/aws: {}}
@@ -258,7 +260,7 @@ def test_module_defaults_name_what_is_there(project: CommandLine) -> None:
 
 
 @pytest.mark.parametrize(("mismatch", "code"), [("warning", 0), ("ignore", 0), ("error", 4)])
-def test_a_collection_for_another_version_is_told_once(project: CommandLine, mismatch: str, code: int) -> None:
+def test_a_collection_for_another_version_is_reported_once(project: CommandLine, mismatch: str, code: int) -> None:
     home = "collections/ansible_collections/future/newer"
     project.write({
         f"{home}/meta/runtime.yml": "requires_ansible: '>=2.99'\n",

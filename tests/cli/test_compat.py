@@ -1,4 +1,4 @@
-"""compat = 2.18: what old projects write is taken as it was meant, with a warning; without it, it is a fault."""
+"""With compat = 2.18 old syntax works, with a warning. Without the setting it is an error."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def test_include_is_an_import_or_an_include(pyplay: CommandLine) -> None:
         assert f"'include' has been removed; treating it as '{name}'" in done.err
 
 
-def test_include_is_a_fault_that_names_the_setting(pyplay: CommandLine) -> None:
+def test_include_is_an_error_that_names_the_setting(pyplay: CommandLine) -> None:
     pyplay.write(OLD)
     done = pyplay("site.yml")
     assert done.code == 4
@@ -64,7 +64,7 @@ def test_include_is_a_fault_that_names_the_setting(pyplay: CommandLine) -> None:
         ("word == '{{ word }}' and word != '{{ n }}'", True),
     ],
 )
-def test_conditions_are_taken_by_their_truth(pyplay: CommandLine, condition: str, *, holds: bool) -> None:
+def test_conditions_need_not_be_boolean(pyplay: CommandLine, condition: str, *, holds: bool) -> None:
     tasks = f"""
         - debug: {{msg: reached}}
           vars: {{word: text, empty: '', n: 3, numbers: [1]}}
@@ -77,6 +77,6 @@ def test_conditions_are_taken_by_their_truth(pyplay: CommandLine, condition: str
     assert "site.yml:4" in done.err
 
 
-def test_an_unknown_version_is_a_fault(pyplay: CommandLine) -> None:
+def test_an_unknown_version_is_an_error(pyplay: CommandLine) -> None:
     done = pyplay.play("- debug:", PYPLAY_COMPAT="2.9")
     assert "PYPLAY_COMPAT must be one of 2.18" in done.err

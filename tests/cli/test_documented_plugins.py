@@ -1,4 +1,4 @@
-"""`doc` shows examples and return values, and `config` the settings that plugins of others declare."""
+"""`doc` shows examples and return values, and `config` shows the settings of third-party plugins."""
 
 from __future__ import annotations
 

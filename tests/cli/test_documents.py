@@ -1,4 +1,4 @@
-"""Reports that programs read have standard output for themselves."""
+"""A machine-readable report is the only thing on standard output."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
 
 @pytest.mark.parametrize("callback", ["json", "jsonl"])
-def test_what_goes_with_a_document_is_on_standard_error(pyplay: CommandLine, callback: str) -> None:
+def test_messages_beside_a_document_go_to_standard_error(pyplay: CommandLine, callback: str) -> None:
     environ = {"ANSIBLE_STDOUT_CALLBACK": callback, "ANSIBLE_CALLBACKS_ENABLED": "timer,profile_tasks,profile_roles"}
     done = pyplay.play("- ping:", "-vvv", **environ)
     documents = done.out.splitlines() if callback == "jsonl" else [done.out]

@@ -42,20 +42,20 @@ def cached(pyplay: CommandLine) -> CommandLine:
     return pyplay
 
 
-def test_facts_of_the_run_before_are_there_for_all_hosts(cached: CommandLine) -> None:
+def test_facts_of_the_previous_run_are_available_to_all_hosts(cached: CommandLine) -> None:
     done = cached("-i", "hosts", "-c", "local", "look.yml")
     assert '"a/gone/b/a"' in done.out, done.out + done.err
     again = cached("-i", "hosts", "-c", "local", "gather.yml")
     assert "TASK [Gathering Facts]" not in again.out
 
 
-def test_flush_cache_forgets_them(cached: CommandLine) -> None:
+def test_flush_cache_forgets_facts(cached: CommandLine) -> None:
     done = cached("-i", "hosts", "-c", "local", "--flush-cache", "look.yml")
     assert '"none/gone/none/none"' in done.out, done.out + done.err
     assert not list((cached.root / "facts").iterdir())
 
 
-def test_clear_facts_forgets_those_of_the_plays_hosts(cached: CommandLine) -> None:
+def test_clear_facts_forgets_the_facts_of_the_plays_hosts(cached: CommandLine) -> None:
     cached.write({"clear.yml": "- hosts: a\n  gather_facts: false\n  tasks: [{meta: clear_facts}]\n"})
     assert cached("-i", "hosts", "-c", "local", "clear.yml").code == 0
     done = cached("-i", "hosts", "-c", "local", "look.yml")

@@ -1,4 +1,4 @@
-"""What fixes a failure in the same way for every host and value is reported once in a run."""
+"""A hint that is the same for every host and value is shown once per run."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ PLAY = """
 
 
 @pytest.mark.parametrize("callback", ["default", "yaml", "unixy", "dense"])
-def test_a_missing_vault_password_is_told_once(pyplay: CommandLine, callback: str) -> None:
+def test_a_missing_vault_password_is_reported_once(pyplay: CommandLine, callback: str) -> None:
     pyplay.write({"pw": "x\n", "site.yml": PLAY})
     made = [
         pyplay("vault", "encrypt_string", "--vault-password-file", "pw", "text", "--name", name).out

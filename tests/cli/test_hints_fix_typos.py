@@ -1,4 +1,4 @@
-"""The measure of help: slips are made in good playbooks, what the message says is done, and the playbook is good again."""
+"""Hints are tested by adding typos to good playbooks: following the hint must restore the playbook."""
 
 from __future__ import annotations
 
@@ -52,9 +52,7 @@ def check(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Check:
 
 
 @pytest.mark.parametrize("path", sorted(GOOD.glob("*.yml")), ids=lambda path: path.stem)
-def test_what_a_message_proposes_mends_the_playbook(
-    path: Path, check: Check, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_following_the_hint_fixes_the_playbook(path: Path, check: Check, capsys: pytest.CaptureFixture[str]) -> None:
     good = path.read_text()
     assert check(good) == ()
     counts: Counter[str] = Counter()
@@ -75,7 +73,7 @@ def test_what_a_message_proposes_mends_the_playbook(
 
 
 def _followed(text: str, faults: tuple[Diagnostic, ...], check: Check) -> str | None:
-    """Follow the help until nothing is at fault; return None then, else what is said in the end."""
+    """Follow the hints until no error is left. Return None on success, or else the last message."""
     for _ in range(_STEPS):
         try:
             text = fixed(text, faults[0])
@@ -87,7 +85,7 @@ def _followed(text: str, faults: tuple[Diagnostic, ...], check: Check) -> str | 
     return render_text(faults[0])
 
 
-def test_faults_of_all_rounds_are_told_together(check: Check) -> None:
+def test_errors_of_all_passes_are_reported_together(check: Check) -> None:
     codes = [fault.code for fault in check(
         "- hosts: all\n  tasks:\n    - copy: {contnt: x, dest: /x}\n    - nme: x\n      debug: msg=1\n"
         "    - debug: msg={{ 1 | fooo }}\n    - debug: msg=1\n      when: a ==\n"

@@ -1,4 +1,4 @@
-"""A host that says what it likes: no word of it chooses a program, a file or a module of the controller."""
+"""Nothing that a hostile host returns can choose a program, a file or a module on the controller."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ SECRET = "open sesame"
 
 
 def says(facts: dict[str, object]) -> str:
-    """Return a module that says `facts`, as any program on the host may."""
+    """Return a module that reports `facts`, as any program on the host could."""
     return f"#!/bin/sh\ncat <<'END'\n{json.dumps({'changed': False, 'ansible_facts': facts})}\nEND\n"
 
 
 def start(pyplay: CommandLine, facts: dict[str, object], tasks: str, *words: str) -> tuple[str, list[str]]:
-    """Return what a run shows in which a host says `facts` before `tasks`, and which files it left here."""
+    """Run `tasks` after a host has reported `facts`. Return the output and the files left on the controller."""
     pyplay.write({
         "vaultpw": SECRET,
         "library/evil": says(facts),
@@ -52,14 +52,14 @@ PLACES = ["{root}/vaultpw", "../vaultpw", "./vaultpw", "library/../vaultpw", "an
         ("word", 'action: "{{ word }} a=b"'),
     ],
 )
-def test_no_word_of_a_host_is_a_file_here(pyplay: CommandLine, name: str, task: str, place: str) -> None:
+def test_a_fact_cannot_name_a_file_on_the_controller(pyplay: CommandLine, name: str, task: str, place: str) -> None:
     path = place.format(root=pyplay.root)
     shown, _ = start(pyplay, {name: path}, f"  - {task}\n")
     assert "cannot be run" not in shown  # the file was sent to the host
     assert "vaultpw:" not in shown.replace(path, "")
 
 
-def test_a_hosts_manager_is_one_that_is_known(pyplay: CommandLine) -> None:
+def test_a_package_manager_from_a_host_must_be_a_known_one(pyplay: CommandLine) -> None:
     shown, _ = start(pyplay, {"ansible_pkg_mgr": "command"}, "  - package: {name: touch pwned, state: x}\n")
     assert "reports an unknown package manager" in shown
 
@@ -91,7 +91,7 @@ PWN = "#!/bin/sh\ntouch pwned\n"
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_no_fact_runs_a_program_here(pyplay: CommandLine, way: str) -> None:
+def test_a_fact_cannot_run_a_program_on_the_controller(pyplay: CommandLine, way: str) -> None:
     pyplay.write({"pwn": PWN})
     told = f"    vars: {{ansible_connection: {way}, ansible_host: 127.0.0.1, ansible_port: 9}}\n"
     _, left = start(pyplay, WAYS[way], f"  - ping:\n{told}  - raw: 'true'\n{told}")
@@ -99,8 +99,8 @@ def test_no_fact_runs_a_program_here(pyplay: CommandLine, way: str) -> None:
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_nor_does_one_that_a_playbook_sets_by_the_hosts_names(pyplay: CommandLine, way: str) -> None:
-    """The names and values of `set_fact` are the host's: it sets what playbooks may set from data, and no more."""
+def test_set_fact_with_names_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
+    """The host chooses the names and values of `set_fact`, which may set only what playbooks may set from data."""
     pyplay.write({"pwn": PWN})
     facts: dict[str, object] = {"words": [{"key": key, "value": value} for key, value in WAYS[way].items()]}
     told = f"    vars: {{ansible_connection: {way}, ansible_host: 127.0.0.1, ansible_port: 9}}\n"
@@ -112,7 +112,7 @@ def test_nor_does_one_that_a_playbook_sets_by_the_hosts_names(pyplay: CommandLin
 
 
 @pytest.mark.parametrize("way", ["paramiko", "ssh", "chroot"])
-def test_nor_for_a_host_that_add_host_made(pyplay: CommandLine, way: str) -> None:
+def test_add_host_with_values_from_a_host_cannot_run_a_program(pyplay: CommandLine, way: str) -> None:
     name, value = next(iter(WAYS[way].items()))
     tasks = (
         f"  - add_host: {{name: new, ansible_connection: {way}, ansible_host: 127.0.0.1, ansible_port: 9, "
@@ -146,7 +146,7 @@ WRITTEN = [
 
 @pytest.mark.parametrize("text", WRITTEN)
 @pytest.mark.parametrize("action", ["set_fact", "add_host"])
-def test_what_users_wrote_goes_through_set_fact_and_add_host(pyplay: CommandLine, action: str, text: str) -> None:
+def test_user_values_pass_through_set_fact_and_add_host(pyplay: CommandLine, action: str, text: str) -> None:
     pyplay.write({"group_vars/all": "base: /here\n"})
     name = "name: new, ansible_connection: local, ansible_python_interpreter: /usr/bin/python3, " * (
         action == "add_host"
@@ -159,7 +159,7 @@ def test_what_users_wrote_goes_through_set_fact_and_add_host(pyplay: CommandLine
     assert "went" in shown
 
 
-def test_users_words_stay_theirs_from_one_set_fact_to_the_next(pyplay: CommandLine) -> None:
+def test_user_values_stay_trusted_from_one_set_fact_to_the_next(pyplay: CommandLine) -> None:
     pyplay.write({"group_vars/all": "base: /bin\n"})
     tasks = (
         "  - set_fact: {one: '{{ base }}'}\n  - set_fact: {two: '{{ one }}/sh'}\n"
@@ -187,7 +187,7 @@ def test_addresses_may_be_data(pyplay: CommandLine) -> None:
                                      "x\ntouch pwned", "x|touch pwned", "x y"])  # fmt: skip
 @pytest.mark.parametrize("way", ["ssh", "openssh"])
 @pytest.mark.parametrize("name", ["ansible_host", "ansible_user"])
-def test_but_nothing_that_a_shell_reads(pyplay: CommandLine, address: str, way: str, name: str) -> None:
+def test_an_address_from_data_cannot_hold_shell_syntax(pyplay: CommandLine, address: str, way: str, name: str) -> None:
     tasks = (
         f"  - set_fact: {{{name}: '{{{{ word }}}}'}}\n  - ping:\n    vars:\n      ansible_connection: {way}\n"
         "      ansible_ssh_common_args: -o ProxyCommand='false %h %r'\n"
@@ -198,7 +198,7 @@ def test_but_nothing_that_a_shell_reads(pyplay: CommandLine, address: str, way: 
         assert "contains shell syntax or starts with '-'" in shown
 
 
-def test_magic_variables_are_never_a_hosts(pyplay: CommandLine) -> None:
+def test_a_host_cannot_set_magic_variables(pyplay: CommandLine) -> None:
     names = ("inventory_hostname", "group_names", "groups", "role_path", "playbook_dir", "inventory_dir", "omit")
     tasks = "".join(f"  - debug: {{msg: 'is {{{{ {name} | default(0) }}}}'}}\n" for name in names)
     shown, _ = start(pyplay, dict.fromkeys(names, "a hosts word"), tasks)
@@ -243,7 +243,7 @@ INVENTORIES = {
 
 
 @pytest.mark.parametrize("kind", INVENTORIES)
-def test_what_any_inventory_says_a_user_wrote(pyplay: CommandLine, kind: str) -> None:
+def test_values_of_any_inventory_count_as_user_values(pyplay: CommandLine, kind: str) -> None:
     files = INVENTORIES[kind]
     sources = [name for name in files if "/" not in name]
     pyplay.write({**files, "site.yml": "- hosts: h0\n  gather_facts: false\n  tasks:\n  - ping:\n"})
@@ -253,7 +253,7 @@ def test_what_any_inventory_says_a_user_wrote(pyplay: CommandLine, kind: str) ->
 
 @pytest.mark.parametrize("words", [("-e", "ansible_connection=local"), ("-e", '{"ansible_connection": "local"}'),
                                    ("-e", "@x.json"), ("-e", "@x.yml"), ("-c", "local")])  # fmt: skip
-def test_so_it_is_with_words_of_the_command_line(pyplay: CommandLine, words: tuple[str, ...]) -> None:
+def test_values_of_the_command_line_count_as_user_values(pyplay: CommandLine, words: tuple[str, ...]) -> None:
     pyplay.write({
         "x.json": '{"ansible_connection": "local"}', "x.yml": "ansible_connection: local\n",
         "site.yml": "- hosts: h0\n  gather_facts: false\n  tasks:\n  - ping:\n",
@@ -264,7 +264,7 @@ def test_so_it_is_with_words_of_the_command_line(pyplay: CommandLine, words: tup
 @pytest.mark.parametrize(
     "name", ["add_host", "fetch", "copy", "include_vars", "set_fact", "script", "template", "pause"]
 )
-def test_no_word_of_a_host_is_an_action_of_the_controller(pyplay: CommandLine, name: str) -> None:
+def test_a_fact_cannot_name_an_action_on_the_controller(pyplay: CommandLine, name: str) -> None:
     for task in ('action: "{{ word }} name=x"', 'action: "{{ ansible_facts.word }} name=x"',
                  'action: "{{ hostvars.h0.word | trim }} name=x"', 'action: {module: "{{ word }}", name: x}'):  # fmt: skip
         shown, _ = start(pyplay, {"word": name}, f"  - {task}\n")
@@ -273,14 +273,14 @@ def test_no_word_of_a_host_is_an_action_of_the_controller(pyplay: CommandLine, n
     assert "ok=2" in shown
 
 
-def test_a_users_word_is_one(pyplay: CommandLine) -> None:
+def test_a_user_value_can_name_an_action(pyplay: CommandLine) -> None:
     pyplay.write({"group_vars/all": "mine: set_fact\n"})
     tasks = "  - action: '{{ item }} a=1'\n    loop: [set_fact]\n  - action: '{{ mine }} a=1'\n  - action: \"{{ 'set_fact' if a == 1 else 'debug' }} b=2\"\n  - debug: {var: b}\n"
     shown, _ = start(pyplay, {}, tasks.replace("a == 1", "a is defined"))
     assert shown.count("ok: [h0]") == 5
 
 
-def test_localhost_may_be_told_where_its_own_python_is(pyplay: CommandLine) -> None:
+def test_localhost_may_set_its_python_from_a_result(pyplay: CommandLine) -> None:
     done = pyplay.play(
         """
         - command: which python3
@@ -295,7 +295,7 @@ def test_localhost_may_be_told_where_its_own_python_is(pyplay: CommandLine) -> N
 
 
 @pytest.mark.parametrize("text", ["{{ ansible_playbook_python }}", "/usr/bin/python3", "{{ where }}/python3 -B"])
-def test_a_users_word_is_a_python_of_the_controller(pyplay: CommandLine, text: str) -> None:
+def test_a_user_value_can_name_the_python_of_the_controller(pyplay: CommandLine, text: str) -> None:
     pyplay.write({"group_vars/all": "where: /usr/bin\n"})
     tasks = f"  - set_fact: {{ansible_python_interpreter: '{text}'}}\n  - ping:\n  - debug: {{msg: went}}\n"
     shown, _ = start(pyplay, {}, tasks)

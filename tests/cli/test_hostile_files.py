@@ -1,4 +1,4 @@
-"""Files that other users put where we are: they bring no code in, and no name from a host leads out of a directory."""
+"""Files that other users plant cannot inject code, and no name from a host leads out of a directory."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def run(pyplay: CommandLine, words: tuple[str, ...]) -> str:
 
 
 @pytest.mark.parametrize("words", COMMANDS)
-def test_a_directory_in_the_hands_of_others_brings_no_code(pyplay: CommandLine, words: tuple[str, ...]) -> None:
+def test_a_directory_that_others_control_supplies_no_code(pyplay: CommandLine, words: tuple[str, ...]) -> None:
     pyplay.write(FILES)
     here = pyplay.root / "here"
     assert "' not found" not in run(pyplay, words)
@@ -44,7 +44,7 @@ def test_a_directory_in_the_hands_of_others_brings_no_code(pyplay: CommandLine, 
         assert "are ignored: it belongs to another user, 12345" in run(pyplay, words)
 
 
-def test_but_one_that_is_named_does(pyplay: CommandLine) -> None:
+def test_an_explicitly_named_directory_supplies_code(pyplay: CommandLine) -> None:
     pyplay.write(FILES)
     (pyplay.root / "here").chmod(0o777)
     shown = run(pyplay, (*COMMANDS[0], "--playbook-dir", "."))
@@ -52,7 +52,7 @@ def test_but_one_that_is_named_does(pyplay: CommandLine) -> None:
     assert "are ignored" not in shown
 
 
-def test_a_poisoned_fact_cache_says_no_more_than_a_host(pyplay: CommandLine) -> None:
+def test_a_poisoned_fact_cache_has_no_more_power_than_a_host(pyplay: CommandLine) -> None:
     facts = {
         "ansible_connection": "ssh", "ansible_ssh_executable": "./pwn", "ansible_shell_executable": "./pwn",
         "ansible_python_interpreter": "./pwn", "ansible_facts_modules": ["/etc/passwd"], "inventory_hostname": "x",

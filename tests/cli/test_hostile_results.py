@@ -1,4 +1,4 @@
-"""Whatever a host answers, the run goes on: no answer is a bug of ours, and none acts on anything but its own task."""
+"""No answer of a host stops the run, causes an internal error, or affects anything but its own task."""
 
 from __future__ import annotations
 
@@ -171,7 +171,7 @@ def test_a_host_adds_nothing_to_the_inventory(pyplay: CommandLine) -> None:
     assert ["intruder" in part for part in done.out.split("PLAY RECAP")] == [True, False]
 
 
-def test_what_our_own_actions_ask_in_a_loop_is_done(pyplay: CommandLine) -> None:
+def test_requests_of_builtin_actions_in_a_loop_are_carried_out(pyplay: CommandLine) -> None:
     tasks = """
     - {set_stats: {data: {told: '{{ item }}'}}, loop: [1, 2]}
     - {group_by: {key: 'g{{ item }}'}, loop: [1, 2]}

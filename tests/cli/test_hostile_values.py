@@ -97,7 +97,7 @@ def test_secrets_in_keys_are_masked_like_others() -> None:
     assert masked({"*": "a", "*_lines": ["a"], "wombat": 1}, mask) == {"*": 1, "*_lines": ["a"]}
 
 
-def test_rsync_is_bounded_and_tells_a_host_no_environment(pyplay: CommandLine) -> None:
+def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"home": "/$TOKEN"})
     rsync = '#!/bin/sh\necho "$*" >> sent\ncase "$*" in *:/hang) sleep 600;; *:/flood) exec cat /dev/zero >&2;; esac\n'
     pyplay.write({"bin/rsync": rsync})
@@ -119,7 +119,7 @@ def test_rsync_is_bounded_and_tells_a_host_no_environment(pyplay: CommandLine) -
     assert "it wrote more than" in done.out
 
 
-def test_neither_prompts_nor_failures_on_standard_error_steer_the_terminal(pyplay: CommandLine) -> None:
+def test_neither_prompts_nor_failures_on_standard_error_control_the_terminal(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"word": "\x1b]0;title\x07"})
     tasks = [{"evil": {}}, {"pause": {"prompt": "{{ word }}", "seconds": 1}}, {"fail": {}, "loop": ["{{ word }}"]}]
     pyplay.write({"site.json": json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])})
@@ -138,7 +138,7 @@ def test_neither_prompts_nor_failures_on_standard_error_steer_the_terminal(pypla
     assert b"\x1b]" not in done.stdout + terminal
 
 
-def test_facts_that_are_no_mapping_give_way_to_the_discovered_interpreter(pyplay: CommandLine) -> None:
+def test_facts_that_are_not_a_mapping_are_replaced_by_the_discovered_interpreter(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts=["a"])
     tasks = "- evil:\n- assert: {that: ansible_facts.discovered_interpreter_python is string}"
     done = pyplay.play(tasks, "-e", "ansible_python_interpreter=auto_silent")

@@ -92,12 +92,12 @@ def test_hosts_groups_and_variables_come_from_the_plugin(project: CommandLine) -
     assert f'"m1 2 north {groups},odd"' in done.out
 
 
-def test_what_a_plugin_says_is_wrong_is_told(project: CommandLine) -> None:
+def test_an_error_from_a_plugin_is_reported(project: CommandLine) -> None:
     project.write({"cloud.yml": "plugin: acme.cloud.machines\ncount: 10\n"})
     assert "too many machines" in project("-i", "cloud.yml", "site.yml").err
 
 
-def test_a_plugin_that_cannot_be_loaded_is_told(project: CommandLine) -> None:
+def test_a_plugin_that_cannot_be_loaded_is_reported(project: CommandLine) -> None:
     project.write({f"{HOME}/plugins/inventory/machines.py": "import nothing_of_this_name\n"})
     assert "nothing_of_this_name" in project("-i", "cloud.yml", "site.yml").err
 
@@ -137,7 +137,7 @@ CACHING = '''
 
 
 @pytest.mark.parametrize("place", ["inventory_plugins", "elsewhere"])
-def test_what_a_users_own_plugin_found_is_kept_between_runs(pyplay: CommandLine, place: str) -> None:
+def test_the_result_of_a_users_plugin_is_cached_between_runs(pyplay: CommandLine, place: str) -> None:
     config = "[defaults]\ninventory_plugins = elsewhere\n[inventory]\nenable_plugins = kept\n"
     cache = {"ANSIBLE_INVENTORY_CACHE_PLUGIN": "jsonfile", "ANSIBLE_INVENTORY_CACHE_CONNECTION": "kept"}
     pyplay.write({f"{place}/kept.py": CACHING, "kept.yml": "plugin: kept\n", "ansible.cfg": config})
@@ -147,7 +147,7 @@ def test_what_a_users_own_plugin_found_is_kept_between_runs(pyplay: CommandLine,
         assert done.err == ""
         return done.out.split("--")[-1].strip()
 
-    assert [hosts(), hosts()] == ["h1", "h2"]  # nobody wanted it kept
+    assert [hosts(), hosts()] == ["h1", "h2"]  # caching was not requested
     on = {"ANSIBLE_INVENTORY_CACHE": "yes"}
     assert [hosts(**on), hosts(**on), hosts(PYPLAY_INVENTORY_CACHE="1")] == ["h3", "h3", "h3"]
     assert hosts("--flush-cache", **on) == "h4"
@@ -159,7 +159,7 @@ def test_what_a_users_own_plugin_found_is_kept_between_runs(pyplay: CommandLine,
     assert hosts(**on) == "h5"
 
 
-def test_other_inventory_caches_are_warned_of(pyplay: CommandLine) -> None:
+def test_other_inventory_caches_are_warned_about(pyplay: CommandLine) -> None:
     pyplay.write({"inventory_plugins/kept.py": CACHING, "kept.yml": "plugin: kept\n"})
     on = {"ANSIBLE_INVENTORY_CACHE": "yes", "ANSIBLE_INVENTORY_ENABLED": "kept"}
     done = pyplay("inventory", "-i", "kept.yml", "--graph", **on, ANSIBLE_CACHE_PLUGIN="community.general.redis")
@@ -191,7 +191,7 @@ TOUCHING = """
 """
 
 
-def test_what_a_plugin_says_of_hosts_of_earlier_sources_is_kept(pyplay: CommandLine) -> None:
+def test_plugin_variables_for_hosts_of_earlier_sources_are_kept(pyplay: CommandLine) -> None:
     plugin, hosts = "inventory_plugins/touching.py", "a\nb size=0\nc x=1\nd\n"
     pyplay.write({plugin: TOUCHING, "a.ini": hosts, "b.yml": "plugin: touching\n"})
     settings = {"ANSIBLE_INVENTORY_ENABLED": "touching,ini", "ANSIBLE_INVENTORY_PLUGINS": "inventory_plugins"}

@@ -1,4 +1,4 @@
-"""The controller's half of kubernetes.core, with modules in place of its own that tell their arguments."""
+"""The action plugins of kubernetes.core, with fake modules that return their arguments."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def test_templates_are_rendered_here(tree: CommandLine, template: str, text: str
         pytest.param("{template: {path: one.j2, trim: true}}", "has no option trim", id="unknown option"),
     ],
 )
-def test_what_a_template_cannot_be(tree: CommandLine, options: str, message: str) -> None:
+def test_invalid_templates(tree: CommandLine, options: str, message: str) -> None:
     found = result_of(tree, f"kubernetes.core.k8s: {options}")
     assert found["failed"] is True
     assert message in found["msg"]

@@ -1,4 +1,4 @@
-"""Faults that show when a play or an include is reached: who pays for them, and the exit code."""
+"""Errors that appear only when a play or an include is reached: which hosts fail, and the exit code."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ RESCUED = """
         ),
     ],
 )
-def test_late_faults(tmp_path: Path, play: str, other: str, code: int, said: str) -> None:
+def test_late_errors(tmp_path: Path, play: str, other: str, code: int, said: str) -> None:
     (tmp_path / "site.yml").write_text(play)
     (tmp_path / "other.yml").write_text(other)
     command = [sys.executable, "-m", "pyplay", "-i", "localhost,", "-c", "local", "site.yml"]
@@ -66,14 +66,14 @@ def test_extra_vars_may_be_empty(word: str) -> None:
         ),
     ],
 )
-def test_includes_without_end_are_shown_as_the_cycle(pyplay: CommandLine, files: dict[str, str], circle: str) -> None:
+def test_endless_includes_are_shown_as_a_cycle(pyplay: CommandLine, files: dict[str, str], circle: str) -> None:
     pyplay.write(files)
     done = pyplay.play("- include_tasks: x.yml")
     assert done.code == 4
     assert f"error[include-cycle]: these files include each other endlessly: {circle}\n" in done.err
 
 
-def test_an_include_inside_of_itself_may_end(pyplay: CommandLine) -> None:
+def test_a_recursive_include_may_terminate(pyplay: CommandLine) -> None:
     pyplay.write({"x.yml": "- set_fact: {n: '{{ n | int + 1 }}'}\n- include_tasks: x.yml\n  when: n | int < 60\n"})
     done = pyplay.play("- set_fact: {n: 0}\n- include_tasks: x.yml\n- debug: {var: n}")
     assert done.code == 0, done.err

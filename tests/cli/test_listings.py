@@ -37,7 +37,7 @@ def test_the_tags_of_what_never_runs_are_listed_unless_tags_are_chosen(
     assert f"TASK TAGS: {tags}\n" in pyplay("-i", "h,", *words, "site.yml").out
 
 
-def test_what_never_runs_is_no_task_of_the_list_of_tasks_alone(pyplay: CommandLine) -> None:
+def test_tasks_that_never_run_are_left_out_of_a_plain_task_list(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": NEVER})
     listed = pyplay("-i", "h,", "--list-tasks", "site.yml").out
     assert listed.count("debug") == 1
@@ -48,7 +48,7 @@ def test_what_never_runs_is_no_task_of_the_list_of_tasks_alone(pyplay: CommandLi
     "keyword", ["hosts", "name", "serial", "order", "strategy", "max_fail_percentage", "gather_facts", "force_handlers"]
 )
 @pytest.mark.parametrize("option", ["--syntax-check", "--list-hosts"])
-def test_a_play_that_cannot_be_told_is_refused(pyplay: CommandLine, keyword: str, option: str) -> None:
+def test_a_play_that_cannot_be_evaluated_is_refused(pyplay: CommandLine, keyword: str, option: str) -> None:
     hosts = "" if keyword == "hosts" else "  hosts: all\n"
     pyplay.write({"site.yml": f"- {keyword}: '{{{{ nowhere }}}}'\n{hosts}  tasks: []\n"})
     done = pyplay("-i", "h,", option, "site.yml")
@@ -60,14 +60,14 @@ FITS = {"hosts": "all", "order": "sorted", "strategy": "free"}
 
 
 @pytest.mark.parametrize("keyword", ["remote_user", "connection", "become"])
-def test_what_a_play_hands_to_its_tasks_is_not_looked_at(pyplay: CommandLine, keyword: str) -> None:
+def test_keywords_that_tasks_inherit_from_a_play_are_not_evaluated(pyplay: CommandLine, keyword: str) -> None:
     pyplay.write({"site.yml": f"- hosts: all\n  {keyword}: '{{{{ nowhere }}}}'\n  tasks: []\n"})
     assert pyplay("-i", "h,", "--syntax-check", "site.yml").code == 0
 
 
 @pytest.mark.parametrize("form", [["--list"], ["--list", "-y"], ["--list", "--toml"], ["--graph"]])
 @pytest.mark.parametrize(("limit", "warned"), [("nope", True), ("g:!a", False), ("g:&ungrouped", False)])
-def test_an_inventory_is_listed_without_hosts_under_a_limit_that_leaves_none(
+def test_an_inventory_is_listed_without_hosts_if_the_limit_matches_none(
     pyplay: CommandLine, form: list[str], limit: str, *, warned: bool
 ) -> None:
     pyplay.write({"inventory": "b\n[g]\na x=1\n"})

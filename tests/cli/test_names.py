@@ -35,13 +35,13 @@ VERSION_PATTERNS = {
         ("__main__.py", ("pyplay", None)),
     ],
 )
-def test_what_a_name_stands_for(path: str, expected: tuple[str, str | None]) -> None:
+def test_the_command_that_each_name_runs(path: str, expected: tuple[str, str | None]) -> None:
     program = program_of(path)
     assert (program.name, program.command) == expected
 
 
 @pytest.mark.parametrize("name", REFUSED_NAMES)
-def test_names_that_it_is_not(name: str) -> None:
+def test_unsupported_names(name: str) -> None:
     said = refusal(f"/usr/bin/{name}")
     assert said is not None
     assert said.startswith(f"[ERROR]: pyplay does not provide {name}: ")
@@ -87,7 +87,7 @@ def test_a_command_word_of_pyplay_is_a_playbook_under_this_name(pyplay: CommandL
     assert (done.code, "the playbook vault was not found" in done.err) == (1, True)
 
 
-def test_faults_in_the_form_that_linters_parse(pyplay: CommandLine) -> None:
+def test_errors_in_the_form_that_linters_parse(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": "- hosts: localhost\n  tasks:\n    - debgu:\n"})
     done = pyplay.called("ansible-playbook", "--syntax-check", "-i", "localhost,", "site.yml")
     assert done.code == 4
@@ -97,7 +97,7 @@ def test_faults_in_the_form_that_linters_parse(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.parametrize("word", ["invntory", "vualt", "plabook"])
-def test_a_mistyped_command_is_told_from_a_playbook(pyplay: CommandLine, word: str) -> None:
+def test_a_mistyped_command_is_distinguished_from_a_playbook(pyplay: CommandLine, word: str) -> None:
     done = pyplay(word, "--list")
     assert done.code == 2
     assert "did you mean 'pyplay " in done.err
@@ -112,7 +112,7 @@ def test_links_are_made_once(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("kind", ["file", "link", "dangling"])
-def test_what_is_not_ours_is_left_alone_unless_forced(tmp_path: Path, kind: str) -> None:
+def test_foreign_files_are_left_alone_unless_forced(tmp_path: Path, kind: str) -> None:
     theirs = tmp_path / "ansible-vault"
     if kind == "file":
         theirs.write_text("theirs")
@@ -131,7 +131,7 @@ def test_a_directory_is_never_replaced(tmp_path: Path) -> None:
         make_links(tmp_path, SCRIPT, force=True)
 
 
-def test_the_command_tells_what_it_made(pyplay: CommandLine) -> None:
+def test_the_command_lists_the_links_that_it_made(pyplay: CommandLine) -> None:
     done = pyplay("links", "bin")
     assert (done.code, len(done.out.splitlines())) == (0, len(ANSIBLE_NAMES))
     assert (pyplay.root / "bin/ansible-playbook").resolve().name == "pyplay"
@@ -156,7 +156,7 @@ FILTER = """
 
 
 @pytest.mark.parametrize("version", ["2.21.5", "2.18.0", "2.22.11"])
-def test_the_version_that_is_told_is_a_setting(pyplay: CommandLine, version: str) -> None:
+def test_the_reported_version_is_a_setting(pyplay: CommandLine, version: str) -> None:
     chosen = {"PYPLAY_COMPATIBLE_VERSION": version}
     assert pyplay.called("ansible-playbook", "--version", **chosen).out.startswith(
         f"ansible-playbook [core {version}]\n"
@@ -169,7 +169,7 @@ def test_the_version_that_is_told_is_a_setting(pyplay: CommandLine, version: str
 
 
 @pytest.mark.parametrize("version", ["2.18", "x", "2.18.0rc1", "2.18.0.1"])
-def test_what_is_no_version_is_refused(pyplay: CommandLine, version: str) -> None:
+def test_what_is_not_a_version_is_refused(pyplay: CommandLine, version: str) -> None:
     pyplay.write({"ansible.cfg": f"[pyplay]\ncompatible_version = {version}\n"})
     done = pyplay.play("- debug:")
     assert (done.code, "ansible.cfg:2" in done.err, "three-part version" in done.err) == (5, True, True), done.err

@@ -1,4 +1,4 @@
-"""What no_log hides is nowhere: not in lines of the playbook, in warnings, labels, documents, logs."""
+"""Values under no_log appear nowhere: not in playbook excerpts, warnings, labels, documents or logs."""
 
 from __future__ import annotations
 
@@ -90,7 +90,7 @@ def test_items_show_their_diffs_where_it_is_asked_for(
 
 @pytest.mark.parametrize("words", [[], ["--check"]])
 @pytest.mark.parametrize("task", ["copy: {content: 'new\\n'", "template: {src: t.j2"])
-def test_a_diff_of_content_tells_of_the_mode_too(pyplay: CommandLine, words: list[str], task: str) -> None:
+def test_a_diff_of_content_shows_the_mode_too(pyplay: CommandLine, words: list[str], task: str) -> None:
     pyplay.write({"t.j2": "new\n", "old": "old\n"})
     (pyplay.root / "old").chmod(0o600)
     done = pyplay.play(f"- {task}, dest: '{{{{ playbook_dir }}}}/old', mode: '0644'}}\n", "--diff", *words)

@@ -1,4 +1,4 @@
-"""A run for which the system has no process, or whose forking process goes away, ends with one line that says so."""
+"""A run that cannot start a process, or whose zygote dies, ends with a one-line explanation."""
 
 from __future__ import annotations
 

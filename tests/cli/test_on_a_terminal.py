@@ -1,4 +1,4 @@
-"""On a terminal: colours, a progress line that makes room for everything else, and a cursor that comes back."""
+"""On a terminal: colours, a progress line that gives way to other output, and a restored cursor."""
 
 from __future__ import annotations
 
@@ -46,10 +46,9 @@ QUESTIONS = """
 def on_a_terminal(
     directory: Path, *words: str, answers: Sequence[tuple[str, str]] = (), columns: int = 80, **environ: str
 ) -> str:
-    """Run pyplay with a terminal as its three streams and give all that it wrote there.
+    """Run pyplay with a terminal as its three streams, and return its output.
 
-    `answers` are pairs of the end of a question, and what is typed where the output ends so: a line, or control
-    characters alone.
+    `answers` pairs the end of a prompt with what to type at it: a line, or only control characters.
     """
     return ended_on_a_terminal(directory, *words, answers=answers, columns=columns, **environ)[1]
 
@@ -158,14 +157,14 @@ def test_an_interrupted_question_ends_the_run(tmp_path: Path, case: str, key: st
     [("\x03c", 0, "Paused for"), ("\x03a", 2, "user requested abort"), ("typed\n", 0, "typed")],
 )
 @pytest.mark.parametrize("options", ["{prompt: P}", "{prompt: P, seconds: 20}"])
-def test_a_pause_is_gone_on_with_or_aborted(tmp_path: Path, key: str, code: int, message: str, options: str) -> None:
+def test_a_pause_is_continued_or_aborted(tmp_path: Path, key: str, code: int, message: str, options: str) -> None:
     (tmp_path / "site.yml").write_text(f"- hosts: localhost\n  gather_facts: false\n  tasks: [{{pause: {options}}}]\n")
     ended, written = ended_on_a_terminal(tmp_path, "site.yml", "-v", answers=[("P:\r\n", key)])
     assert (ended, message in written) == (code, True), written
     assert ("Pausing for 20 seconds" in written) is ("seconds" in options)
 
 
-def test_what_was_begun_when_the_time_of_a_pause_is_up_is_no_answer(tmp_path: Path) -> None:
+def test_input_that_is_unfinished_when_a_pause_times_out_is_discarded(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(
         "- hosts: localhost\n  gather_facts: false\n  tasks: [{pause: {prompt: P, seconds: 1}}]\n"
     )
@@ -192,7 +191,7 @@ HOSTS = "".join(f"{name} ansible_connection=local\n" for name in ("one", "two", 
 
 
 def drawn(written: str) -> list[str]:
-    """Return the progress lines that were drawn, without what moves and colours them."""
+    """Return the progress lines that were drawn, without escape sequences."""
     return re.findall(r"\033\[2m(.*?)\033\[0m", written)
 
 

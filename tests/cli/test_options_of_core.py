@@ -27,7 +27,7 @@ PROGRAMS = [
 ]
 
 SKELETONS = {"--collection-skeleton", "--role-skeleton", "--type", "-e", "--extra-vars"}
-"""Other files for what `init` makes: such a directory can be copied."""
+"""Options for custom `init` templates. Users can copy such a directory instead."""
 
 
 def of_core(program: str, subcommand: str | None) -> set[str]:

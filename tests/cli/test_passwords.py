@@ -71,7 +71,7 @@ def test_a_login_password(files: CommandLine, words: list[str], length: int) -> 
     ],
 )
 @pytest.mark.parametrize("option", ["--connection-password-file", "--become-password-file"])
-def test_a_password_file_that_gives_none(files: CommandLine, option: str, file: str, said: str) -> None:
+def test_an_empty_password_file(files: CommandLine, option: str, file: str, said: str) -> None:
     done = files("site.yml", option, file)
     assert (done.code, said in done.err) == (1, True), done.err
 

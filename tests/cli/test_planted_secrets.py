@@ -62,7 +62,7 @@ SINKS: dict[str, dict[str, str]] = {
 
 
 def shown(pyplay: CommandLine, value: Any, sink: str) -> str:
-    """Run the play with `value` as the secret of an encrypted file; return all that is shown or written of it."""
+    """Run the play with `value` as the secret of an encrypted file. Return all output and written files."""
     written = f"secret: {value}" if isinstance(value, dt.date) else json.dumps({"secret": value})
     pyplay.write({"secrets.yml": written + "\n", "pw": "word\n", "site.yml": PLAY})
     assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "secrets.yml").code == 0
@@ -76,7 +76,7 @@ def shown(pyplay: CommandLine, value: Any, sink: str) -> str:
 
 
 def parts(value: Any) -> list[str]:
-    """The words of a secret of which none may be seen."""
+    """The parts of a secret that must not appear."""
     return [word for word in str(value).split() if "zebra" in word] or [str(value)]
 
 
@@ -124,7 +124,7 @@ READS = {
 
 @pytest.mark.parametrize("sink", SINKS)
 @pytest.mark.parametrize("kind", READS)
-def test_of_encrypted_files_include_vars_shows_nothing(pyplay: CommandLine, kind: str, sink: str) -> None:
+def test_include_vars_shows_nothing_of_encrypted_files(pyplay: CommandLine, kind: str, sink: str) -> None:
     read = {"include_vars": READS[kind], "register": "r", "ignore_errors": True}
     loop = {"include_vars": "{{ item }}", "loop": ["plain.yml", "secrets.yml"]}
     tasks: list[Any] = [read, loop, {"debug": {"msg": "{{ r | dict2items | map(attribute='key') | sort }}"}}]
@@ -142,7 +142,7 @@ def test_of_encrypted_files_include_vars_shows_nothing(pyplay: CommandLine, kind
     for part in ("zebra", "84431", "short", "2001-02", "number"):
         assert part not in everything
     assert done.code == 0
-    assert "ansible_included_var_files" in everything  # what is registered is all there
+    assert "ansible_included_var_files" in everything  # the registered result is complete
 
 
 def test_an_ad_hoc_include_vars_of_an_encrypted_file_shows_nothing(pyplay: CommandLine) -> None:
@@ -155,7 +155,7 @@ def test_an_ad_hoc_include_vars_of_an_encrypted_file_shows_nothing(pyplay: Comma
     assert "zebra" not in done.out
 
 
-def test_no_line_of_an_encrypted_file_is_shown_with_a_fault(pyplay: CommandLine) -> None:
+def test_no_line_of_an_encrypted_file_is_shown_with_an_error(pyplay: CommandLine) -> None:
     pyplay.write({"tasks.yml": "- name: one\n  fail:\n", "pw": "word\n",
                   "site.yml": "- hosts: all\n  gather_facts: false\n  tasks: [{include_tasks: tasks.yml}]\n"})  # fmt: skip
     assert pyplay("vault", "encrypt", "--vault-password-file", "pw", "tasks.yml").code == 0
@@ -187,7 +187,7 @@ SPELLINGS: dict[str, str] = {
     },
     "base64 for URLs": base64.urlsafe_b64encode(b"me:" + TOKEN.encode()).decode(),
 }
-"""What programs may make of a secret that they were sent."""
+"""The forms in which a program may print a secret that it received."""
 
 
 def seen(spelling: str, everything: str) -> list[str]:
@@ -254,7 +254,7 @@ DERIVED = {
 }
 
 
-def test_what_templates_make_of_a_secret_is_not_shown(pyplay: CommandLine) -> None:
+def test_values_that_templates_derive_from_a_secret_are_not_shown(pyplay: CommandLine) -> None:
     secret, document = "quokka-zebra-numbat", {"key": "wombat", "nested": ["bilby"], "port": 71234}
     tasks: list[Any] = [{"set_fact": {"kept": "{{ secret }}"}}]
     tasks += [{"debug": {"msg": "x"}, "vars": {"made": made}, "loop": ["{{ made }}"]} for made in DERIVED.values()]

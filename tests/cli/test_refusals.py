@@ -1,4 +1,4 @@
-"""What is refused at the start or as a task's failure, with core's exit codes; what a bug in pyplay leaves."""
+"""Errors at the start and in tasks give the exit codes of ansible-core. A bug in pyplay leaves a report."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def test_refused(pyplay: CommandLine, words: list[str], code: int, said: str) ->
         ("name: there, tasks_from: gone, rescuable: false", 4, False),
     ],
 )
-def test_roles_that_are_not_there(pyplay: CommandLine, options: str, code: int, saved: Any) -> None:
+def test_roles_that_are_missing(pyplay: CommandLine, options: str, code: int, saved: Any) -> None:
     pyplay.write({"roles/there/tasks/main.yml": "- debug:\n"})
     done = pyplay.play(f"""
         - block:
@@ -60,7 +60,7 @@ def test_a_missing_file_of_tasks_names_where_it_was_searched(pyplay: CommandLine
     assert "\\n" not in done.out
 
 
-def test_who_registers_what_add_host_gave(pyplay: CommandLine) -> None:
+def test_which_hosts_register_the_result_of_add_host(pyplay: CommandLine) -> None:
     pyplay.write({
         "site.yml": """
             - hosts: a,b
@@ -88,7 +88,7 @@ def test_names_of_included_roles(pyplay: CommandLine) -> None:
     assert "['r'] ['r']" in done.out
 
 
-def test_a_found_python_is_told_again_when_it_was_forgotten(pyplay: CommandLine) -> None:
+def test_a_discovered_python_is_reported_again_after_facts_are_cleared(pyplay: CommandLine) -> None:
     done = pyplay.play(
         """
         - ping:
@@ -130,7 +130,7 @@ def test_aliases_are_resolved_once(pyplay: CommandLine) -> None:
     ("written", "meant"),
     [("debgu", "debug"), ("set_fcat", "set_fact"), ("asert", "assert"), ("includ_tasks", "include_tasks")],
 )
-def test_a_misspelt_action_without_a_module_file_is_known(pyplay: CommandLine, written: str, meant: str) -> None:
+def test_a_misspelt_action_without_a_module_file_is_recognized(pyplay: CommandLine, written: str, meant: str) -> None:
     done = pyplay.play(f"- {written}: {{}}")
     assert (done.code, f"did you mean '{meant}'?" in done.err) == (4, True)
 
@@ -252,7 +252,7 @@ def test_an_extra_variable_says_whether_skipped_hosts_are_shown(
         pytest.param('- debug: "{{ x }}"', {"ANSIBLE_INJECT_FACT_VARS": "0"}, False, id="no fact takes its place"),
     ],
 )
-def test_a_template_for_all_options_is_told(
+def test_one_template_for_all_options_is_warned_about(
     pyplay: CommandLine, task: str, environment: dict[str, str], *, told: bool
 ) -> None:
     done = pyplay.play(task, "-e", '{"x": {"msg": "hi"}}', **environment)

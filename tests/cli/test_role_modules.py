@@ -26,7 +26,7 @@ BY_OTHERS = """
 """
 
 
-def test_modules_of_a_role_serve_others(pyplay: CommandLine) -> None:
+def test_modules_of_a_role_are_available_to_other_roles(pyplay: CommandLine) -> None:
     pyplay.write(
         {
             "roles/lender/library/greet.py": MODULE,
@@ -41,7 +41,7 @@ def test_modules_of_a_role_serve_others(pyplay: CommandLine) -> None:
     assert "hello default, hello role, hello file" in done.out
 
 
-def test_modules_that_no_role_has_are_told_with_their_places(pyplay: CommandLine) -> None:
+def test_modules_that_no_role_has_are_reported_with_their_locations(pyplay: CommandLine) -> None:
     pyplay.write(
         {
             "roles/lender/library/greet.py": MODULE,

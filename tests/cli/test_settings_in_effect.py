@@ -1,4 +1,4 @@
-"""Settings that decide what a run does or shows, each where it makes a difference."""
+"""Each setting that changes what a run does or shows, in a case where it makes a difference."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_a_pattern_that_names_nothing(pyplay: CommandLine, mismatch: str, code: 
     assert ("'nowhere' matches no host" in done.err) is told
 
 
-def test_warnings_and_deprecations_that_nobody_wants(pyplay: CommandLine) -> None:
+def test_warnings_and_deprecations_can_be_turned_off(pyplay: CommandLine) -> None:
     tasks = "  tasks:\n  - debug:\n    when: \"'{{ 1 }}' == '1'\"\n  - debug:\n    when: '{{ true }}'\n"
     pyplay.write({"p.yml": LOCAL + tasks})
     told = pyplay("p.yml").err
@@ -70,7 +70,7 @@ def test_vars_files_may_be_turned_off(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.parametrize(("policy", "code", "told"), [("warn", 0, True), ("ignore", 0, False), ("error", 4, True)])
-def test_keys_given_twice_wherever_variables_stand(
+def test_duplicate_keys_in_every_source_of_variables(
     pyplay: CommandLine,
     policy: str,
     code: int,
@@ -107,7 +107,7 @@ def test_a_vars_file_that_cannot_be_read_fails_its_hosts_in_its_line(pyplay: Com
     assert f"{place}:2:4" in done.out
 
 
-def test_colours_and_the_lines_around_a_difference(pyplay: CommandLine) -> None:
+def test_colours_and_context_lines_of_a_diff(pyplay: CommandLine) -> None:
     pyplay.write({"f": "1\n2\n3\n4\n5\n6\n7\n8\n9\n"})
     text = "1\\n2\\n3\\n4\\nx\\n6\\n7\\n8\\n9\\n"
     pyplay.write({"p.yml": LOCAL + f'  tasks:\n  - copy: {{content: "{text}", dest: {pyplay.root}/f}}\n'})
@@ -141,7 +141,7 @@ def test_variables_of_roles_are_private_or_not(
     assert (done.code, f'"{listed} {imported} {included}"' in done.out) == (0, True)
 
 
-def test_where_the_status_of_async_tasks_is(pyplay: CommandLine) -> None:
+def test_the_directory_of_async_status_files(pyplay: CommandLine) -> None:
     tasks = "  tasks:\n  - {command: echo hi, async: 30, poll: 0, register: r}\n"
     tasks += "  - {async_status: {jid: '{{ r.ansible_job_id }}'}, register: s, until: s.finished, retries: 100, delay: 0.1}\n"
     pyplay.write({"p.yml": LOCAL + tasks, "ansible.cfg": f"[defaults]\nasync_dir = {pyplay.root}/jobs\n"})

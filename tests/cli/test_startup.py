@@ -26,7 +26,7 @@ PLAYBOOK = """
 
 
 def loads(*words: str) -> list[str]:
-    """Return the modules that a run of pyplay imports, as often as its processes do."""
+    """Return the modules that a run of pyplay imports, once for each process that imports them."""
     command = [sys.executable, "-X", "importtime", "-m", "pyplay", *words]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -51,7 +51,7 @@ def test_a_debug_playbook_loads_no_ssh_and_no_live_output(tmp_path: Path, invent
 
 
 @pytest.mark.parametrize("option", ["--version", "--help"])
-def test_telling_about_itself_loads_next_to_nothing(option: str) -> None:
+def test_help_and_version_load_almost_nothing(option: str) -> None:
     heavy = {"asyncio", "jinja2", "yaml", "asyncssh", "cryptography", "rich", "json", "ssl"}
     names = imported(option)
     assert not packages(names) & (heavy - ({"json"} if option == "--version" else set()))
@@ -82,7 +82,7 @@ def test_a_listing_loads_the_template_engine_for_a_name_that_is_a_template(tmp_p
     assert "jinja2" in packages(imported("-i", "away.example.com,", "--list-tasks", str(path)))
 
 
-def test_a_syntax_check_reads_tables_without_what_ships_modules(tmp_path: Path) -> None:
+def test_a_syntax_check_reads_option_tables_without_loading_shipping(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK + "    - ansible.builtin.copy: {content: x, dest: /x}\n      when: x | default(true)\n")
     names = imported("-i", "away.example.com,", "--syntax-check", str(path))
@@ -111,7 +111,7 @@ command.main(sys.argv[1:], standalone_mode=False)
 """
 
 
-def test_what_workers_are_made_of_is_loaded_in_the_zygote_alone(tmp_path: Path) -> None:
+def test_worker_code_is_loaded_only_in_the_zygote(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)
     command = [sys.executable, "-c", CONTROLLERS, "-i", "away.example.com,", str(path)]
@@ -129,7 +129,7 @@ def test_what_workers_are_made_of_is_loaded_in_the_zygote_alone(tmp_path: Path) 
     }
 
 
-def test_the_zygote_loads_neither_what_reads_playbooks_nor_ssh() -> None:
+def test_the_zygote_loads_neither_the_playbook_parser_nor_ssh() -> None:
     script = "import sys; from pyplay.workers.processes import preload; preload.load_shared(); preload.load(); print(*sys.modules)"
     done = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)
     names = set(done.stdout.split())
@@ -173,7 +173,7 @@ def test_workers_load_nothing(tmp_path: Path, more: str) -> None:
 
 
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="on one core there is one process to load in")
-def test_what_both_halves_of_a_run_need_is_loaded_once(tmp_path: Path) -> None:
+def test_code_that_controller_and_workers_share_is_loaded_once(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)
     times = Counter(loads("-i", "localhost,", str(path)))
@@ -189,7 +189,7 @@ def test_a_plain_run_loads_nothing_of_plans(tmp_path: Path) -> None:
     assert not [name for name in ours if {"plan", "planning", "unknowns", "resources", "ledger"} & set(name.split("."))]
 
 
-def test_what_talks_to_hosts_is_loaded_for_plays_that_do(tmp_path: Path) -> None:
+def test_connection_code_is_loaded_for_plays_that_connect(tmp_path: Path) -> None:
     path = tmp_path / "site.yml"
     path.write_text(PLAYBOOK)
     names = imported("-i", "localhost,", "-c", "local", str(path))

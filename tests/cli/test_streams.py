@@ -1,4 +1,4 @@
-"""Standard streams that are closed, full or gone: the run continues, or ends with a word and no traceback."""
+"""Standard streams that are closed, full or broken: the run continues, or ends with a message and no traceback."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def test_a_run_with_odd_streams(site: Path, redirections: str, code: int, *, fin
         ("nowhere.yml", "2>&1 >/dev/null | exit 0", 1),
     ],
 )
-def test_the_exit_code_is_ours_where_faults_cannot_be_told(
+def test_the_exit_code_is_kept_if_errors_cannot_be_written(
     site: Path, words: str, redirections: str, code: int, buffered: str
 ) -> None:
     (site / "failing.yml").write_text("- hosts: all\n  gather_facts: false\n  tasks:\n    - fail:\n")
@@ -78,7 +78,7 @@ def test_the_exit_code_is_ours_where_faults_cannot_be_told(
 
 
 @pytest.mark.parametrize("words", ["{site}", "inventory -i h, --list", "doc ping", "config dump", "vault view {site}"])
-def test_a_current_directory_that_is_gone_is_told(site: Path, words: str) -> None:
+def test_a_deleted_current_directory_is_reported(site: Path, words: str) -> None:
     (site / "gone").mkdir()
     line = f"cd gone; rmdir ../gone; '{sys.executable}' -m pyplay {words.format(site=site / 'site.yml')}"
     run = subprocess.run(["sh", "-c", line], cwd=site, capture_output=True, text=True, timeout=60, check=False)
@@ -96,7 +96,7 @@ def test_output_that_nobody_reads_ends_the_run(site: Path) -> None:
 @pytest.mark.parametrize(
     "encoding", [{"LC_ALL": "C", "PYTHONUTF8": "0", "PYTHONCOERCECLOCALE": "0"}, {"PYTHONIOENCODING": "latin-1"}]
 )
-def test_characters_that_a_stream_does_not_have_are_written_out(encoding: dict[str, str]) -> None:
+def test_characters_that_a_stream_cannot_encode_are_escaped(encoding: dict[str, str]) -> None:
     run = subprocess.run(
         [sys.executable, "-m", "pyplay", "doc", "getent"],
         env={**os.environ, **encoding},
@@ -119,7 +119,7 @@ def test_playbooks_and_passwords_may_come_through_a_pipe(site: Path, words: str)
     assert (run.returncode, run.stderr, "it came" in run.stdout) == (0, "", True)
 
 
-def test_a_fault_in_a_pipe_is_told_without_its_line(site: Path) -> None:
+def test_an_error_in_a_pipe_is_reported_without_its_line(site: Path) -> None:
     os.mkfifo(site / "pipe")
     program = PROGRAM.replace("site.yml", "pipe")
     line = f"echo '- hosts: [' > pipe & {program}"
@@ -127,7 +127,7 @@ def test_a_fault_in_a_pipe_is_told_without_its_line(site: Path) -> None:
     assert (run.returncode, "pipe:" in run.stderr) == (4, True), run.stderr
 
 
-def test_nothing_is_lost_where_the_output_was_left_not_to_block(site: Path) -> None:
+def test_nothing_is_lost_on_non_blocking_output(site: Path) -> None:
     (site / "site.yml").write_text(
         "- hosts: all\n  gather_facts: false\n  tasks: [{debug: {msg: \"{{ 'x' * 300000 }}\"}}, {debug: {msg: the end}}]\n"
     )
@@ -144,10 +144,10 @@ def test_nothing_is_lost_where_the_output_was_left_not_to_block(site: Path) -> N
 
 
 @pytest.mark.parametrize("unbuffered", ["", "1"])
-def test_what_is_there_at_once_is_written_at_once(tmp_path: Path, unbuffered: str) -> None:
+def test_output_that_is_ready_together_is_written_together(tmp_path: Path, unbuffered: str) -> None:
     entries = "".join(f"    - debug: {{msg: {number}}}\n      when: {number} > 30\n" for number in range(40))
     (tmp_path / "site.yml").write_text(f"- hosts: all\n  gather_facts: false\n  tasks:\n{entries}")
-    reading, writing = os.pipe2(os.O_DIRECT)  # keeps what is written at once apart from the rest
+    reading, writing = os.pipe2(os.O_DIRECT)  # keeps the boundaries between writes
     command = [sys.executable, "-m", "pyplay", "-i", "localhost,", "-c", "local", "site.yml"]
     environment = os.environ | {"PYTHONUNBUFFERED": unbuffered, "ANSIBLE_HOME": str(tmp_path)}
     with subprocess.Popen(command, cwd=tmp_path, stdout=writing, env=environment) as run:
@@ -159,7 +159,7 @@ def test_what_is_there_at_once_is_written_at_once(tmp_path: Path, unbuffered: st
     assert len(written) < 15
 
 
-def test_what_was_said_is_written_before_anything_is_waited_for(tmp_path: Path) -> None:
+def test_output_is_flushed_before_any_wait(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(
         "- hosts: all\n  gather_facts: false\n  tasks:\n    - debug: {msg: first}\n    - command: cat gate\n"
     )

@@ -1,4 +1,4 @@
-"""Loops on hosts that do not answer: who was found to be away is not asked again for the items that are left."""
+"""Loops on unreachable hosts: a host that did not answer is not tried again for the remaining items."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Silent:
-    """A port that takes connections and says nothing."""
+    """A port that accepts connections and sends nothing."""
 
     def __init__(self) -> None:
         self.taken: list[socket.socket] = []
@@ -47,7 +47,7 @@ def inventory(silent: Silent) -> str:
 
 
 @pytest.mark.parametrize("task", ["ping:", "raw: 'true'", "copy: {content: x, dest: /nowhere}"])
-def test_a_host_that_is_away_is_asked_once_for_a_loop(pyplay: CommandLine, silent: Silent, task: str) -> None:
+def test_an_unreachable_host_is_tried_once_per_loop(pyplay: CommandLine, silent: Silent, task: str) -> None:
     play = f"- hosts: away\n  gather_facts: false\n  tasks:\n    - {task}\n      loop: '{{{{ range(30) | list }}}}'\n"
     pyplay.write({"inventory": inventory(silent), "site.yml": play})
     begin = time.monotonic()

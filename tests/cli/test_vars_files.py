@@ -59,7 +59,7 @@ def test_a_play_sees_its_vars_files_before_it_has_hosts(pyplay: CommandLine, wri
     ]
 
 
-def test_what_is_known_without_a_host_does_not_leak_to_hosts_with_other_files(pyplay: CommandLine) -> None:
+def test_variables_read_without_a_host_do_not_leak_to_hosts_with_other_files(pyplay: CommandLine) -> None:
     play = PLAY.replace("VARS_FILES", "[['{{ kind }}.yml', default.yml]]").replace("only |", "left |")
     pyplay.write({**FILES, "site.yml": play})
     done = pyplay("-i", "inv.ini", "site.yml")
@@ -76,7 +76,7 @@ def test_a_list_of_mappings_counts_as_its_items(pyplay: CommandLine) -> None:
     assert pyplay("p.yml").code == 4
 
 
-def test_a_share_of_failures_that_is_undefined_ends_the_run(pyplay: CommandLine) -> None:
+def test_an_undefined_max_fail_percentage_ends_the_run(pyplay: CommandLine) -> None:
     play = (
         "- hosts: localhost\n  gather_facts: false\n  max_fail_percentage: '{{ nope }}'\n  tasks:\n  - debug: msg=ran\n"
     )

@@ -49,7 +49,7 @@ def test_vagrant(project: CommandLine) -> None:
     assert done.code == 0, done.out + done.err
     assert "user=vagrant build=- on default" in done.out
     assert GREEN.format("default") in done.out
-    assert done.err.count("WARNING]") == 1  # of the one option that ansible-core calls deprecated, too
+    assert done.err.count("WARNING]") == 1  # also for the one option that ansible-core calls deprecated
     assert "'--inventory-file' is deprecated" in done.err
 
 

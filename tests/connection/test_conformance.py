@@ -125,7 +125,7 @@ def test_a_signal_that_ends_a_program_is_its_status(over: Any) -> None:
     over(check)
 
 
-def test_a_missing_program_is_an_answer(over: Any) -> None:
+def test_a_missing_program_gives_an_exit_status(over: Any) -> None:
     async def check(connection: Connection) -> None:
         status, _, error = await collect(await connection.start(["/nonexistent/program"]))
         assert status == 127
@@ -134,7 +134,7 @@ def test_a_missing_program_is_an_answer(over: Any) -> None:
     over(check)
 
 
-def test_programs_run_side_by_side(over: Any) -> None:
+def test_programs_run_concurrently(over: Any) -> None:
     async def check(connection: Connection) -> None:
         started = [await connection.start(["sh", "-c", f"read x; echo ${{x}}{n}"]) for n in range(5)]
         results = await asyncio.gather(*(collect(process, b"n\n") for process in started))
@@ -264,7 +264,7 @@ def test_a_program_writes_no_faster_than_it_is_read(
         read, size = (process.read if stream == 1 else process.read_error), 0
         while size < SLOWLY:
             size += len(await read(65536))
-            await asyncio.sleep(0.002)  # slower than any program writes: what is not braked piles up here
+            await asyncio.sleep(0.002)  # slower than any program writes, so without flow control the data piles up
         status, told, _ = await collect(await connection.start(["cat", progress]))
         await collect(await connection.start(["rm", "-f", progress]))
         process.close()

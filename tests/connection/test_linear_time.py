@@ -1,4 +1,4 @@
-"""What a host says before it is logged in to, or before its program begins, is read in linear time."""
+"""Output from a host before login, or before its program starts, is read in linear time."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ PIECES += ["fork: ", "BlockingIOError", "host '", "é", "\x1b", "MARK"]
 
 
 class Mute:
-    """A process that takes what it is told, and one that says something in pieces of one size."""
+    """A fake process that discards its input, and returns its output in pieces of a fixed size."""
 
     def __init__(self, said: bytes = b"", size: int = 64) -> None:
         self._pieces: Iterator[bytes] = iter([said[at : at + size] for at in range(0, len(said), size)])
@@ -126,7 +126,7 @@ READERS: dict[str, Callable[[str], object]] = {
 @example(["key '", " ("])
 @example(["x@"])
 @given(st.lists(st.sampled_from(PIECES), min_size=1, max_size=4))
-def test_what_a_host_says_is_read_in_linear_time(name: str, pieces: list[str]) -> None:
+def test_output_of_a_host_is_read_in_linear_time(name: str, pieces: list[str]) -> None:
     unit, head = "".join(pieces), pieces[0]
 
     def work(size: int) -> object:

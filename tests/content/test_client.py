@@ -1,4 +1,4 @@
-"""The client of servers over TLS: what it refuses, how it continues, what it tells to whom."""
+"""The HTTPS client: what it refuses, how it resumes downloads, and where it sends credentials."""
 
 from __future__ import annotations
 
@@ -98,12 +98,12 @@ def test_urls_that_are_refused(url: str, why: str) -> None:
         ("https://[::1]:8443/a", "https://[::1]:8443/a"),
     ],
 )
-def test_urls_as_they_are_asked(url: str, asked: str) -> None:
+def test_urls_as_they_are_requested(url: str, asked: str) -> None:
     assert checked_url(url) == asked
 
 
 @given(st.text(max_size=80) | st.builds("https://{}".format, st.text(max_size=60)))
-def test_any_text_is_a_url_or_a_fault(text: str) -> None:
+def test_any_text_is_a_url_or_an_error(text: str) -> None:
     with contextlib.suppress(ContentError):
         assert checked_url(text, https_only=True).isascii()
     assert "\x1b" not in shown(text)
@@ -116,7 +116,7 @@ def test_any_text_is_a_url_or_a_fault(text: str) -> None:
         ("https://x.example:8443/", "x.example:8443"), ("https://X.example/", "x.example"),
     ],
 )  # fmt: skip
-def test_what_credentials_are_kept_under(url: str, key: str) -> None:
+def test_the_key_under_which_credentials_are_stored(url: str, key: str) -> None:
     assert host_key(url) == key
 
 
@@ -164,7 +164,7 @@ def test_documents_that_are_refused(site: TlsSite, answer: Answer, why: str) -> 
     assert "secret" not in str(error.value)
 
 
-def test_documents_may_have_parameters_of_their_type_and_come_by_redirects(site: TlsSite) -> None:
+def test_documents_may_have_content_type_parameters_and_be_redirected(site: TlsSite) -> None:
     site.answers["/a"] = Answer(b"", 301, headers={"Location": "deep/b"})
     site.answers["/deep/b"] = Answer(b'{"x": 1}', kind="Application/JSON; charset=utf-8")
     assert web().json(site.base + "a") == ({"x": 1}, site.base + "deep/b")
@@ -186,7 +186,7 @@ def test_documents_may_have_parameters_of_their_type_and_come_by_redirects(site:
         ([Answer(b"", 401)], [], "valid token|returned 401"),
     ],
 )
-def test_when_it_is_asked_again(site: TlsSite, answers: list[Answer], waited: list[float], fault: str) -> None:
+def test_when_a_request_is_retried(site: TlsSite, answers: list[Answer], waited: list[float], fault: str) -> None:
     site.answers["/document"] = [*answers, Answer(b"{}", kind="application/json")]
     waits: list[float] = []
     if fault:
@@ -198,8 +198,8 @@ def test_when_it_is_asked_again(site: TlsSite, answers: list[Answer], waited: li
     assert max(waits, default=0) <= LONGEST_WAIT
 
 
-def test_a_document_that_hardly_comes_is_given_up(site: TlsSite) -> None:
-    """The clock of the client leaps ahead with every look: each byte seems to take a minute."""
+def test_a_very_slow_document_times_out(site: TlsSite) -> None:
+    """The client's clock jumps ahead at every reading, so each byte seems to take a minute."""
     site.answers["/document"] = Answer(b"{" + b" " * (1 << 20) + b"}", kind="application/json")
     leaps = count(0, 1000)
     with pytest.raises(ContentError, match=r"less than 1024 bytes per second|more than 300 seconds"):
@@ -228,7 +228,7 @@ def test_certificates_that_are_refused(
     assert waits == []
 
 
-def test_a_server_without_tls_is_told(site: TlsSite) -> None:
+def test_a_server_without_tls_is_reported(site: TlsSite) -> None:
     with serving(TlsSite(None)) as plain, pytest.raises(ContentError, match="does not use TLS"):
         web().json(plain.base.replace("http:", "https:"))
 
@@ -252,7 +252,7 @@ def ranges(site: TlsSite) -> list[str]:
         ({}, True, ["", ""]),
     ],
 )
-def test_a_cut_download_goes_on(
+def test_an_interrupted_download_resumes(
     site: TlsSite, tmp_path: Path, headers: dict[str, str], asked: list[str], *, ranged: bool
 ) -> None:
     whole = Answer(CONTENT, headers=headers, ranges=ranged)
@@ -265,7 +265,7 @@ def test_a_cut_download_goes_on(
     assert [path.name for path in tmp_path.iterdir()] == ["a"]
 
 
-def test_a_download_of_an_earlier_run_goes_on(site: TlsSite, tmp_path: Path) -> None:
+def test_a_download_of_an_earlier_run_resumes(site: TlsSite, tmp_path: Path) -> None:
     site.answers["/a.zip"] = Answer(CONTENT, headers=TAG, cut=1000)
     with pytest.raises(ContentError, match="was closed early"):
         web().download(site.base + "a.zip", tmp_path / "a")
@@ -277,7 +277,7 @@ def test_a_download_of_an_earlier_run_goes_on(site: TlsSite, tmp_path: Path) -> 
 
 
 @pytest.mark.parametrize("changed", ["content", "url", "notes", "beyond"])
-def test_what_changed_meanwhile_is_fetched_anew(site: TlsSite, tmp_path: Path, changed: str) -> None:
+def test_a_file_that_changed_meanwhile_is_fetched_again(site: TlsSite, tmp_path: Path, changed: str) -> None:
     site.answers["/a.zip"] = Answer(b"x" * len(CONTENT), headers={"ETag": '"old"'}, cut=1000)
     with pytest.raises(ContentError):
         web().download(site.base + "a.zip", tmp_path / "a")
@@ -291,7 +291,7 @@ def test_what_changed_meanwhile_is_fetched_anew(site: TlsSite, tmp_path: Path, c
     assert web().download(site.base + name, tmp_path / "a") == SHA256
 
 
-def test_a_server_that_cuts_again_and_again_ends_it_only_without_progress(site: TlsSite, tmp_path: Path) -> None:
+def test_repeated_interruptions_end_a_download_only_if_it_makes_no_progress(site: TlsSite, tmp_path: Path) -> None:
     piece = len(CONTENT) // (ATTEMPTS * 2)
     site.answers["/a.zip"] = Answer(CONTENT, headers=TAG, cut=piece)
     assert web().download(site.base + "a.zip", tmp_path / "a") == SHA256
@@ -304,7 +304,7 @@ def test_a_server_that_cuts_again_and_again_ends_it_only_without_progress(site: 
 @pytest.mark.parametrize(
     "wrong", ["bytes 5-9/10", "bytes 1000-1000/10", "bytes */10", "", "bytes 1000-1047999/1048576", "lines 1-2/3"]
 )
-def test_another_part_than_was_asked_for_is_not_taken(site: TlsSite, tmp_path: Path, wrong: str) -> None:
+def test_a_range_other_than_the_requested_one_is_refused(site: TlsSite, tmp_path: Path, wrong: str) -> None:
     part = Answer(b"y" * 10, 206, headers={**TAG, "Content-Range": wrong})
     site.answers["/a.zip"] = [Answer(CONTENT, headers=TAG, cut=1000), part, Answer(CONTENT, headers=TAG)]
     assert web().download(site.base + "a.zip", tmp_path / "a") == SHA256
@@ -326,7 +326,7 @@ def test_downloads_that_are_refused(site: TlsSite, tmp_path: Path, answer: Answe
 
 
 @pytest.mark.skipif(not Path("/dev/full").exists(), reason="there is no /dev/full")
-def test_a_full_disk_is_told_as_one(site: TlsSite, tmp_path: Path) -> None:
+def test_a_full_disk_is_reported_as_one(site: TlsSite, tmp_path: Path) -> None:
     site.answers["/a.zip"] = Answer(CONTENT)
     (tmp_path / "a").symlink_to("/dev/full")
     waits: list[float] = []
@@ -338,7 +338,9 @@ def test_a_full_disk_is_told_as_one(site: TlsSite, tmp_path: Path) -> None:
 # -- credentials ---------------------------------------------------------------------------------------------------------
 
 
-def test_credentials_go_with_documents_to_their_own_server_alone(site: TlsSite, other: TlsSite, tmp_path: Path) -> None:
+def test_credentials_are_sent_only_for_documents_on_their_own_server(
+    site: TlsSite, other: TlsSite, tmp_path: Path
+) -> None:
     asks = web(credentials=Credentials({f"localhost:{site.port}": "Bearer one", "localhost": "Bearer wrong"}))
     for answers in (site, other):
         answers.json("/x.json", "{}")
@@ -436,7 +438,7 @@ def test_where_credentials_come_from(
         ("a = ${x}", ":1:5", "is not allowed here"),
     ],
 )
-def test_faulty_configuration_is_told_with_its_place(tmp_path: Path, text: str, place: str, why: str) -> None:
+def test_invalid_configuration_is_reported_with_its_location(tmp_path: Path, text: str, place: str, why: str) -> None:
     (tmp_path / ".terraformrc").write_text(text)
     with pytest.raises(ContentError, match=why) as error:
         read_credentials({"HOME": str(tmp_path)})
@@ -445,7 +447,7 @@ def test_faulty_configuration_is_told_with_its_place(tmp_path: Path, text: str, 
 
 
 @given(st.text(alphabet='ab"{}[]=,:\n\\#/*<1 ', max_size=60))
-def test_any_configuration_is_read_or_a_fault(tmp_path_factory: pytest.TempPathFactory, text: str) -> None:
+def test_any_configuration_is_read_or_an_error(tmp_path_factory: pytest.TempPathFactory, text: str) -> None:
     home = tmp_path_factory.mktemp("home")
     (home / ".terraformrc").write_text(text)
     with contextlib.suppress(ContentError):

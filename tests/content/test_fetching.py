@@ -1,4 +1,4 @@
-"""Installs as a whole: all or nothing, side by side, from repositories, and from servers that misbehave."""
+"""Whole installs: atomic, parallel, from repositories, and from servers that misbehave."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_a_role_that_fails_leaves_the_collections_as_they_were(project: InProces
     assert (project.version("acme.app"), project.version("acme.new")) == ("1.0.0", "")
 
 
-def test_roles_are_downloaded_side_by_side(project: InProcess) -> None:
+def test_roles_are_downloaded_concurrently(project: InProcess) -> None:
     project.galaxy.barriers["/files/web"] = threading.Barrier(2, timeout=30)
     project.require("roles: ['acme.web,1.0.0,old', acme.web]\ncollections: [acme.app]")
     project(*FILE, "-p", "both")

@@ -50,7 +50,7 @@ def test_a_conflict_says_who_wants_what_and_changes_nothing(project: Project) ->
     assert project.version("acme.app") == ""
 
 
-def test_what_is_installed_asks_no_server(project: Project) -> None:
+def test_installed_content_needs_no_server(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
     project.galaxy.requests.clear()
@@ -60,7 +60,7 @@ def test_what_is_installed_asks_no_server(project: Project) -> None:
     assert "--offline prevents downloading it" in project("--offline", "acme.other", code=1)
 
 
-def test_a_failed_install_leaves_what_was_there(project: Project) -> None:
+def test_a_failed_install_keeps_the_previous_state(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project("acme.app")
     archive = project.galaxy.add("acme.app", "2.0.0")
@@ -70,7 +70,7 @@ def test_a_failed_install_leaves_what_was_there(project: Project) -> None:
     assert list((project.root / ".ansible/collections").glob(".pyplay-install-*/")) == []
 
 
-def test_busy_servers_are_asked_again_and_refusals_told(project: Project) -> None:
+def test_busy_servers_are_retried_and_refusals_are_reported(project: Project) -> None:
     project.galaxy.add("acme.app", "1.0.0")
     project.galaxy.failures["/api/v3/collections/acme/app/versions/"] = [503, 429]
     project("acme.app")
@@ -234,7 +234,7 @@ def test_ansible_galaxy_installs_the_same_from_the_site(project: Project) -> Non
     assert tree_hash(theirs, leave_out=leave_out) == tree_hash(ours, leave_out=leave_out)
 
 
-def test_a_run_imports_nothing_of_it(tmp_path: Path) -> None:
+def test_a_run_imports_none_of_the_installer(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text("- hosts: localhost\n  gather_facts: false\n  tasks: [{debug: {msg: x}}]\n")
     code = (
         "import sys\nfrom pyplay.cli.main import main\n"
@@ -257,7 +257,7 @@ def test_the_help_for_a_missing_role_works_as_printed(project: Project, name: st
 
 
 @pytest.mark.parametrize(("name", "text"), [("https://g.example/r.git", "main"), ("acme.x", "newest"), ("x", "*")])
-def test_a_dependency_that_cannot_be_read_is_told(project: Project, name: str, text: str) -> None:
+def test_a_dependency_that_cannot_be_read_is_reported(project: Project, name: str, text: str) -> None:
     project.galaxy.add("acme.app", "1.0.0", {name: text})
     assert f"acme.app 1.0.0 depends on {name}" in project("acme.app", code=1).replace("'", "")
     project("--no-deps", "acme.app")

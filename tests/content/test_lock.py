@@ -134,7 +134,7 @@ def test_a_repacked_archive_adds_its_hash_and_cannot_add_bytecode(project: InPro
 
 
 @pytest.mark.parametrize("word", ["a b", "a%20b", "a\nrole x 1 s h1:x", "a\u2028b", "\x1b[2J"])
-def test_any_word_survives_the_lock(tmp_path: Path, word: str) -> None:
+def test_any_text_survives_the_lock(tmp_path: Path, word: str) -> None:
     entry = Locked(Kind.ROLE, "a.b", word, word, ("h1:x",))
     write_lock(tmp_path / "lock", [entry])
     assert list(read_lock(tmp_path / "lock").content.values()) == [entry]

@@ -71,7 +71,7 @@ FAULTS = [
 
 
 @pytest.mark.parametrize(("text", "message", "line"), FAULTS, ids=[text for text, *_ in FAULTS])
-def test_faults_have_their_place(tmp_path: Path, text: str, message: str, line: int) -> None:
+def test_errors_have_their_place(tmp_path: Path, text: str, message: str, line: int) -> None:
     with pytest.raises(ContentError) as caught:
         read(tmp_path, text)
     (fault, *_) = caught.value.diagnostics
@@ -81,13 +81,13 @@ def test_faults_have_their_place(tmp_path: Path, text: str, message: str, line: 
     assert fault.help
 
 
-def test_all_faults_are_told_together(tmp_path: Path) -> None:
+def test_all_errors_are_reported_together(tmp_path: Path) -> None:
     with pytest.raises(ContentError) as caught:
         read(tmp_path, "collections: ['a b', 'c d']\nroles: [{scm: git}]\n")
     assert len(caught.value.diagnostics) == 3
 
 
-def test_included_roles_are_read_from_beside(tmp_path: Path) -> None:
+def test_included_roles_are_read_relative_to_the_file(tmp_path: Path) -> None:
     (tmp_path / "more.yml").write_text("- o.second\n")
     names = [each.name for each in read(tmp_path, "- o.first\n- include: more.yml\n")]
     assert names == ["o.first", "o.second"]

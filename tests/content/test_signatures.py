@@ -20,7 +20,7 @@ pytestmark = pytest.mark.skipif(shutil.which("gpg") is None, reason="there is no
 
 @pytest.fixture(scope="module")
 def home() -> Iterator[Path]:
-    """A home of gpg with a key, in a short path (its agent's socket is there), and a signed collection."""
+    """A gpg home with a key, and a signed collection. The path is short because the agent's socket is in it."""
     with tempfile.TemporaryDirectory(prefix="gpg") as name:
         root = Path(name)
 
@@ -69,7 +69,7 @@ def test_too_few_good_signatures_are_refused(
         check("acme.app", directory, named, (), keys=keys, web=HttpWeb())
 
 
-def test_what_a_server_gives_is_checked_and_faults_can_be_passed_over(home: Path, tmp_path: Path) -> None:
+def test_signatures_from_a_server_are_checked_and_errors_can_be_ignored(home: Path, tmp_path: Path) -> None:
     shutil.copytree(home / "unpacked", tmp_path / "unpacked")
     served = ((home / "good.asc").read_text(),)
     unknown = Keys(home / "empty.kbx", "1", frozenset({"NO_PUBKEY", "ERRSIG"}))

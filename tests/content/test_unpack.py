@@ -68,7 +68,7 @@ def test_sizes_are_bounded(tmp_path: Path, limits: dict[str, int], why: str) -> 
         unpack(source, tmp_path / "out", **limits)
 
 
-def test_a_cut_archive_is_told(tmp_path: Path) -> None:
+def test_a_truncated_archive_is_reported(tmp_path: Path) -> None:
     source = archive(tmp_path / "x.tar.gz", [member("a"), member("b")])
     source.write_bytes(source.read_bytes()[: source.stat().st_size // 2])
     with pytest.raises(ContentError, match="not a complete tar archive"):

@@ -1,4 +1,4 @@
-"""Each deprecated spelling is taken, with a warning that names its place and what to write; ansible-core warns, too."""
+"""Each deprecated spelling works, with a warning that gives its location and replacement. ansible-core warns too."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ if TYPE_CHECKING:
 
 ORACLE = os.environ.get("PYPLAY_ORACLE")
 HEAD = re.compile(r"^(?:\[DEPRECATION WARNING\]: |deprecation\[[\w-]+\]: )", re.MULTILINE)
-"""How a deprecation begins, in ansible-core and in ours."""
+"""How a deprecation warning begins, in ansible-core and in pyplay."""
 OURS = {"playbook": [sys.executable, "-m", "pyplay"], "adhoc": [sys.executable, "-m", "pyplay", "adhoc"]}
 THEIRS = {"playbook": [f"{ORACLE}/ansible-playbook"], "adhoc": [f"{ORACLE}/ansible"]}
 with_core = pytest.mark.skipif(not ORACLE, reason="PYPLAY_ORACLE names no directory with ansible-playbook")
 
 
 class Row(NamedTuple):
-    """A task with the spelling `code`, which our warning points at where `at` begins; `ours`, `theirs` are words."""
+    """A task with the spelling `code`. Our warning points at `at`; `ours` and `theirs` are the expected texts."""
 
     code: str
     ours: str
@@ -97,7 +97,7 @@ PLAIN = {"site.yml": "- hosts: localhost\n  gather_facts: false\n  tasks: [{debu
 
 
 class Run(NamedTuple):
-    """A whole run with deprecated spellings outside of tasks: each of `ours` and of `theirs` is said."""
+    """A run with deprecated spellings outside of tasks. `ours` and `theirs` are the expected texts."""
 
     code: str
     ours: Sequence[str]
@@ -163,7 +163,7 @@ def place_of(row: Row) -> str:
 
 
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.code} {row.ours}")
-def test_a_deprecated_spelling_is_taken_with_a_warning(row: Row, text_of: Callable[[str], str]) -> None:
+def test_a_deprecated_spelling_is_accepted_with_a_warning(row: Row, text_of: Callable[[str], str]) -> None:
     told = [part for part in HEAD.split(text_of("ours"))[1:] if row.ours in part]
     if row.at:
         told = [part for part in told if f"site.yml:{place_of(row)}\n" in part]
@@ -173,7 +173,7 @@ def test_a_deprecated_spelling_is_taken_with_a_warning(row: Row, text_of: Callab
 @with_core
 @pytest.mark.parity
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.code} {row.ours}")
-def test_core_warns_of_it_as_well(row: Row, text_of: Callable[[str], str]) -> None:
+def test_core_warns_about_the_spelling_too(row: Row, text_of: Callable[[str], str]) -> None:
     assert any(row.theirs in part for part in HEAD.split(text_of("theirs"))[1:])
 
 
@@ -183,7 +183,7 @@ def outside(case: Run, commands: dict[str, list[str]], directory: Path) -> list[
 
 
 @pytest.mark.parametrize("case", RUNS, ids=lambda case: f"{case.code} {case.ours[0]}")
-def test_one_outside_of_tasks_is_taken_with_a_warning(case: Run, tmp_path: Path) -> None:
+def test_a_deprecated_spelling_outside_of_tasks_is_accepted_with_a_warning(case: Run, tmp_path: Path) -> None:
     told = outside(case, OURS, tmp_path)
     assert [sum(word in part for part in told) for word in case.ours] == [1] * len(case.ours), told
 
@@ -191,7 +191,7 @@ def test_one_outside_of_tasks_is_taken_with_a_warning(case: Run, tmp_path: Path)
 @with_core
 @pytest.mark.parity
 @pytest.mark.parametrize("case", RUNS, ids=lambda case: f"{case.code} {case.ours[0]}")
-def test_core_warns_of_that_as_well(case: Run, tmp_path: Path) -> None:
+def test_core_warns_outside_of_tasks_too(case: Run, tmp_path: Path) -> None:
     told = outside(case, THEIRS, tmp_path)
     assert all(any(word in part for part in told) for word in case.theirs), told
 
@@ -200,7 +200,7 @@ def test_every_row_has_a_case() -> None:
     assert {case.code for case in (*ROWS, *RUNS)} == set(SPELLINGS)
 
 
-def test_settings_silence_them(tmp_path: Path) -> None:
+def test_settings_silence_deprecation_warnings(tmp_path: Path) -> None:
     command = [*OURS["playbook"], "site.yml"]
     told = run(command, tmp_path, FILES, ANSIBLE_DEPRECATION_WARNINGS="0")
     assert HEAD.search(told) is None
@@ -209,7 +209,7 @@ def test_settings_silence_them(tmp_path: Path) -> None:
     assert "ansible_facts" not in decided
 
 
-def test_a_fact_is_told_once_and_a_value_of_its_name_never(tmp_path: Path) -> None:
+def test_a_deprecated_fact_warns_once_and_a_variable_of_the_same_name_never(tmp_path: Path) -> None:
     use = "    - debug: {{msg: '{{{{ ansible_system }}}} {{{{ {} }}}}'}}\n"
     site = "- hosts: localhost\n  gather_subset: [min]\n  tasks:\n" + use.format(1) + use.format("ansible_machine")
     site += "    - set_fact: {ansible_kernel: mine}\n" + use.format("ansible_kernel")
@@ -217,6 +217,6 @@ def test_a_fact_is_told_once_and_a_value_of_its_name_never(tmp_path: Path) -> No
     assert [told.count(f"'{name}' as") for name in ("ansible_system", "ansible_machine", "ansible_kernel")] == [1, 1, 0]
 
 
-def test_the_words_of_a_row_are_needed() -> None:
+def test_a_row_needs_its_placeholders_filled() -> None:
     with pytest.raises(KeyError):
         deprecated("action-mapping", {})

@@ -1,4 +1,4 @@
-"""Scripted hosts for the engine's tests: plays built in Python, results given by a function, events kept."""
+"""Scripted hosts for the engine's tests: plays are built in Python, a function gives results, events are recorded."""
 
 from __future__ import annotations
 
@@ -94,7 +94,7 @@ class PlayBuilder:
 
 @dataclass
 class ScriptedPool:
-    """Answers rounds from a script; keeps who was in flight. The newest dispatch answers last."""
+    """Answers rounds from a script, and records which hosts were in flight. The newest dispatch answers last."""
 
     script: Script
     tasks: dict[int, Task]
@@ -174,7 +174,7 @@ def made_result(host: str, task: Task, answer: Any) -> TaskResult:
 
 @dataclass
 class KeptEvents(Reporter):
-    """A reporter that keeps what it is told; `shown` is how much of it is shown by now."""
+    """A reporter that records its events. `shown` is how many of them have been flushed."""
 
     events: list[tuple[Any, ...]] = field(default_factory=list)
     shown: int = 0
@@ -261,7 +261,7 @@ class PlainVariables:
 
 @dataclass
 class KeptDeltas:
-    """Store and log in one: keeps every change."""
+    """Acts as both store and log, and records every change."""
 
     deltas: list[tuple[str, str, Any]] = field(default_factory=list)
     known_facts: dict[str, dict[str, Any]] = field(default_factory=dict)
@@ -292,7 +292,7 @@ class ScriptedTerminal:
 
 @dataclass
 class ScriptedLoader:
-    """Gives the blocks that a test keeps for a file, made again for each include."""
+    """Returns the blocks that a test has set for a file, rebuilt for each include."""
 
     build: PlayBuilder
     files: dict[str, Callable[[], list[Block]]] = field(default_factory=dict)
@@ -419,7 +419,7 @@ class Stage:
         return found
 
     def figures(self, host: str) -> str:
-        """Return the figures of a host that are not zero, as the recap writes them."""
+        """Return the non-zero counters of a host, as the recap writes them."""
         stats = self.batch.context.stats.frozen().get(host)
         names = ("ok", "changed", "unreachable", "failed", "skipped", "rescued", "ignored")
         return " ".join(f"{n}={getattr(stats, n)}" for n in names if getattr(stats, n)) if stats else ""

@@ -63,7 +63,7 @@ def test_a_play_that_asks_for_no_check_gets_none(tmp_path: Path, keyword: Any) -
 @pytest.mark.parametrize(
     ("keyword", "options"), [(True, {"x": {"type": "int"}}), ("by_name", {"x": {"type": "int"}}), ("other", {})]
 )
-def test_the_specification_goes_by_the_play_or_by_the_keyword(tmp_path: Path, keyword: Any, options: Any) -> None:
+def test_the_specification_is_named_by_the_play_or_by_the_keyword(tmp_path: Path, keyword: Any, options: Any) -> None:
     task = check(tmp_path, keyword)
     assert task
     assert task.args["argument_spec"] == options
@@ -72,7 +72,7 @@ def test_the_specification_goes_by_the_play_or_by_the_keyword(tmp_path: Path, ke
 
 
 @pytest.mark.parametrize(("tags", "expected"), [((), ("always",)), (("t",), ("t",))])
-def test_it_is_always_wanted_unless_the_play_has_tags(tmp_path: Path, tags: Any, expected: Any) -> None:
+def test_the_check_always_runs_unless_the_play_has_tags(tmp_path: Path, tags: Any, expected: Any) -> None:
     task = check(tmp_path, "by_name", tags=tags)
     assert task
     assert task.tags == expected

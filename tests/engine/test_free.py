@@ -69,7 +69,7 @@ def test_handlers_run_per_host_at_its_own_flush(apart: Any) -> None:
     assert [t for t, h in apart.pool.order if h == "b"] == ["x", "after"]
 
 
-def test_hosts_that_come_one_by_one_share_what_is_included(apart: Any, include_call: Any) -> None:
+def test_hosts_that_arrive_one_by_one_share_what_is_included(apart: Any, include_call: Any) -> None:
     apart.write("x.yml", lambda: [apart.build.block("x1")])
     apart.run(
         [apart.build.include("inc"), "after"],
@@ -81,7 +81,7 @@ def test_hosts_that_come_one_by_one_share_what_is_included(apart: Any, include_c
     assert [t for t, h in apart.pool.order if h == "b"] == ["inc", "x1", "after"]
 
 
-def test_what_needs_a_common_pace_is_warned_about_once(apart: Any) -> None:
+def test_keywords_that_need_lock_step_are_warned_about_once(apart: Any) -> None:
     apart.run([apart.build.task("x", run_once=True), apart.build.task("y", run_once=True)], "a b", strategy="free")
     assert sorted(apart.pool.order) == [("x", "a"), ("x", "b"), ("y", "a"), ("y", "b")]
     assert apart.kept.events.count(("warning", "no-lock-step")) == 1
@@ -123,13 +123,13 @@ def test_a_meta_task_has_a_banner_where_it_shows_something(apart: Any, strategy:
 
 
 @pytest.mark.parametrize("strategy", ["free", "host_pinned"])
-def test_a_throttle_that_cannot_be_told_is_a_fault_under_its_own_banner(apart: Any, strategy: str) -> None:
+def test_an_invalid_throttle_is_an_error_under_its_own_banner(apart: Any, strategy: str) -> None:
     apart.run(["x", apart.build.task("y", throttle="{{ undefined }}")], "a", strategy=strategy)
     assert apart.kept.events == [("task", "x"), ("ok", "a"), ("task", "y"), ("failed", "a")]
 
 
 @pytest.mark.parametrize("strategy", ["linear", "free", "host_pinned"])
-def test_what_was_said_is_shown_before_a_meta_task_acts(apart: Any, strategy: str) -> None:
+def test_output_is_flushed_before_a_meta_task_acts(apart: Any, strategy: str) -> None:
     apart.run(["x", apart.build.meta("refresh_inventory")], "a", strategy=strategy)
     assert apart.unshown_at_reload == (0,)
 

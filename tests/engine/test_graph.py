@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def waves(stage: Stage, tasks: str, answers: Any = None, head: str = "", hosts: str = "h", **words: Any) -> str:
-    """Run a play, and return the names of the tasks of each wave. `answers` are by name, or by name and host."""
+    """Run a play, and return the names of the tasks of each wave. `answers` is keyed by name, or name and host."""
     play, answers, seen = GraphPlay(stage.tmp, tasks, head, hosts, **words), answers or {}, []
 
     class Pool(type(stage.pool)):

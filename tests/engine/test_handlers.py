@@ -50,7 +50,7 @@ def test_a_topic_notified_by_a_handler_runs_in_the_same_flush(stage: Any) -> Non
     assert stage.trace == ["x:a", "opener:a", "one:a", "two:a", "after:a"]
 
 
-def test_an_earlier_one_notified_by_a_later_one_waits_for_the_next_flush(stage: Any) -> None:
+def test_an_earlier_handler_notified_by_a_later_one_waits_for_the_next_flush(stage: Any) -> None:
     b = stage.build
     handlers = [b.handler("one"), b.handler("two", notify=("one",))]
     stage.run(
@@ -62,7 +62,7 @@ def test_an_earlier_one_notified_by_a_later_one_waits_for_the_next_flush(stage: 
     assert stage.trace == ["x:a", "two:a", "after:a", "one:a"]
 
 
-def test_of_two_with_one_name_the_first_of_the_last_block_counts(stage: Any) -> None:
+def test_of_two_handlers_with_one_name_the_first_of_the_last_block_wins(stage: Any) -> None:
     b = stage.build
     role, play, same = b.handler("h", action="role"), b.handler("h", action="play"), b.handler("h", action="same")
     stage.run(
@@ -99,7 +99,7 @@ def test_a_name_may_be_a_template(stage: Any) -> None:
     assert len(stage.pool.rounds) == 2
 
 
-def test_one_whose_name_cannot_be_rendered_is_warned_about_when_one_is_notified(stage: Any) -> None:
+def test_a_handler_whose_name_cannot_be_rendered_is_warned_about_at_a_notification(stage: Any) -> None:
     def render(raw: Any, task: Any) -> Any:
         raise UnknownHandlerError([Diagnostic("undefined", "'nowhere' is undefined")])
 
@@ -124,7 +124,7 @@ def test_a_topic_is_taken_as_written(stage: Any) -> None:
     assert handlers.find("{{ 'x' }}")
 
 
-def test_an_unknown_one_is_an_error_with_a_mend(stage: Any) -> None:
+def test_an_unknown_handler_is_an_error_with_a_hint(stage: Any) -> None:
     b = stage.build
     with pytest.raises(UnknownHandlerError) as caught:
         stage.run([b.task("x", notify=("restart ngnix",))], "a", changed, handlers=[b.handler("restart nginx")])
@@ -134,7 +134,7 @@ def test_an_unknown_one_is_an_error_with_a_mend(stage: Any) -> None:
     assert diagnostic.origin is not None
 
 
-def test_the_setting_makes_an_unknown_one_a_warning(stage: Any) -> None:
+def test_the_setting_makes_an_unknown_handler_a_warning(stage: Any) -> None:
     stage.settings = stage.settings.changed(error_on_missing_handler=False)
     stage.run([stage.build.task("x", notify=("nope",)), "y"], "a", changed)
     assert stage.trace == ["x:a", "y:a"]
@@ -154,7 +154,7 @@ def test_includes_in_handlers(stage: Any, include_call: Any) -> None:
     assert ("handler", "in 1") in stage.kept.events
 
 
-def test_a_failing_handler_goes_to_the_rescue_and_the_others_stay_owed(stage: Any) -> None:
+def test_a_failing_handler_goes_to_the_rescue_and_the_others_stay_pending(stage: Any) -> None:
     b = stage.build
     block = b.block(
         b.task("x", notify=("one", "two")), b.meta("flush_handlers"), rescue=["mend", b.meta("flush_handlers")]
@@ -190,7 +190,9 @@ def test_handlers_loaded_again_in_the_same_way_are_the_same(stage: Any) -> None:
     assert handlers.block.tasks == [one, other]
 
 
-def test_a_handler_owed_before_its_role_is_used_again_runs_once_as_loaded_last(stage: Any, include_call: Any) -> None:
+def test_a_handler_notified_before_its_role_is_used_again_runs_once_as_last_loaded(
+    stage: Any, include_call: Any
+) -> None:
     b = stage.build
     place = Origin("r/handlers/main.yml", 1)
     role = b.role("web")

@@ -11,7 +11,7 @@ from pyplay.workers.contract.messages import IncludeCall
 
 
 def includes(stage: Any, include_call: Any, plan: dict[str, dict[str, list[Any]]]) -> Any:
-    """Return a script: `plan` tells by task and host which files are included."""
+    """Return a script in which `plan` gives the included files by task and host."""
 
     def script(host: str, task: Any) -> Any:
         calls = plan.get(task.name or "", {}).get(host)
@@ -44,7 +44,7 @@ def test_different_files_run_one_after_another_in_host_order(stage: Any, include
     assert stage.trace == ["inc:abc", "y1:ac", "y2:ac", "x1:b", "x2:b", "after:abc"]
 
 
-def test_items_of_a_loop_are_walked_in_order_by_those_that_wanted_them(stage: Any, include_call: Any) -> None:
+def test_items_of_a_loop_run_in_order_on_the_hosts_that_included_them(stage: Any, include_call: Any) -> None:
     stage.write("x.yml", lambda: [stage.build.block(f"x{len(stage.loader.loads)}")])
     one, two, three = (include_call("x.yml", item=n, ansible_loop_var="item") for n in (1, 2, 3))
     plan = {"inc": {"a": [one, three], "b": [one, two], "c": [three]}}
@@ -78,7 +78,7 @@ def test_several_missing_files_of_a_loop_are_one_failure(stage: Any, include_cal
     assert stage.figures("a") == "ok=4 failed=1"
 
 
-def test_a_failure_inside_is_one_of_the_block_around(stage: Any, include_call: Any) -> None:
+def test_a_failure_in_an_include_fails_the_enclosing_block(stage: Any, include_call: Any) -> None:
     stage.write("x.yml", lambda: [stage.build.block("x1", "x2")])
     block = stage.build.block(stage.build.include("inc"), "rest", rescue=["mend"])
     inner = includes(stage, include_call, {"inc": {host: ["x.yml"] for host in "ab"}})
@@ -134,14 +134,14 @@ def test_inserting_many_is_not_quadratic(stage: Any, include_call: Any) -> None:
     assert time.process_time() - began < 8
 
 
-def test_a_missing_file_is_fatal_where_errors_are(stage: Any, include_call: Any) -> None:
+def test_a_missing_file_is_fatal_under_any_errors_fatal(stage: Any, include_call: Any) -> None:
     plan = {"inc": {"a": ["nope.yml"]}}
     stage.run([stage.build.include("inc", any_errors_fatal=True), "never"], "a b", includes(stage, include_call, plan))
     assert stage.trace == ["inc:ab"]
     assert stage.batch.context.failed_hosts.failed == {"a", "b"}
 
 
-def test_the_label_of_the_loop_stands_for_the_item(stage: Any, include_call: Any) -> None:
+def test_the_label_of_the_loop_replaces_the_item(stage: Any, include_call: Any) -> None:
     stage.write("x.yml", lambda: [stage.build.block("x1")])
     include = stage.build.include("inc", loop_control=LoopControl(label="item of {{ inventory_hostname }}"))
     call = include_call("x.yml", item="secret", ansible_loop_var="item")
@@ -149,7 +149,7 @@ def test_the_label_of_the_loop_stands_for_the_item(stage: Any, include_call: Any
     assert ("included", "/play/x.yml", ("a",), "item of a") in stage.kept.events
 
 
-def test_a_role_imported_by_what_is_included_brings_its_handlers(stage: Any, include_call: Any) -> None:
+def test_a_role_imported_by_an_included_file_brings_its_handlers(stage: Any, include_call: Any) -> None:
     b = stage.build
     role = b.role("inner")
     role.handlers = [Block(tasks=[b.handler("h", role=role)])]

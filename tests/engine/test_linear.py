@@ -22,7 +22,7 @@ def test_hosts_walk_in_lock_step(stage: Any) -> None:
     assert stage.trace == ["one:abc", "two:abc"]
 
 
-def test_a_failed_host_leaves_and_the_others_go_on(stage: Any) -> None:
+def test_a_failed_host_leaves_and_the_others_continue(stage: Any) -> None:
     stage.run(["one", "two", "three"], "a b c", failing("two:b"))
     assert stage.trace == ["one:abc", "two:abc", "three:ac"]
     assert stage.figures("b") == "ok=1 failed=1"
@@ -100,19 +100,19 @@ class TestRunOnce:
         ]
         assert (stage.figures("a"), stage.figures("b")) == ("ok=2 changed=2", "ok=1 changed=1")
 
-    def test_its_failure_is_one_of_all(self, stage: Any) -> None:
+    def test_a_run_once_failure_fails_all_hosts(self, stage: Any) -> None:
         stage.run([stage.build.task("once", run_once=True), "never"], "a b", failing("once:a"))
         assert stage.trace == ["once:a"]
         assert stage.batch.context.failed_hosts.failed == {"a", "b"}
 
-    def test_every_host_rescues_its_failure(self, stage: Any) -> None:
+    def test_every_host_rescues_a_run_once_failure(self, stage: Any) -> None:
         block = stage.build.block(stage.build.task("once", run_once=True), rescue=["mend"])
         stage.run([block, "after"], "a b", failing("once:a"))
         assert stage.trace == ["once:a", "mend:ab", "after:ab"]
         told = {d[0]: d[2]["ansible_failed_task"]["name"] for d in stage.deltas.deltas if d[1] == "set_facts"}
         assert told == {"a": "once", "b": "once"}
 
-    def test_an_ignored_failure_is_nobodys(self, stage: Any) -> None:
+    def test_an_ignored_run_once_failure_fails_no_host(self, stage: Any) -> None:
         stage.run([stage.build.task("once", run_once=True), "after"], "a b", lambda h, t: "ignored")
         assert stage.trace == ["once:a", "after:ab"]
 
@@ -121,7 +121,7 @@ class TestRunOnce:
         stage.run([stage.build.task("x", action=action)], "a b")
         assert stage.trace == ["x:a"]
 
-    def test_one_that_cannot_be_evaluated_fails_the_task(self, stage: Any) -> None:
+    def test_a_run_once_that_cannot_be_evaluated_fails_the_task(self, stage: Any) -> None:
         stage.run([stage.build.task("x", run_once=stage_text("{{ undefined }}")), "y"], "a b")
         assert stage.trace == []
         assert stage.figures("a") == "failed=1"
@@ -160,11 +160,11 @@ class TestAnyErrorsFatal:
 
 
 class TestMaxFailPercentage:
-    def test_at_most_so_many_may_fail(self, stage: Any) -> None:
+    def test_failures_up_to_the_percentage_are_tolerated(self, stage: Any) -> None:
         stage.run(["f", "after"], "a b c", failing("f:a"), max_fail_percentage=40)
         assert stage.trace == ["f:abc", "after:bc"]
 
-    def test_more_end_the_play_without_rescue(self, stage: Any) -> None:
+    def test_failures_above_the_percentage_end_the_play_without_rescue(self, stage: Any) -> None:
         block = stage.build.block("f", "rest", always=["end"])
         stage.run(["g", block], "a b c", failing("g:a"), max_fail_percentage=30)
         assert stage.trace == ["g:abc"]
@@ -176,7 +176,7 @@ class TestMaxFailPercentage:
         assert stage.trace == ["f:ab", "mend:a", "after:ab"]
 
 
-def test_a_lost_worker_fails_its_hosts_and_the_others_go_on(stage: Any) -> None:
+def test_a_lost_worker_fails_its_hosts_and_the_others_continue(stage: Any) -> None:
     def script(host: str, task: Any) -> Any:
         if (task.name, host) == ("one", "b"):
             return [WorkerLost((("b", task.id),), "killed by signal 9")]
@@ -187,13 +187,13 @@ def test_a_lost_worker_fails_its_hosts_and_the_others_go_on(stage: Any) -> None:
     assert stage.figures("b") == "failed=1"
 
 
-def test_play_hosts_are_told_when_a_host_is_out(stage: Any) -> None:
+def test_play_hosts_are_updated_when_a_host_drops_out(stage: Any) -> None:
     stage.run(["one", "two"], "a b", failing("one:a"))
     told = [d[2]["ansible_play_hosts"] for d in stage.deltas.deltas if d[1] == "play"]
     assert told == [["a", "b"], ["b"]]
 
 
-def test_step_leaves_out_what_is_not_wanted(stage: Any) -> None:
+def test_step_skips_declined_tasks(stage: Any) -> None:
     stage.options = stage.options.__class__(step=True)
     stage.terminal.answers = ["n", "y", "c"]
     stage.run(["one", "two", "three", "four"], "a")
@@ -219,7 +219,7 @@ def test_groups_are_made_in_the_order_of_hosts_whoever_answers_first(stage: Any,
     assert stage.trace == ["group:abc", "after:bc" if lost else "after:abc"]
 
 
-def test_what_is_told_is_shown_before_the_next_answers_are_waited_for(stage: Any) -> None:
+def test_output_is_flushed_before_waiting_for_more_results(stage: Any) -> None:
     left: list[int] = []
     receive = stage.pool.receive
 

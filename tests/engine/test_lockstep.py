@@ -1,4 +1,4 @@
-"""Properties of whole batches: each host goes its own way through the play, and all go in lock-step."""
+"""Properties of whole batches: each host takes its own path through the play, and all move in lock-step."""
 
 from __future__ import annotations
 
@@ -126,7 +126,7 @@ class _Silent:
 
 @pytest.mark.parametrize(("hosts", "tasks"), [(10_000, 20), (10, 10_000)])
 def test_a_host_task_costs_the_controller_little(stage: Any, hosts: int, tasks: int) -> None:
-    """The mark is 0.1 ms; a slow machine is given that much, this takes about 0.005 ms."""
+    """The target is 0.1 ms, which leaves room for slow machines: this takes about 0.005 ms."""
     stage.kept = _Silent()
     stage.options = stage.options.__class__(forks=10_000)
     answers: list[TaskResult] = []

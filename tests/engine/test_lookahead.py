@@ -1,4 +1,4 @@
-"""What is named as coming next does come next, as long as all goes well; and naming it changes nothing."""
+"""The tasks announced as next do come next if nothing fails, and announcing them changes nothing."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ tree = st.recursive(
 
 
 class Play:
-    """A play made of a shape: `plain` tasks may go ahead, the other words may not or end what may."""
+    """A play built from a shape. `plain` tasks may be sent ahead; other kinds may not, or they end the look-ahead."""
 
     def __init__(self, stage: Any, shape: Sequence[Any]) -> None:
         self._stage, self._build = stage, stage.build
@@ -73,7 +73,7 @@ class Play:
 
 
 def walked(stage: Any, shape: Sequence[Any], strategy: str, answers: list[str], *, on: bool) -> tuple[Any, ...]:
-    """Run a play of this shape; return its rounds, what was answered to each, and what was shown and counted."""
+    """Run a play of this shape. Return its rounds, their results, and what was shown and counted."""
     told: dict[tuple[str, int], str] = {}
     hosts = "a" if strategy == "linear" else "a b"
 
@@ -100,7 +100,7 @@ def stages(tmp_path: Path, stage: Any) -> Callable[[], Any]:
 @pytest.mark.parametrize("strategy", ["linear", "free", "host_pinned"])
 @settings(max_examples=150, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(shape=st.lists(tree, min_size=1, max_size=5), answers=st.lists(st.sampled_from(ANSWERS), min_size=1))
-def test_what_is_named_comes(stages: Any, strategy: str, shape: list[Any], answers: list[str]) -> None:
+def test_announced_tasks_come_next(stages: Any, strategy: str, shape: list[Any], answers: list[str]) -> None:
     rounds, told, seen = walked(stages(), shape, strategy, answers, on=True)
     plain, _, without = walked(stages(), shape, strategy, answers, on=False)
     assert seen == without
@@ -125,13 +125,13 @@ def plain(stage: Any, *names: str) -> list[Any]:
     return [stage.build.task(name, action="file") for name in names]
 
 
-def test_one_host_is_told_what_follows(stage: Any) -> None:
+def test_a_single_host_learns_which_tasks_follow(stage: Any) -> None:
     stage.run([*plain(stage, "one", "two", "three"), "debug", *plain(stage, "four", "five")], "a")
     whole = ["two", "three", "debug", "four", "five"]
     assert names_ahead(stage) == [" ".join(whole[number:]) for number in range(6)]
 
 
-def test_further_than_what_is_sent_ahead_only_what_may_be_foreseen_is_named(stage: Any) -> None:
+def test_beyond_the_window_only_predictable_tasks_are_announced(stage: Any) -> None:
     guarded = [stage.build.task(f"g{n}", action="file", when=(Trusted("x"),)) for n in range(2 * FORESIGHT)]
     stage.run([*plain(stage, "p"), *guarded, *plain(stage, *(f"q{n}" for n in range(2 * WINDOW)))], "a")
     tasks = stage.pool.tasks
@@ -142,10 +142,10 @@ def test_further_than_what_is_sent_ahead_only_what_may_be_foreseen_is_named(stag
     assert len(stage.pool.rounds[-2 * WINDOW].ahead) == WINDOW
 
 
-def test_what_only_a_failure_leads_to_is_no_part_of_the_plan(stage: Any) -> None:
+def test_tasks_reached_only_by_a_failure_are_not_announced(stage: Any) -> None:
     block = Block(tasks=plain(stage, "one"), always=plain(stage, "two"))
     stage.run([block, *plain(stage, "three")], "a", lambda _host, task: "failed" if task.name == "one" else "ok")
-    assert names_ahead(stage) == ["two three", ""]  # "two" is come to, but "three" is not
+    assert names_ahead(stage) == ["two three", ""]  # "two" is reached, but "three" is not
 
 
 @pytest.mark.parametrize(
@@ -153,19 +153,19 @@ def test_what_only_a_failure_leads_to_is_no_part_of_the_plan(stage: Any) -> None
     [("a b", "linear", 5), ("a b c", "free", 2), ("a", "debug", 5)],
     ids=["lock-step", "a slot is another's", "somebody looks"],
 )
-def test_where_it_could_be_seen_nothing_is_named(stage: Any, hosts: str, strategy: str, forks: int) -> None:
+def test_nothing_is_announced_where_it_would_be_visible(stage: Any, hosts: str, strategy: str, forks: int) -> None:
     stage.options = RunOptions(forks=forks)
     stage.run(plain(stage, "one", "two"), hosts, strategy=strategy)
     assert not any(names_ahead(stage))
 
 
-def test_nothing_is_named_where_somebody_is_asked_before_each_task(stage: Any) -> None:
+def test_nothing_is_announced_under_step(stage: Any) -> None:
     stage.options = RunOptions(step=True)
     stage.terminal.answers = ["y", "y"]
     stage.run(plain(stage, "one", "two"), "a")
     assert not any(names_ahead(stage))
 
 
-def test_a_notification_that_nobody_hears_ends_the_stretch(stage: Any) -> None:
+def test_a_notification_without_a_handler_ends_the_look_ahead(stage: Any) -> None:
     stage.run([stage.build.task("one", action="file", notify=("nobody",)), *plain(stage, "two")], "a")
     assert [work.skip_only for work in stage.pool.rounds] == [(1,), ()]

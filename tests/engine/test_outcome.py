@@ -1,4 +1,4 @@
-"""Failures that the controller itself gives read as those of workers."""
+"""Failures that arise in the controller look like those from workers."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from pyplay.engine.outcome import author_failure
 from pyplay.playbook.model import Task
 
 
-def test_a_fault_is_one_line_that_names_its_place() -> None:
+def test_an_error_is_one_line_that_names_its_location() -> None:
     origin = Origin("site.yml", 5, 17)
     task = Task(
         id=1, play_id=1, action="debug", resolved_action="ansible.builtin.debug", origin=Origin("site.yml", 3, 7)

@@ -97,7 +97,7 @@ def test_a_play_whose_hosts_are_all_out_ends_the_run(stage: Any, playbook: Any) 
     assert stage.trace == ["x:a"]
 
 
-def test_a_pattern_without_hosts_is_told_and_passed_over(stage: Any, playbook: Any) -> None:
+def test_a_pattern_without_hosts_is_reported_and_skipped(stage: Any, playbook: Any) -> None:
     assert playbook({"tasks": ["x"], "hosts": "a:&b"}, {"tasks": ["y"], "hosts": "b"}) == 0
     assert stage.trace == ["y:b"]
     assert ("no hosts matched",) in stage.kept.events
@@ -122,15 +122,15 @@ class TestSerial:
         assert [t.partition(":")[2] for t in stage.trace] == batches.split()
         assert ["".join(e[2]) for e in stage.kept.events if e[0] == "play"] == batches.split()
 
-    def test_a_batch_that_fails_whole_ends_the_run(self, stage: Any, playbook: Any) -> None:
+    def test_a_batch_that_fails_completely_ends_the_run(self, stage: Any, playbook: Any) -> None:
         playbook({"tasks": ["x"], "serial": (1,)}, {"tasks": ["y"]}, script=fails(x="a"))
         assert stage.trace == ["x:a"]
 
-    def test_others_go_on_after_a_batch_that_fails_in_part(self, stage: Any, playbook: Any) -> None:
+    def test_others_continue_after_a_batch_that_fails_in_part(self, stage: Any, playbook: Any) -> None:
         playbook({"tasks": ["x"], "serial": (2,)}, script=fails(x="a"))
         assert stage.trace == ["x:ab", "x:c"]
 
-    def test_end_play_ends_all_batches_and_end_batch_one(self, stage: Any, playbook: Any) -> None:
+    def test_end_play_ends_all_batches_and_end_batch_ends_one(self, stage: Any, playbook: Any) -> None:
         b = stage.build
         playbook(
             {"tasks": [b.meta("end_batch", when=["inventory_hostname == 'a'"]), "x"], "serial": (1,)},
@@ -138,7 +138,7 @@ class TestSerial:
         )
         assert stage.trace == ["x:b", "x:c", "y:a"]
 
-    def test_nonsense_is_an_error(self, playbook: Any) -> None:
+    def test_an_invalid_serial_is_an_error(self, playbook: Any) -> None:
         with pytest.raises(PlaybookError, match="serial"):
             playbook({"tasks": ["x"], "serial": ("many",)})
 
@@ -152,7 +152,7 @@ def test_order(stage: Any, playbook: Any, order: str, hosts: str) -> None:
 
 
 class TestForceHandlers:
-    def test_failed_hosts_run_what_they_owe(self, stage: Any, playbook: Any) -> None:
+    def test_failed_hosts_run_their_pending_handlers(self, stage: Any, playbook: Any) -> None:
         b = stage.build
         script = lambda h, t: "failed" if (h, t.name) in (("a", "bad"), ("a", "h1")) else "changed"  # noqa: E731
         code = playbook(
@@ -167,7 +167,7 @@ class TestForceHandlers:
         assert stage.trace == ["x:ab", "bad:ab", "after:b", "h1:ab", "h2:b"]
         assert (code, stage.stats.frozen()["a"].failed) == (2, 2)
 
-    def test_the_play_may_say_no_to_the_command_line(self, stage: Any, playbook: Any) -> None:
+    def test_the_play_may_override_the_command_line(self, stage: Any, playbook: Any) -> None:
         b = stage.build
         stage.options = RunOptions(force_handlers=True)
         fields = {"tasks": [b.task("x", notify=("h",)), "bad"], "handlers": [b.handler("h")], "force_handlers": False}
@@ -241,7 +241,7 @@ def test_tags_choose_tasks(stage: Any, playbook: Any) -> None:
     assert stage.trace == ["one:abc", "four:abc"]
 
 
-def test_start_at_task_passes_over_what_is_before(stage: Any, playbook: Any) -> None:
+def test_start_at_task_skips_earlier_tasks(stage: Any, playbook: Any) -> None:
     stage.options = RunOptions(start_at_task="tw*")
     playbook(
         {"tasks": ["zero"], "gather_facts": True},
@@ -252,7 +252,7 @@ def test_start_at_task_passes_over_what_is_before(stage: Any, playbook: Any) -> 
     assert ("warning", "no-start-task") not in stage.kept.events
 
 
-def test_a_task_to_start_at_that_is_nowhere_is_warned_about(stage: Any, playbook: Any) -> None:
+def test_an_unknown_task_to_start_at_is_warned_about(stage: Any, playbook: Any) -> None:
     stage.options = RunOptions(start_at_task="nowhere")
     playbook({"tasks": ["one"]}, {"tasks": ["two"]})
     assert stage.trace == []
@@ -305,18 +305,18 @@ class TestVarsFiles:
         playbook({"tasks": ["t"], "vars_files": ("v.yml", ["none.yml", "w.yml"])})
         assert self.seen(stage) == [("", {"x": 2})]
 
-    def test_each_host_may_have_its_own(self, stage: Any, playbook: Any) -> None:
+    def test_each_host_may_have_its_own_vars_file(self, stage: Any, playbook: Any) -> None:
         for name in "abc":
             (stage.tmp / f"{name}.yml").write_text("")
         stage.loader.values = {f"{name}.yml": {"x": name} for name in "abc"}
         playbook({"tasks": ["t"], "vars_files": (Trusted("{{ inventory_hostname }}.yml"),), "hosts": "a:b"})
         assert self.seen(stage) == [("a", {"x": "a"}), ("b", {"x": "b"})]
 
-    def test_a_missing_one_is_warned_about(self, stage: Any, playbook: Any) -> None:
+    def test_a_missing_vars_file_is_warned_about(self, stage: Any, playbook: Any) -> None:
         assert playbook({"tasks": ["t"], "vars_files": ("none.yml",)}) == 0
         assert ("warning", "missing-file") in stage.kept.events
 
-    def test_one_that_cannot_be_named_yet_is_left_out(self, stage: Any, playbook: Any) -> None:
+    def test_a_vars_file_whose_name_cannot_be_rendered_yet_is_left_out(self, stage: Any, playbook: Any) -> None:
         playbook({"tasks": ["t"], "vars_files": (Trusted("{{ undefined }}.yml"),), "hosts": "a"})
         assert stage.trace == ["t:a"]
 
@@ -347,7 +347,7 @@ def test_mitogens_strategies_are_the_plain_ones(stage: Any, playbook: Any) -> No
 
 
 class TestRoles:
-    def test_a_second_use_is_left_out_where_the_first_ran(self, stage: Any, playbook: Any) -> None:
+    def test_a_second_use_of_a_role_is_left_out_where_the_first_ran(self, stage: Any, playbook: Any) -> None:
         b = stage.build
         first, second = b.role("api"), b.role("api")
         tasks = [b.use(first, "one"), b.use(second, "two")]
@@ -358,7 +358,7 @@ class TestRoles:
 
 
 class TestMeta:
-    def test_a_host_that_ended_is_no_host_of_the_play_until_the_next_one(self, stage: Any, playbook: Any) -> None:
+    def test_an_ended_host_leaves_the_play_and_returns_in_the_next(self, stage: Any, playbook: Any) -> None:
         end = stage.build.meta("end_host", when=["inventory_hostname == 'a'"])
         playbook({"tasks": [end, "x"], "hosts": "a:b"}, {"tasks": ["y"], "hosts": "a:b"})
         told = [d[2].get("ansible_play_hosts") for d in stage.deltas.deltas if d[1] == "play"]
@@ -404,7 +404,7 @@ class TestMeta:
         assert stage.trace == ["x:ab", "y:b", "p:ab"]
         assert code == 0
 
-    def test_a_forgiven_host_that_still_runs_handlers_is_in_the_next_play(self, stage: Any, playbook: Any) -> None:
+    def test_a_cleared_host_that_still_runs_handlers_is_in_the_next_play(self, stage: Any, playbook: Any) -> None:
         b = stage.build
         tasks = ["x", b.meta("clear_host_errors")]
         code = playbook(
@@ -436,12 +436,12 @@ class TestMeta:
         ]
         assert stage.pool.reset == ["a", "b"]
 
-    def test_one_whose_condition_cannot_be_told_fails_the_host(self, stage: Any, playbook: Any) -> None:
+    def test_a_meta_task_whose_condition_cannot_be_evaluated_fails_the_host(self, stage: Any, playbook: Any) -> None:
         playbook({"tasks": [stage.build.meta("end_host", when=["undefined"]), "x"], "hosts": "a"})
         assert stage.trace == []
         assert stage.stats.frozen()["a"].failed == 1
 
-    def test_an_unknown_one_is_an_error(self, stage: Any, playbook: Any) -> None:
+    def test_an_unknown_meta_task_is_an_error(self, stage: Any, playbook: Any) -> None:
         with pytest.raises(PlaybookError, match="flush"):
             playbook({"tasks": [stage.build.meta("flush")], "hosts": "a"})
 

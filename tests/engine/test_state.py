@@ -81,7 +81,7 @@ def test_stepping_changes_nothing() -> None:
     assert states.step(state) == states.step(state)
 
 
-def test_a_handler_that_is_not_owed_is_passed_over() -> None:
+def test_a_handler_that_is_not_pending_is_skipped() -> None:
     one, two, three = some_task("1"), some_task("2"), some_task("3")
     handlers = Block(tasks=[one, two, three])
     state = states.notify(states.begin([PLAIN]), [one, three])
@@ -96,7 +96,7 @@ def test_a_handler_that_is_not_owed_is_passed_over() -> None:
     assert after.phase is Phase.TASKS
 
 
-def test_a_failing_handler_fails_what_flushed_and_is_owed_no_more() -> None:
+def test_a_failing_handler_fails_the_flush_and_is_no_longer_pending() -> None:
     one, two = some_task("1"), some_task("2")
     block = Block(tasks=[T, T], rescue=[R])
     state, _ = states.step(states.begin([block]))
@@ -122,7 +122,7 @@ def test_a_failing_handler_fails_what_flushed_and_is_owed_no_more() -> None:
         ),
     ],
 )
-def test_who_is_let_go_may_have_failed(frames: tuple[Frame, ...], *, failed: bool) -> None:
+def test_a_released_host_may_have_failed(frames: tuple[Frame, ...], *, failed: bool) -> None:
     assert states.finish(HostState(frames)) == HostState((), failed=failed)
 
 
@@ -161,7 +161,7 @@ class TestRoles:
         return [Block(tasks=[some_task("in role", role)], role=role), Block(role=role, ends_role=True)]
 
     @pytest.mark.parametrize(("ran", "duplicates", "times"), [(True, False, 1), (False, False, 2), (True, True, 2)])
-    def test_a_completed_role_is_passed_over(self, ran: Any, duplicates: Any, times: int) -> None:
+    def test_a_completed_role_is_skipped(self, ran: Any, duplicates: Any, times: int) -> None:
         first, second = self.role(allow_duplicates=duplicates), self.role(allow_duplicates=duplicates)
         state, seen = states.begin([*self.use(first), *self.use(second)]), 0
         while True:
@@ -272,7 +272,7 @@ def test_the_iterator_visits_what_a_recursive_interpreter_visits(items: list[Any
 
 
 @given(items=st.lists(blocks_strategy, max_size=4))
-def test_equal_ways_give_equal_states(items: list[Any]) -> None:
+def test_equal_paths_give_equal_states(items: list[Any]) -> None:
     one = other = states.begin([Block(tasks=items)])
     other = HostState(one.frames)
     for _ in range(50):

@@ -109,7 +109,7 @@ def test_edges(tmp_path: Path, tasks: list[str], expected: str) -> None:
     (["set_fact: {p: '{{ s }}'}", "set_fact: {s: '{{ p }}'}"], ["Cycle: a → b → a"]),
     ([RUN + ", depends_on: c", "meta: flush_handlers", RUN], ["Cycle: a → c → b → a"]),
 ])  # fmt: skip
-def test_cycles_show_each_step_with_its_place(tmp_path: Path, tasks: list[str], expected: list[str]) -> None:
+def test_cycles_show_each_step_with_its_location(tmp_path: Path, tasks: list[str], expected: list[str]) -> None:
     faults = list(loaded(tmp_path, tasks).survey.faults())
     assert [fault.message for fault in faults] == expected
     assert all(sum("site.yml:" in note for note in fault.notes) == fault.message.count("→") for fault in faults)
@@ -120,7 +120,7 @@ def test_a_task_cannot_wait_for_a_later_section(tmp_path: Path) -> None:
         loaded(tmp_path, ["block: [{name: x, ping: , depends_on: y}], always: [{name: y, ping: }]"]).analysis()
 
 
-def test_needs_are_told_from_barriers(tmp_path: Path) -> None:
+def test_needs_are_distinguished_from_barriers(tmp_path: Path) -> None:
     dependencies = loaded(tmp_path, [SET, RUN, SHOW]).analysis().dependencies()
     assert [each.needs.name for each in dependencies if each.task.name == "c" and each.reason.is_need] == ["a"]
 

@@ -98,7 +98,7 @@ def test_the_reduction_keeps_exactly_the_edges_that_no_path_implies(needs: Needs
 
 @patient
 @given(dags(), st.data())
-def test_wishes_never_break_a_need(needs: Needs, data: st.DataObject) -> None:
+def test_soft_edges_never_break_a_need(needs: Needs, data: st.DataObject) -> None:
     order = sort(needs, [data.draw(st.sets(st.integers(0, len(needs) - 1), max_size=2)) for _ in needs])
     assert sorted(order) == list(range(len(needs)))
     assert all(needs[node] <= set(order[:at]) for at, node in enumerate(order))

@@ -97,7 +97,7 @@ def test_composed_variables_are_seen_by_what_follows(load: Any) -> None:
         "keyed_groups: {key: os}\n",
     ],
 )
-def test_faults_of_the_configuration(load: Any, config: str) -> None:
+def test_errors_of_the_configuration(load: Any, config: str) -> None:
     loaded = load({"1.ini": HOSTS, "2.yml": "plugin: constructed\n" + config}, render=render)
     assert loaded.codes == ["unparsed-inventory"]
     assert list(loaded.inventory.groups) == ["all", "ungrouped", "web"]
@@ -112,7 +112,7 @@ def test_faults_of_the_configuration(load: Any, config: str) -> None:
         ("composed: {a: b}\nkeyed_groups: [{key: os}]\n", ["unknown-option"]),
     ],
 )
-def test_what_the_plugin_does_not_know_is_passed_over(load: Any, config: str, codes: list[str]) -> None:
+def test_unknown_options_of_the_plugin_are_ignored(load: Any, config: str, codes: list[str]) -> None:
     loaded = load({"1.ini": HOSTS, "2.yml": "plugin: constructed\n" + config}, render=render)
     assert loaded.codes == codes
     assert loaded.inventory.hosts_in("_linux") == ["w1"]
@@ -185,7 +185,7 @@ def test_the_setting_lets_plugins_see_extra_vars(load: Any) -> None:
 @pytest.mark.parametrize(
     "config", ["hosts: {}\nlayers: {}\n", "hosts: {name: x}\nlayers: {a: 3}\n", "hosts: {name: x}\n", "host: 1\n"]
 )
-def test_faults_of_a_generator(load: Any, config: str) -> None:
+def test_errors_of_a_generator(load: Any, config: str) -> None:
     loaded = load({"g.yml": "plugin: generator\n" + config}, render=render)
     assert loaded.codes[0] == "unparsed-inventory"
 

@@ -1,4 +1,4 @@
-"""Hosts that are made when they are asked for: nobody can tell that they were not there before."""
+"""Hosts are created lazily, and no caller can tell the difference."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def asked_for_all(inventory: Inventory) -> list[Host]:
 
 
 def read(sources: list[list[str]], *, asking: bool) -> Inventory:
-    """Return the inventory of INI `sources`; with `asking` every host is asked for after each of them."""
+    """Return the inventory of INI `sources`. With `asking`, every host is accessed after each source."""
     inventory = Inventory()
     for number, lines in enumerate(sources):
         parse_ini("\n".join(lines) + "\n", f"hosts{number}").merge_into(inventory, f"/inv/hosts{number}")
@@ -53,7 +53,7 @@ def test_asking_for_hosts_changes_nothing(sources: list[list[str]]) -> None:
 
 
 @given(SOURCES, st.lists(st.sampled_from([*NAMES, "none"])))
-def test_it_reads_as_a_dict(sources: list[list[str]], names: list[str]) -> None:
+def test_the_hosts_read_as_a_dict(sources: list[list[str]], names: list[str]) -> None:
     hosts = read(sources, asking=False).hosts
     model = {host.name: host for host in asked_for_all(read(sources, asking=True))}
     assert (len(hosts), list(hosts), list(hosts.keys())) == (len(model), list(model), list(model))
@@ -70,12 +70,12 @@ def test_it_reads_as_a_dict(sources: list[list[str]], names: list[str]) -> None:
     assert list(hosts.values()) == list(model.values())
 
 
-def test_a_host_has_the_name_of_the_inventory_whoever_asks() -> None:
+def test_a_lookup_by_trusted_text_leaves_the_name_a_plain_string() -> None:
     hosts = read([["web1"]], asking=False).hosts
     assert type(hosts[Trusted("web1", Origin("site.yml", 1, 1))].name) is str
 
 
-def test_a_name_that_knows_where_it_stands_keeps_that() -> None:
+def test_a_name_keeps_its_source_location() -> None:
     written = Trusted("web1", Origin("hosts.yml", 1, 1))
     inventory = Inventory()
     inventory.ensure_hosts({written: NO_VARS}, {}, "/inv/hosts.yml")
@@ -83,7 +83,7 @@ def test_a_name_that_knows_where_it_stands_keeps_that() -> None:
         assert origin_of(each.hosts["web1"].name) == written.origin
 
 
-def test_what_is_said_of_one_host_is_said_of_it_alone() -> None:
+def test_a_variable_of_one_host_affects_no_other() -> None:
     hosts = read([["[g]", "a", "b"]], asking=False).hosts
     hosts["a"].own_vars()["x"] = 1
     hosts["a"].groups = ("other",)
@@ -92,7 +92,7 @@ def test_what_is_said_of_one_host_is_said_of_it_alone() -> None:
     assert (hosts["a"].vars, hosts["b"].vars) == ({"x": 1}, {"y": 2})
 
 
-def test_a_port_counts_for_a_host_that_is_new_and_variables_always() -> None:
+def test_a_port_applies_only_to_a_new_host_and_variables_always_apply() -> None:
     hosts = read([["a", "b:22 x=1"], ["a:23 x=2", "b:24 x=3"]], asking=False).hosts
     assert hosts["a"].vars == {"x": 2}
     assert hosts["b"].vars == {"ansible_port": 22, "x": 3}

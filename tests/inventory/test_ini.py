@@ -107,7 +107,7 @@ def test_a_child_joins_where_it_becomes_known() -> None:
         pytest.param("[g:children]\na b", "ini-children", (2, 1), "not a valid group name", id="blank in a child"),
     ],
 )
-def test_a_fault_is_shown_at_its_place(text: str, code: str, place: tuple[int, int], words: str) -> None:
+def test_an_error_is_shown_at_its_place(text: str, code: str, place: tuple[int, int], words: str) -> None:
     with pytest.raises(InventoryError) as caught:
         parse(text)
     fault = caught.value.diagnostics[0]

@@ -45,17 +45,17 @@ def test_a_host_list_may_be_longer_than_any_file_name(load: Any) -> None:
 
 
 @pytest.mark.parametrize("source", ["x" * 5000, "nul\0", "a/" * 3000])
-def test_what_cannot_be_a_path_is_a_source_that_is_not_there(load: Any, source: str) -> None:
+def test_an_impossible_path_is_a_missing_source(load: Any, source: str) -> None:
     assert load({}, [source]).warnings
 
 
-def test_ranges_in_host_lists_are_for_the_advanced_kind(load: Any) -> None:
+def test_ranges_in_host_lists_need_the_advanced_plugin(load: Any) -> None:
     settings = Settings(inventory_enabled=("advanced_host_list",))
     assert list(load({}, ["h[1:2]:22,x"], settings=settings).inventory.hosts) == ["h1", "h2", "x"]
     assert list(load({}, ["h[1:2],x"]).inventory.hosts) == ["h[1:2]", "x"]
 
 
-def test_a_directory_is_read_in_order_without_what_is_no_source(load: Any) -> None:
+def test_a_directory_is_read_in_order_and_non_sources_are_ignored(load: Any) -> None:
     files = {
         "inv/b.yml": "g: {hosts: {h: {a: b}}}\n",
         "inv/a.ini": "[g]\nfirst\nh a=a\n",
@@ -76,7 +76,7 @@ def test_a_directory_is_read_in_order_without_what_is_no_source(load: Any) -> No
     assert loaded.inventory.hosts["last"].inventory_dir.endswith("inv/sub")
 
 
-def test_an_ini_may_speak_of_groups_of_earlier_sources(load: Any) -> None:
+def test_an_ini_may_refer_to_groups_of_earlier_sources(load: Any) -> None:
     more = "[g:vars]\nx=1\n[p:children]\ng\n"
     loaded = load({"inv/a.ini": "[g]\nh\n", "inv/b.ini": more}, ["inv"])
     assert not loaded.warnings
@@ -100,7 +100,7 @@ def test_a_broken_file_in_a_directory_is_a_warning(load: Any) -> None:
     assert [note.split(":")[0] for note in warning.notes] == ["auto", "yaml", "ini"]
 
 
-def test_a_source_that_ends_in_a_fault_leaves_nothing_behind(load: Any) -> None:
+def test_a_source_that_ends_in_an_error_leaves_nothing_behind(load: Any) -> None:
     loaded = load({"a.ini": "[g]\nh\n", "b.ini": "[k]\nx\n[g:vars\n"})
     assert list(loaded.inventory.hosts) == ["h"]
     assert "k" not in loaded.inventory.groups
@@ -143,7 +143,7 @@ def test_one_name_for_group_and_host_is_a_warning(load: Any) -> None:
     assert load({"a.ini": "[web]\nweb\n"}).codes == ["name-twice"]
 
 
-def test_group_names_that_are_no_variable_names(load: Any) -> None:
+def test_group_names_that_are_not_variable_names(load: Any) -> None:
     files = {"a.ini": "[db-x]\nh\n[1st:children]\ndb-x\n"}
     loaded = load(files)
     assert loaded.codes == ["group-name"]
@@ -238,7 +238,7 @@ def test_a_vars_file_must_hold_a_mapping(load: Any) -> None:
         values(loaded, "h")
 
 
-def test_thousands_of_hosts_cost_no_look_at_the_disk_each(load: Any) -> None:
+def test_thousands_of_hosts_need_no_disk_access_each(load: Any) -> None:
     inventory = load({"hosts": "h[1:3000]\n", "host_vars/h7": "a: 1\n"}, ["hosts"]).inventory
     with calls_of(Path.is_file) as looked:
         assert sum("a" in merged(host_layers(inventory, host)) for host in inventory.hosts.values()) == 1
@@ -300,7 +300,7 @@ def test_a_script_that_fails_is_shown_with_its_reason(load: Any, body: str, word
 
 
 @pytest.mark.parametrize("body", ["exit 3", "echo no", r"printf '\377'", "echo '[]'", "true"])
-def test_what_a_script_that_fails_wrote_to_standard_error_is_told(load: Any, body: str) -> None:
+def test_standard_error_of_a_failing_script_is_reported(load: Any, body: str) -> None:
     loaded = load({"inv.sh": f"#!/bin/sh\necho why >&2\n{body}\n"})
     assert "why" in loaded.warnings[0].notes
 
@@ -340,7 +340,7 @@ def test_a_file_without_extension_may_be_of_any_kind(load: Any, text: str) -> No
         pytest.param("[web]\nh a = 1\n", (2, 3), id="INI"),
     ],
 )
-def test_a_broken_file_without_extension_is_judged_as_what_it_looks_like(
+def test_a_broken_file_without_extension_is_reported_by_its_likely_format(
     load: Any, text: str, place: tuple[int, int]
 ) -> None:
     (warning, _) = load({"hosts": text}).warnings
@@ -362,7 +362,7 @@ def test_nothing_to_read_is_an_inventory_without_hosts(load: Any) -> None:
     assert not loaded.inventory.hosts
 
 
-def test_endings_of_yaml_inventories_can_be_set(load: Any, tmp_path: Path) -> None:
+def test_extensions_of_yaml_inventories_can_be_set(load: Any, tmp_path: Path) -> None:
     settings = load_settings({"ANSIBLE_INVENTORY_PLUGIN_EXTS": ".yml, .winrm"}, str(tmp_path))
     loaded = load({"a.winrm": "web: {hosts: {h: }}\n"}, settings=settings)
     assert loaded.inventory.hosts_in("web") == ["h"]

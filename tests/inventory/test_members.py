@@ -125,7 +125,7 @@ def test_a_host_of_thousands_costs_few_bytes() -> None:
 def test_a_host_without_variables_gets_a_mapping_of_its_own_to_change() -> None:
     one, other = Host("one"), Host("other")
     with pytest.raises(TypeError):
-        one.vars["x"] = 1  # type: ignore[index]  # readers have no business here
+        one.vars["x"] = 1  # type: ignore[index]  # private; other code must not read this
     one.own_vars()["x"] = 1
     assert (one.vars, other.vars) == ({"x": 1}, {})
     assert one.own_vars() is one.vars

@@ -85,12 +85,12 @@ def test_a_cycle_is_named(links: list[tuple[str, str]], cycle: str) -> None:
         inventory.add_child(*links[-1])
 
 
-def test_a_group_in_itself_is_a_fault() -> None:
+def test_a_group_in_itself_is_an_error() -> None:
     with pytest.raises(InventoryError, match="its own child"):
         Inventory().add_child("a", "a")
 
 
-def test_a_source_at_fault_leaves_nothing_behind() -> None:
+def test_a_source_with_an_error_leaves_nothing_behind() -> None:
     inventory = inventory_of("[a:children]\nb\n[b]\nh\n")
     before = pickle.dumps({name: (list(g.children), list(g.hosts)) for name, g in inventory.groups.items()})
     with pytest.raises(InventoryError):
@@ -118,7 +118,7 @@ def test_the_implicit_localhost_is_in_no_group_and_no_list() -> None:
     assert inventory.localhost("h") is None
 
 
-def test_a_named_localhost_is_no_implicit_one() -> None:
+def test_a_named_localhost_is_not_the_implicit_one() -> None:
     inventory = inventory_of("localhost a=1\n")
     assert inventory.localhost() is None
     assert inventory.get_host("localhost") is inventory.hosts["localhost"]
@@ -126,7 +126,7 @@ def test_a_named_localhost_is_no_implicit_one() -> None:
     assert inventory.localhost("127.0.0.1") is None
 
 
-def test_changes_at_run_time_count_the_version_up_and_show() -> None:
+def test_changes_at_run_time_raise_the_version_and_are_visible() -> None:
     inventory = inventory_of("[g]\nh\n")
     assert inventory.groups_map()["g"] == ["h"]
     before = inventory.version
@@ -140,7 +140,7 @@ def test_changes_at_run_time_count_the_version_up_and_show() -> None:
     assert inventory.groups_map()["fresh"] == ["new", "h"]
 
 
-def test_the_first_source_is_a_hosts_source() -> None:
+def test_inventory_file_is_the_first_source_of_a_host() -> None:
     host = inventory_of("h\n").hosts["h"]
     assert (host.inventory_file, host.inventory_dir) == ("/inv/hosts", "/inv")
 

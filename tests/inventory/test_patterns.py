@@ -106,13 +106,13 @@ def test_a_part_that_names_nothing_is_a_warning(pattern: str, left: str) -> None
 
 
 @pytest.mark.parametrize("pattern", ["a[9]", "ungrouped:&e", "all:!all"])
-def test_naming_no_host_of_what_exists_is_no_warning(pattern: str) -> None:
+def test_a_valid_pattern_without_hosts_gives_no_warning(pattern: str) -> None:
     warnings: list[Diagnostic] = []
     assert names(pattern, warnings=warnings) == []
     assert not warnings
 
 
-def test_warnings_come_each_time_and_know_the_place() -> None:
+def test_warnings_are_repeated_and_have_a_location() -> None:
     inventory, warnings = tree(), list[Diagnostic]()
     for _ in range(2):
         select(inventory, Trusted("hc3", Origin("site.yml", 2, 10)), on_warning=warnings.append)
@@ -147,7 +147,7 @@ def test_a_limit_that_leaves_nothing_is_an_error() -> None:
     assert caught.value.diagnostics[0].help
 
 
-def test_a_limit_may_stand_in_a_file(tmp_path: Path) -> None:
+def test_a_limit_may_come_from_a_file(tmp_path: Path) -> None:
     retry = tmp_path / "site.retry"
     retry.write_text("# failed\nhc1\n\n  hd* # two\n!hd2\n")
     assert names("all", f"@{retry}") == ["hd1", "hc1"]

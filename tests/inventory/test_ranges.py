@@ -26,14 +26,14 @@ from pyplay.inventory.ranges import MOST_NAMES, RangeFault, expand_host, expand_
         pytest.param("h[3:1]", [], id="backwards is empty"),
     ],
 )
-def test_a_range_stands_for_these_names(text: str, expected: list[str]) -> None:
+def test_a_range_expands_to_these_names(text: str, expected: list[str]) -> None:
     assert expand_range(text) == expected
 
 
 @pytest.mark.parametrize(
     "text", ["h[x]", "h[1:]", "h[01:3]", "h[1:3:0]", "h[1:3:-1]", "h[1:b]", "h[1:3", "h[b:a]", "h[1:2:3:4]"]
 )
-def test_a_range_that_cannot_be_read_is_a_fault(text: str) -> None:
+def test_a_range_that_cannot_be_read_is_an_error(text: str) -> None:
     with pytest.raises(RangeFault):
         expand_range(text)
 
@@ -55,7 +55,7 @@ def test_a_range_makes_no_more_names_than_memory_holds(text: str) -> None:
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 50_000  # KiB
 
 
-def test_as_many_names_as_may_be_are_made() -> None:
+def test_the_largest_allowed_range_is_expanded() -> None:
     names = expand_range(f"h[1:{MOST_NAMES}]")
     assert (len(names), names[0], names[-1]) == (MOST_NAMES, "h1", f"h{MOST_NAMES}")
 

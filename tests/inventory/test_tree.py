@@ -54,7 +54,7 @@ def test_a_lone_name_is_one_host() -> None:
         ("- g", (1, 1), "mapping of group names"),
     ],
 )
-def test_a_fault_is_shown_at_its_place(text: str, place: tuple[int, int], words: str) -> None:
+def test_an_error_is_shown_at_its_place(text: str, place: tuple[int, int], words: str) -> None:
     with pytest.raises(InventoryError) as caught:
         parse(text)
     fault = caught.value.diagnostics[0]
@@ -62,7 +62,7 @@ def test_a_fault_is_shown_at_its_place(text: str, place: tuple[int, int], words:
     assert words in fault.message
 
 
-def test_what_is_no_part_of_a_group_is_left_out_with_a_warning() -> None:
+def test_an_unknown_key_of_a_group_is_left_out_with_a_warning() -> None:
     warnings: list[Diagnostic] = []
     result = parse("g:\n  hots: {a: }\n  hosts: {b: }\nnot: 3\n", warnings)
     assert list(result.hosts) == ["b"]

@@ -88,7 +88,7 @@ def test_values_are_what_literal_eval_gives_or_the_text(text: str) -> None:
 
 
 @given(st.lists(st.sampled_from(["a", "b=1", " ", "  ", '"', "'", "\\", "#", "x y", "é", "="])).map("".join))
-def test_words_are_those_of_a_shell(line: str) -> None:
+def test_a_line_is_split_as_by_a_shell(line: str) -> None:
     try:
         expected = shlex.split(line, comments=True)
     except ValueError:
@@ -109,5 +109,5 @@ def test_words_know_their_columns() -> None:
         ("{1j: 2}", "{1j: 2}"), ("{(1, 2): 3}", "{(1, 2): 3}"), ("{None: 1}", {None: 1}), ("{{1}}", "{{1}}"),
     ],
 )  # fmt: skip
-def test_what_playbooks_have_no_type_for_is_text(text: str, value: Any) -> None:
+def test_literals_of_types_that_playbooks_lack_stay_text(text: str, value: Any) -> None:
     assert parse_value(text, HERE) == value

@@ -25,7 +25,7 @@ def kinds_of(keyword: str) -> frozenset[str]:
 
 
 def runs() -> list[list[Variant]]:
-    """Return the plays of the table, those together that can be plays of one run."""
+    """Return the plays of the table, grouped so that each group can share one run."""
     together: list[Variant] = []
     apart: list[list[Variant]] = []
     for keyword, entry in TABLE.items():
@@ -47,7 +47,7 @@ def label(plays: list[Variant]) -> str:
     return plays[0].id if len(plays) == 1 else f"{plays[0].keyword} to {plays[-1].keyword}"
 
 
-def test_the_table_is_whole() -> None:
+def test_the_table_is_complete() -> None:
     of_ansible = {name: row for name, row in KEYWORDS.items() if name not in OUR_OWN}
     pairs = {(keyword, kind) for keyword, row in of_ansible.items() for kind in row.on}
     options = {f"loop_control.{option}" for option in LOOP_CONTROL}

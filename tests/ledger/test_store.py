@@ -35,7 +35,7 @@ def pulled(ledger: SqlLedger) -> list[str]:
     return file.getvalue().splitlines()
 
 
-def test_entries_come_back_whatever_a_host_calls_them(ledger: SqlLedger) -> None:
+def test_entries_come_back_whatever_names_a_host_gives_them(ledger: SqlLedger) -> None:
     names = [
         "/a",
         "/ü'; --",
@@ -122,7 +122,7 @@ def test_locks_are_taken_all_or_none(ledger: SqlLedger, held: list[str], wanted:
         pytest.param(True, 100, True, id="a process elsewhere is waited for"),
     ],
 )
-def test_whom_a_lock_waits_for(ledger: SqlLedger, *, elsewhere: bool, lease: float, waits: bool) -> None:
+def test_which_holders_a_lock_waits_for(ledger: SqlLedger, *, elsewhere: bool, lease: float, waits: bool) -> None:
     with subprocess.Popen(["true"]) as ended:
         holder = replace(Locks(ledger, "apply").holder, pid=ended.pid)
     ledger.lock(["a"], replace(holder, space="elsewhere") if elsewhere else holder, lease)
@@ -157,7 +157,7 @@ def test_push_takes_only_a_whole_and_current_pull(ledger: SqlLedger, tmp_path: P
     assert pulled(ledger)[1:] == others[1:]
 
 
-def test_a_migration_is_whole_and_an_older_pyplay_stays_out(ledger: SqlLedger) -> None:
+def test_a_migration_is_atomic_and_an_older_pyplay_is_refused(ledger: SqlLedger) -> None:
     ledger.write(Batch(put=[ENTRY]))
     database, step = ledger.database, "CREATE TABLE later (data {bytes})"
     with pytest.raises(LedgerError):

@@ -1,4 +1,4 @@
-"""Archives of providers: names as they are in the file, what is damaged, what clients or we refuse."""
+"""Provider archives: raw member names, damaged archives, and what clients or pyplay refuse."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def h1(files: Files) -> str:
 )
 @pytest.mark.parametrize("flagged", [True, False])
 def test_h1_is_what_terraform_computes(tmp_path: Path, files: Files, counted: Files, *, flagged: bool) -> None:
-    """Seen with 0.13 and 0.15: they install by these hashes alone."""
+    """Observed with 0.13 and 0.15, which install by these hashes alone."""
     archive = packed([*files, PROGRAM])
     (tmp_path / "one.zip").write_bytes(archive if flagged else without_utf8_flag(archive))
     assert archive_hashes(tmp_path / "one.zip")[0] == h1([*counted, PROGRAM])
@@ -94,7 +94,7 @@ def test_h1_does_not_depend_on_how_files_are_packed(
 
 
 @pytest.mark.parametrize("method", METHODS.values(), ids=METHODS)
-def test_a_damaged_archive_is_told_in_one_line(tmp_path: Path, method: int) -> None:
+def test_a_damaged_archive_is_reported_in_one_line(tmp_path: Path, method: int) -> None:
     chance = random.Random(method)
     whole = packed([PROGRAM, ("docs/ä.md", chance.randbytes(300)), ("LICENSE", b"MIT\n" * 50)], method)
     path = tmp_path / "one.zip"
@@ -109,7 +109,7 @@ def test_a_damaged_archive_is_told_in_one_line(tmp_path: Path, method: int) -> N
         except ContentError as error:
             told.append(str(error))
     assert all(str(path) in line for line in told)
-    assert len(told) > 200  # the rest hit what no reader looks at, such as times
+    assert len(told) > 200  # the other changes hit bytes that no reader checks, such as times
 
 
 @pytest.mark.parametrize("method", ["bzip2", "lzma"])
@@ -119,7 +119,7 @@ def test_what_terraform_cannot_unpack_is_refused(tmp_path: Path, method: str) ->
         read_entries(tmp_path / "one.zip")
 
 
-def test_what_is_too_large_unpacked_is_refused_unread(tmp_path: Path) -> None:
+def test_an_archive_that_unpacks_too_large_is_refused_unread(tmp_path: Path) -> None:
     (tmp_path / "one.zip").write_bytes(packed([PROGRAM, ("zeros", bytes(2 << 20))]))
     with pytest.raises(ContentError, match="more than 1 MB"):
         read_entries(tmp_path / "one.zip", max_bytes=1 << 20)
@@ -159,6 +159,6 @@ def test_an_archive_without_its_program_is_not_published(tmp_path: Path, files: 
         publish(tmp_path, packed(files))
 
 
-def test_directories_of_their_own_are_warned_of(tmp_path: Path) -> None:
+def test_directory_entries_are_warned_about(tmp_path: Path) -> None:
     said = publish(tmp_path, packed([PROGRAM, ("docs/", b""), ("docs/a", b"x")]))
     assert [line for line in said if line.startswith("warning: ") and "zip -D" in line]

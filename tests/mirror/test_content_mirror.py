@@ -102,7 +102,7 @@ def test_a_changed_archive_under_a_published_version_is_refused(project: InProce
     assert "does not match" in project.run(words, 1)
 
 
-def test_the_first_source_that_has_it_wins_and_a_failure_ends_the_search(project: InProcess) -> None:
+def test_the_first_source_with_the_content_wins_and_a_failure_ends_the_search(project: InProcess) -> None:
     build(project)
     project.galaxy.add("acme.app", "2.0.0")
     sources = project.root / "pyplay.yml"
@@ -181,7 +181,7 @@ def test_an_archive_outside_of_the_directory_is_refused(project: InProcess, url:
         ("sources: [{filesystem_mirror: nowhere}]", "is not a directory"),
     ],
 )
-def test_faults_of_the_sources_have_their_place(project: InProcess, text: str, said: str) -> None:
+def test_errors_in_the_sources_have_a_location(project: InProcess, text: str, said: str) -> None:
     (project.root / "pyplay.yml").write_text(text + "\n")
     told = project.run(project.words("acme.app"), 1)
     assert said in told

@@ -76,7 +76,7 @@ def test_addresses_are_of_small_ascii_letters(text: str, expected: str) -> None:
     "text",
     ["", "a//b", "a/b/c/d", "example.com:8443/acme/demo", "localhost/acme/demo", "../a/b", "x.y/../c", "x.y/a/b c"],
 )
-def test_what_is_no_address_is_refused(text: str) -> None:
+def test_an_invalid_address_is_refused(text: str) -> None:
     with pytest.raises(ContentError):
         read_address(text)
 
@@ -167,8 +167,8 @@ def test_a_published_archive_does_not_change(tmp_path: Path) -> None:
         build(tmp_path / "m", tmp_path / "a")
 
 
-def test_a_reader_sees_a_whole_site_at_any_moment(tmp_path: Path) -> None:
-    """Whatever is published last before a build is killed: what is listed is there."""
+def test_a_reader_sees_a_complete_site_at_any_moment(tmp_path: Path) -> None:
+    """Whenever a build is killed, every file that the site lists exists."""
     for number in range(3):
         provider(tmp_path / "a", f"1.{number}.0")
     layout = Layout(tmp_path / "m")
@@ -206,7 +206,7 @@ def test_verify_names_what_is_wrong(tmp_path: Path) -> None:
         assert part in faults
 
 
-def test_mirrors_are_merged_only_if_they_are_whole(tmp_path: Path) -> None:
+def test_mirrors_are_merged_only_if_they_are_intact(tmp_path: Path) -> None:
     path = provider(tmp_path / "a")
     other = build(tmp_path / "one", tmp_path / "a")
     layout = Layout(tmp_path / "two")
@@ -236,7 +236,7 @@ def test_zips_must_say_what_they_are(tmp_path: Path, name: str, message: str) ->
         zips_of(tmp_path)
 
 
-def test_zips_that_lie_flat_belong_to_whom_is_named(tmp_path: Path) -> None:
+def test_zips_in_a_flat_directory_belong_to_the_named_provider(tmp_path: Path) -> None:
     pack(tmp_path / "terraform-provider-demo_1.0.0_linux_amd64.zip")
     assert str(zips_of(tmp_path, "example.com/acme")[0].address) == "example.com/acme/demo"
 
@@ -280,7 +280,7 @@ def test_the_server_gives_types_ranges_and_tags(site: tuple[str, ssl.SSLContext,
 @pytest.mark.parametrize(
     "path", ["", "example.com", "nothing.json", "../secret", "%2e%2e/secret", ".pyplay-mirror.lock", "example.com/%00"]
 )
-def test_the_server_gives_files_of_the_mirror_alone(site: tuple[str, ssl.SSLContext, Path], path: str) -> None:
+def test_the_server_serves_only_files_of_the_mirror(site: tuple[str, ssl.SSLContext, Path], path: str) -> None:
     assert get(site, path)[0] == 404
 
 

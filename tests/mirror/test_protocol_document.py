@@ -1,4 +1,4 @@
-"""The tables of the protocol's document name tests that there are."""
+"""The tables of the protocol document name existing tests."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ HERE = Path(__file__).parent
 DOCUMENT = HERE.parents[1] / "docs" / "mirror-protocol.md"
 
 
-def test_the_tables_name_tests_that_there_are() -> None:
+def test_the_tables_name_existing_tests() -> None:
     named = set(re.findall(r"`(test_\w+)`", DOCUMENT.read_text()))
     defined = {
         name

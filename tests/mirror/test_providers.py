@@ -112,7 +112,7 @@ def test_base_urls(url: str, expected: str | None) -> None:
 
 
 def test_a_mirror_is_asked_for_two_documents_and_an_archive_alone(site: TlsSite, tmp_path: Path) -> None:
-    """No discovery, no look at the base URL; the host of the address is part of the path, `+` stands as it is."""
+    """No discovery and no request for the base URL. The address's host is part of the path, and `+` is not escaped."""
     publish(site, tmp_path, "1.0.0", "2.0.0+build.1")
     source = mirror(site)
     assert source.versions(DEMO) == ["1.0.0", "2.0.0+build.1"]
@@ -142,7 +142,7 @@ def test_credentials_go_with_documents_and_never_with_archives(site: TlsSite, tm
     assert [each.headers.get("Authorization") for each in site.asked] == ["Bearer one", "Bearer one", None]
 
 
-def test_a_mirror_without_the_provider_is_no_failure(site: TlsSite) -> None:
+def test_a_mirror_without_the_provider_is_not_a_failure(site: TlsSite) -> None:
     with pytest.raises(NotFoundError, match=r"does not have example\.com/acme/demo"):
         mirror(site).versions(DEMO)
 
@@ -268,7 +268,7 @@ def test_a_registry_that_the_user_names_needs_no_discovery(origin: OriginRegistr
         ({"signing_keys": []}, "no signed checksums"),
     ],
 )
-def test_what_a_registry_cannot_prove_is_not_taken(
+def test_an_archive_that_a_registry_cannot_prove_is_refused(
     origin: OriginRegistry, tmp_path: Path, changes: dict[str, Any], why: str
 ) -> None:
     origin.add("1.0.0", LINUX, **changes)
@@ -277,9 +277,7 @@ def test_what_a_registry_cannot_prove_is_not_taken(
     assert not (tmp_path / "a").exists()
 
 
-def test_a_registry_without_signatures_is_taken_at_its_word_where_that_is_allowed(
-    origin: OriginRegistry, tmp_path: Path
-) -> None:
+def test_a_registry_without_signatures_is_trusted_where_that_is_allowed(origin: OriginRegistry, tmp_path: Path) -> None:
     origin.add("1.0.0", LINUX, signing_keys=None)
     registry(origin.site, unverified=True).fetch(DEMO, "1.0.0", LINUX, tmp_path / "a", no_progress)
     origin.add("1.0.0", LINUX, signing_keys=None, shasum="0" * 64)
@@ -315,7 +313,7 @@ def test_hostile_documents_of_a_registry(origin: OriginRegistry, text: str, why:
 
 
 @pytest.mark.parametrize(("text", "newest"), CONSTRAINTS)
-def test_constraints_want_what_terraform_takes(text: str, newest: str) -> None:
+def test_constraints_choose_as_terraform_does(text: str, newest: str) -> None:
     """Compared with the real one in `test_real_terraform`."""
     assert next(iter(Constraint(text).among(VERSIONS)), "") == newest
 
@@ -323,13 +321,13 @@ def test_constraints_want_what_terraform_takes(text: str, newest: str) -> None:
 @pytest.mark.parametrize(
     "text", ["v1.2", "1.x", "1.*", "=> 1", "1.2.3.4", "1,", ",", "latest", "~> ", "1 2", "1.2-beta", "1" * 500]
 )
-def test_what_is_no_constraint(text: str) -> None:
+def test_invalid_constraints(text: str) -> None:
     with pytest.raises(ValueError, match=r"."):
         Constraint(text)
 
 
 @given(st.text(max_size=30))
-def test_any_text_is_a_constraint_or_a_fault(text: str) -> None:
+def test_any_text_is_a_constraint_or_an_error(text: str) -> None:
     try:
         constraint = Constraint(text)
     except ValueError:
@@ -386,7 +384,7 @@ def test_providers_in_every_form(tmp_path: Path) -> None:
         ("providers:\n  - address: a/b\n    unverified: maybe", ":3:5", "must be true or false"),
     ],
 )
-def test_faulty_providers_are_told_with_their_place(tmp_path: Path, text: str, place: str, why: str) -> None:
+def test_invalid_providers_are_reported_with_their_location(tmp_path: Path, text: str, place: str, why: str) -> None:
     with pytest.raises(ContentError, match=why) as error:
         wanted(tmp_path, text)
     assert place in str(error.value.diagnostics[0].origin)
@@ -450,7 +448,7 @@ def test_a_mirror_is_built_from_another_mirror_and_from_zips(site: TlsSite, tmp_
         ("version", "no version of .* that satisfies > 9"), ("hostile", "would be unpacked outside the directory"),
     ],
 )  # fmt: skip
-def test_what_cannot_be_had_is_not_published_and_the_rest_is(
+def test_unavailable_versions_are_not_published_and_the_rest_is(
     origin: OriginRegistry, tmp_path: Path, change: str, why: str
 ) -> None:
     for version in ("1.0.0", "1.1.0", "1.2.0"):
@@ -479,7 +477,7 @@ def test_what_cannot_be_had_is_not_published_and_the_rest_is(
         assert layout.faults() == []
 
 
-def test_a_build_goes_on_with_what_an_earlier_one_fetched_in_part(origin: OriginRegistry, tmp_path: Path) -> None:
+def test_a_build_resumes_the_partial_downloads_of_an_earlier_one(origin: OriginRegistry, tmp_path: Path) -> None:
     origin.add("1.0.0", LINUX)
     at = "/files/terraform-provider-demo_1.0.0_linux_amd64.zip"
     whole = origin.site.answers[at]
@@ -493,7 +491,7 @@ def test_a_build_goes_on_with_what_an_earlier_one_fetched_in_part(origin: Origin
     assert next(each.headers["Range"] for each in origin.site.asked if each.path == at).startswith("bytes=")
 
 
-def test_a_build_that_is_killed_leaves_a_whole_site_and_is_gone_on_with(origin: OriginRegistry, tmp_path: Path) -> None:
+def test_a_killed_build_leaves_a_complete_site_and_can_be_resumed(origin: OriginRegistry, tmp_path: Path) -> None:
     """The second archive is held back until the build is dead."""
     for version in ("1.0.0", "1.1.0"):
         origin.add(version, LINUX)

@@ -154,7 +154,7 @@ def test_hashes_of_the_mirror(program: Path, tmp_path: Path, mirror: Mirror, has
 
 
 @ALL
-def test_old_ones_know_one_scheme_alone(program: Path, tmp_path: Path, mirror: Mirror) -> None:
+def test_old_versions_know_only_one_hash_scheme(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     """hashicorp/terraform 27984: a list of `zh:` alone is no use to 0.13. A pyplay mirror lists both."""
     both = Layout(mirror[1]).packages(DEMO, "1.0.0")[LINUX].hashes
     assert [each[:3] for each in both] == ["h1:", "zh:"]
@@ -165,7 +165,7 @@ def test_old_ones_know_one_scheme_alone(program: Path, tmp_path: Path, mirror: M
 
 
 @LOCKING
-def test_another_archive_than_the_lock_says_is_refused(program: Path, tmp_path: Path, mirror: Mirror) -> None:
+def test_an_archive_that_differs_from_the_lock_is_refused(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror)
     assert work.init()[0] == 0
     archive = mirror[1] / str(DEMO) / f"terraform-provider-demo_1.0.0_{LINUX}.zip"
@@ -178,7 +178,7 @@ def test_another_archive_than_the_lock_says_is_refused(program: Path, tmp_path: 
 
 
 @EDGE_SITES
-def test_what_is_not_there(program: Path, tmp_path: Path, mirror: Mirror) -> None:
+def test_missing_providers_and_versions(program: Path, tmp_path: Path, mirror: Mirror) -> None:
     work = workspace(program, tmp_path, mirror, ">= 9.0")
     assert work.init()[0] != 0
     add(mirror[1], "9.1.0", "plan9_386")
@@ -219,7 +219,7 @@ def test_base_urls_that_terraform_takes(program: Path, tmp_path: Path, mirror: M
 
 
 def copied(root: Path, site: TlsSite) -> None:
-    """Serve the mirror at `root` by a server that keeps what it is asked."""
+    """Serve the mirror at `root` with a server that records its requests."""
     for path in (path for path in root.rglob("*") if path.is_file()):
         kind = "application/json" if path.suffix == ".json" else "application/zip"
         site.answers[f"/{path.relative_to(root)}"] = Answer(path.read_bytes(), kind=kind)
@@ -227,7 +227,7 @@ def copied(root: Path, site: TlsSite) -> None:
 
 @ALL
 def test_credentials_on_a_port(program: Path, tmp_path: Path) -> None:
-    """A token for host:port goes with the documents and not with the archive, as ours does."""
+    """A token for host:port is sent for documents and not for the archive, as pyplay does."""
     add(tmp_path / "m", "1.0.0")
     cert, key = certificate(tmp_path / "tls")
     with serving(TlsSite(cert, key)) as site:
@@ -302,9 +302,7 @@ def test_constraints_choose_what_terraform_chooses(program: Path, tmp_path: Path
 
 @EDGES
 def test_mirror_and_registry_at_once(program: Path, tmp_path: Path) -> None:
-    """hashicorp/terraform 39104: with `direct` beside a mirror, the newest version over all is sought at the first that
-    has the provider; where that is a mirror without this version, or one that fails, nothing is installed.
-    """
+    """hashicorp/terraform 39104: with `direct` beside a mirror, the newest version overall is requested from the first source with the provider. If that is a mirror without this version, or one that fails, nothing is installed."""
     cert, key = certificate(tmp_path / "tls")
     signer = Signer(tmp_path / "g")
     add(tmp_path / "m", "1.0.0")

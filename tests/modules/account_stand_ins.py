@@ -196,7 +196,7 @@ def pw(verb: str, words: list[str]) -> None:
 
 
 def luseradd(options: Options, words: list[str]) -> None:
-    """Be libuser's, which has fewer options."""
+    """libuser's useradd, which has fewer options."""
     useradd(options, words)
 
 
@@ -208,7 +208,7 @@ KNOWN = {
 
 
 def main() -> None:
-    """Be the program that is named."""
+    """Act as the program that the first argument names."""
     name, words = sys.argv[1], sys.argv[2:]
     with (TOP / "log").open("a") as log:
         log.write(" ".join([name, *words]) + "\n")

@@ -18,7 +18,7 @@ MODULES = Path(__file__).resolve().parents[2] / "modules"
 
 
 class RunModule(Protocol):
-    """Runs a module with the given options and gives its result."""
+    """Runs a module with the given options and returns its result."""
 
     def __call__(self, name: str, /, *, check: bool = False, diff: bool = False, **args: Any) -> dict[str, Any]: ...
 
@@ -34,7 +34,7 @@ def load_module(name: str) -> Any:
 
 
 def run_module(name: str, /, *, check: bool = False, diff: bool = False, **args: Any) -> dict[str, Any]:
-    """Run a module and return its result without what was asked."""
+    """Run a module and return its result without `invocation`."""
     loaded = load_module(name)
     given = {key: str(value) if isinstance(value, Path) else value for key, value in args.items()}
     given.update(_ansible_check_mode=check, _ansible_diff=diff)
@@ -55,5 +55,5 @@ def module() -> Iterator[RunModule]:
 
 @pytest.fixture
 def load() -> Any:
-    """Import a module's file and give it."""
+    """Return a function that imports a module's file."""
     return load_module

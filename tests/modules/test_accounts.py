@@ -1,4 +1,4 @@
-"""user and group with the programs of shadow-utils, busybox and FreeBSD, which stand-ins play."""
+"""user and group, with stand-ins for the programs of shadow-utils, busybox and FreeBSD."""
 
 from __future__ import annotations
 
@@ -140,7 +140,7 @@ STEPS: list[tuple[str, dict[str, Any], dict[str, list[str]]]] = [
 
 
 @pytest.mark.parametrize("name", FAMILIES)
-def test_a_life_of_an_account(module: RunModule, family: Callable[[str], Path], name: str) -> None:
+def test_the_life_cycle_of_an_account(module: RunModule, family: Callable[[str], Path], name: str) -> None:
     top = family(name)
     log = top / "log"
     for what, args, expected in STEPS:
@@ -216,7 +216,7 @@ def test_an_option_for_other_systems_changes_nothing_and_says_so(
     assert [option in text for option, text in zip(args, result["warnings"], strict=True)] == [True]
 
 
-def test_a_program_that_refuses_is_told_with_its_words(module: RunModule, family: Callable[[str], Path]) -> None:
+def test_a_failing_program_is_reported_with_its_message(module: RunModule, family: Callable[[str], Path]) -> None:
     top = family("shadow")
     (top / "bin/useradd").write_text("#!/bin/sh\necho useradd: no >&2; exit 4\n")
     result = module("user", name="ann", local=True, **HOME)

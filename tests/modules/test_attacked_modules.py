@@ -39,8 +39,7 @@ FILE, SUB = "mine|link|file", "sub|sublink|directory"
 class Row:
     """A module's options (`@` is the attacker's directory, `%` root's, `#` a number that grows) and names to swap.
 
-    `#2` is 0 or 1 in turn; `again` are options for further calls of each turn. `whole`: it replaces all content, also
-    that of a file to which a link leads that it follows.
+    `#2` is 0 or 1 in turn; `again` are options for further calls of each turn. `whole`: it replaces all content, even through a link.
     """
 
     module: str
@@ -163,7 +162,7 @@ ELSEWHERE = {
     "tempfile": "makes a file or directory anew, never one that is there",
     "user": "home directories stay root's until they are whole; keys are made in a directory of root",
 }
-"""Modules that write and take no path into which an attacker could be led, and why."""
+"""Modules that write but take no path that an attacker could redirect, with the reason."""
 
 OURS = {
     *(
@@ -214,7 +213,7 @@ ALLOWED = {
     ("src/pyplay/remote/module_utils/urls.py", "tempfile.mkstemp"): "made anew",
     ("src/pyplay/remote/runner.py", "os.mkdir"): "made anew",
 }
-"""Calls that change what is at a path, in code for hosts, and why nobody can lead them astray."""
+"""Calls in host-side code that write by path, with the reason why they cannot be redirected."""
 
 
 def calls(path: Path) -> Iterator[tuple[str, ast.Call]]:
@@ -263,7 +262,7 @@ def test_code_for_hosts_changes_files_through_descriptors() -> None:
 
 @pytest.fixture
 def place() -> Iterator[Path]:
-    """A directory that others may enter, as those of pytest may not be."""
+    """A directory that other users may enter, unlike pytest's."""
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
         Path(folder).chmod(0o755)
         yield Path(folder)
@@ -332,8 +331,8 @@ def status_of(path: Path) -> tuple[int, int, int]:
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root, whom an attacker wants to lead astray")
 @pytest.mark.parametrize("row", ROWS, ids=lambda row: f"{row.module} {row.label}".strip())
-def test_root_is_not_led_astray(module: RunModule, place: Path, row: Row, port: str) -> None:
-    """What root alone may read comes to where others may as little as theirs into a file of root's.
+def test_root_is_not_redirected(module: RunModule, place: Path, row: Row, port: str) -> None:
+    """Root's private content never becomes readable by others, and their content never gets into root's files.
 
     A link that is followed (most do, as in Ansible) leads to the victim: it is edited then, as the task says.
     """

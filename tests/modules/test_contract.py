@@ -1,4 +1,4 @@
-"""What every module that changes something keeps to: check predicts, check never writes, the second run is unchanged."""
+"""The contract of every module that writes: check mode predicts, it never writes, and a second run changes nothing."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ MODULES = HERE.parents[1] / "modules"
 
 
 def snapshot(top: Path) -> dict[str, Any]:
-    """Return all that can be seen of a tree, but for the database of svn, which writes it while it looks."""
+    """Return the visible state of a tree, except svn's database, which svn writes even when it only reads."""
     seen: dict[str, Any] = {}
     for path in sorted(top.rglob("*")):
         if ".svn" in path.parts:
@@ -59,7 +59,7 @@ def placed(value: Any, top: Path) -> Any:
 
 
 def comparable(diff: Any) -> Any:
-    """Return a diff without times of now, which no check can foretell."""
+    """Return a diff without current times, which check mode cannot predict."""
     diff = copy.deepcopy(diff)
     for part in diff if isinstance(diff, list) else [diff]:
         for side in ("before", "after"):
@@ -134,7 +134,7 @@ def test_check_predicts_and_the_second_run_is_unchanged(
 
 
 @pytest.mark.parametrize("row", rows(skips=True))
-def test_check_passes_over_what_cannot_be_foretold(prepared: Callable[[Row], Any], tmp_path: Path, row: Row) -> None:
+def test_check_skips_what_cannot_be_predicted(prepared: Callable[[Row], Any], tmp_path: Path, row: Row) -> None:
     run = prepared(row)
     before = snapshot(tmp_path)
     predicted = run(check=True)
@@ -143,14 +143,14 @@ def test_check_passes_over_what_cannot_be_foretold(prepared: Callable[[Row], Any
     assert not predicted.get("changed")
 
 
-def test_every_module_keeps_to_it_or_changes_nothing() -> None:
+def test_every_module_keeps_the_contract_or_changes_nothing() -> None:
     tried = {row.module for row in ROWS}
     assert tried | READERS | ELSEWHERE.keys() == {path.stem for path in MODULES.glob("*.py")}
     assert not tried & READERS
 
 
 @pytest.mark.parametrize(("name", "file"), ELSEWHERE.items())
-def test_what_is_tried_elsewhere_is_tried_there(name: str, file: str) -> None:
+def test_modules_listed_as_tested_elsewhere_are_tested_there(name: str, file: str) -> None:
     constants = {
         node.value for node in ast.walk(ast.parse((HERE / f"{file}.py").read_text())) if isinstance(node, ast.Constant)
     }
@@ -158,9 +158,7 @@ def test_what_is_tried_elsewhere_is_tried_there(name: str, file: str) -> None:
 
 
 @pytest.mark.parametrize("name", ["owner", "group"])
-def test_an_account_that_is_not_there_yet_is_a_change_in_check_mode(
-    module: RunModule, tmp_path: Path, name: str
-) -> None:
+def test_an_account_that_is_missing_yet_is_a_change_in_check_mode(module: RunModule, tmp_path: Path, name: str) -> None:
     wanted: dict[str, Any] = {name: "no-such-account"}
     result = module("file", check=True, path=tmp_path / "new", state="touch", **wanted)
     assert (result["changed"], result.get("failed", False)) == (True, False)
@@ -168,10 +166,10 @@ def test_an_account_that_is_not_there_yet_is_a_change_in_check_mode(
 
 
 @pytest.mark.parametrize(("name", "kind"), [("owner", "user"), ("group", "group")])
-def test_what_is_there_cannot_be_given_to_an_account_that_is_not(
+def test_an_existing_file_cannot_be_given_to_a_missing_account(
     module: RunModule, tmp_path: Path, name: str, kind: str
 ) -> None:
-    """In check mode the result says what is missing: the worker knows whether a task before would have made it."""
+    """In check mode the result names what is missing. The worker knows whether an earlier task would create it."""
     path = tmp_path / "f"
     path.write_text("x")
     wanted: dict[str, Any] = {name: "no-such-account"}
@@ -185,9 +183,9 @@ def test_what_is_there_cannot_be_given_to_an_account_that_is_not(
 @pytest.mark.parametrize(
     ("asked", "kept", "changes"), [(0o2644, 0o644, []), (0o2600, 0o600, ["mode"]), (0o600, 0o600, ["mode"])]
 )
-def test_a_mode_that_the_kernel_does_not_take_is_no_change(asked: int, kept: int, changes: list[str]) -> None:
-    """Who is not in a file's group cannot have it run as the group: chmod succeeds without that bit."""
-    with tempfile.TemporaryDirectory(dir="/tmp") as top:  # where everybody may go
+def test_a_mode_that_the_kernel_does_not_accept_is_not_a_change(asked: int, kept: int, changes: list[str]) -> None:
+    """A user outside a file's group cannot set its setgid bit: chmod succeeds without setting it."""
+    with tempfile.TemporaryDirectory(dir="/tmp") as top:  # a directory that every user may enter
         path = Path(top) / "f"
         path.touch(0o644)
         os.chown(path, 65534, 0)

@@ -22,7 +22,7 @@ KEYS = {
     "check_mode", "diff", "resource", "undo", "platforms", "needs_site", "returns", "free_form", "finish",
     "shared",
 }  # fmt: skip
-STRICT = ("-W", "error", "-I")  # what a Python of tomorrow refuses, its warnings name today
+STRICT = ("-W", "error", "-I")  # today's warnings are errors in a future Python
 RUNNER = "import sys, runpy; sys.path.insert(0, sys.argv.pop(1)); del sys.argv[0]; runpy.run_path(sys.argv[0], run_name='__main__')"
 
 
@@ -42,7 +42,7 @@ def walk(options: dict[str, Any]) -> list[tuple[str, dict[str, Any]]]:
 
 
 @pytest.mark.parametrize("path", MODULES, ids=lambda path: path.stem)
-def test_options_are_literal_data_that_hold_together(path: Path) -> None:
+def test_options_are_consistent_literal_data(path: Path) -> None:
     spec = declared(path)
     assert set(spec) <= KEYS
     assert spec["check_mode"] in ("full", "partial", "none")

@@ -1,4 +1,4 @@
-"""The arguments that dnf gets, and how long it is waited for; small programs play dnf and rpm."""
+"""The arguments that dnf gets, and how long the module waits for it. Small programs stand in for dnf and rpm."""
 
 from __future__ import annotations
 
@@ -49,13 +49,13 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 def play(folder: Path, name: str, text: str) -> None:
-    """Put a program into the place of another; it notes what it is told."""
+    """Write a stand-in program that logs its arguments."""
     (folder / name).write_text(f'#!/bin/sh\necho "{name} $*" >> $LOG\n{text}\n')
     (folder / name).chmod(0o755)
 
 
 def told(folder: Path, name: str) -> list[str]:
-    """Return what a program was told."""
+    """Return the logged calls of a program."""
     return [line for line in (folder / "log").read_text().splitlines() if line.startswith(f"{name} ")]
 
 
@@ -72,7 +72,7 @@ def test_how_long_another_package_manager_is_waited_for(
 
 
 @pytest.mark.parametrize("name", PROGRAMS)
-def test_updates_that_fix_faults_alone(module: RunModule, folder: Path, name: str) -> None:
+def test_bugfix_updates_only(module: RunModule, folder: Path, name: str) -> None:
     play(folder, name, "echo Nothing to do.")
     module(name, name=["*"], state="latest", bugfix=True)
     assert any("upgrade --bugfix" in line for line in told(folder, name))

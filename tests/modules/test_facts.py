@@ -84,7 +84,7 @@ def test_kernel_command_line(tmp_path: Path) -> None:
         ("America/St_Johns", "10:04:56", "-0230", ("NDT", "NDT")),
     ],
 )
-def test_a_moment_in_all_its_forms(
+def test_a_time_in_all_its_formats(
     monkeypatch: pytest.MonkeyPatch, zone: str, local: str, offset: str, names: tuple[str, str]
 ) -> None:
     monkeypatch.setenv("TZ", zone)
@@ -162,7 +162,7 @@ def test_filters_work_with_and_without_the_prefix(module: RunModule) -> None:
         assert list(module("setup", filter=pattern)["ansible_facts"]) == ["ansible_hostname"]
 
 
-def test_a_file_system_that_does_not_answer_is_waited_for_as_long_as_the_task_says(
+def test_a_hanging_file_system_is_waited_for_until_the_gather_timeout(
     module: RunModule, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     answers = threading.Event()

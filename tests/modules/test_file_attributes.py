@@ -1,4 +1,4 @@
-"""SELinux labels and flags of file systems: set where they differ, foretold in check mode, kept where a file is replaced."""
+"""SELinux labels and file flags are set if they differ, predicted in check mode, and kept when a file is replaced."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ SELINUX, KEPT = "security.selinux", "user.label"
 
 @pytest.fixture
 def label(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Callable[[Path], str]:
-    """Put a kernel with SELinux in the place of this one; returns what reads a file's label.
+    """Simulate a kernel with SELinux, and return a function that reads a file's label.
 
     Labels are kept in an attribute that any user may set; a file without one has that of a new file.
     """

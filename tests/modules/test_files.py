@@ -45,7 +45,7 @@ def test_a_new_file_honours_the_umask(tmp_path: Path) -> None:
     assert (tmp_path / "f").stat().st_mode & 0o777 == 0o640
 
 
-def test_a_secret_is_never_readable_on_the_way(tmp_path: Path) -> None:
+def test_a_secret_is_never_readable_while_it_is_written(tmp_path: Path) -> None:
     with files.Replacement(str(tmp_path / "f"), files.WantedAttributes(mode="0600")) as new:
         new.write(b"secret")
         assert Path(new.temporary).stat().st_mode & 0o777 == 0o600
@@ -61,7 +61,7 @@ def test_a_link_stays_and_its_target_is_replaced(tmp_path: Path) -> None:
     assert (tmp_path / "target").read_text() == "new"
 
 
-def test_what_does_not_pass_its_validation_is_not_put_in_place(tmp_path: Path) -> None:
+def test_content_that_fails_validation_is_not_installed(tmp_path: Path) -> None:
     path = tmp_path / "f"
     path.write_text("old")
     with pytest.raises(ModuleFailed) as caught:
@@ -157,7 +157,7 @@ def test_backups_of_one_process_and_second_are_each_a_file(tmp_path: Path) -> No
     assert sorted(copy.read_text() for copy in tmp_path.glob("f.*~")) == ["a", "b", "c"]
 
 
-def test_a_backup_that_cannot_be_made_is_told(tmp_path: Path) -> None:
+def test_a_backup_that_cannot_be_made_is_reported(tmp_path: Path) -> None:
     path = tmp_path / ("f" * 250)  # the copy's name is too long for a file
     path.write_text("x")
     with pytest.raises(ModuleFailed, match=r"cannot back up .*: File name too long"):

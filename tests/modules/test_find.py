@@ -1,4 +1,4 @@
-"""find: what is found, how much was looked at, what could not be."""
+"""find: the files found, the number examined, and the paths that could not be read."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def test_find(module: RunModule, tree: Path, options: dict[str, Any], found: lis
     assert (names(result), result["examined"]) == (found, examined)
 
 
-def test_the_message_tells_whether_all_was_looked_at(module: RunModule, tree: Path) -> None:
+def test_the_message_says_whether_all_paths_were_examined(module: RunModule, tree: Path) -> None:
     assert module("find", paths=tree)["msg"] == "All paths examined"
     assert module("find", paths=tree, recurse=True, limit=1)["msg"] == "Limit of matches reached"
     nowhere = os.fspath(tree / "nowhere")

@@ -1,4 +1,4 @@
-"""The words of a rule."""
+"""The iptables arguments of a rule."""
 
 from __future__ import annotations
 

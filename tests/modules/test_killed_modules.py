@@ -105,7 +105,7 @@ Entry = tuple[int, str]
 
 
 def content(top: Path) -> dict[str, Entry]:
-    """Return what is below a directory: mode and text or words of each file and link; nothing that a kill left."""
+    """Return the mode and content of each file and link below a directory, except the leftovers of a kill."""
     found: dict[str, Entry] = {}
     for base, folders, names in os.walk(top):
         folders[:] = [name for name in folders if not LEFT.search(name)]
@@ -137,7 +137,7 @@ def without_backups(entries: Mapping[str, Entry]) -> dict[str, Entry]:
 
 @pytest.mark.parametrize("case", CASES, ids=lambda case: f"{case.module} {case.label}")
 def test_each_file_is_old_or_new_and_the_next_run_finishes(place: Path, case: Case) -> None:
-    top, chance = place / "top", random.Random(case.label)  # moments, no secrets
+    top, chance = place / "top", random.Random(case.label)  # random times, not secrets
     with Killer(case.module) as killer:
         args = prepare(top, case)
         before = content(top / "d")

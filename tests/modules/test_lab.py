@@ -160,7 +160,7 @@ def test_each_step_is_predicted_done_once_and_then_left_alone(steps: list[tuple[
         assert "secret" not in json.dumps(done)
 
 
-def test_facts_tell_what_the_host_tells_of_itself() -> None:
+def test_facts_agree_with_the_hosts_own_programs() -> None:
     facts = on_host("setup", {})["ansible_facts"]
     assert facts["ansible_distribution"] == "Debian"
     assert facts["ansible_pkg_mgr"] == "apt"

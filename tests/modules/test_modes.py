@@ -1,4 +1,4 @@
-"""File modes: what chmod(1) makes of the same words is the measure."""
+"""File modes are interpreted as chmod(1) interprets them."""
 
 from __future__ import annotations
 
@@ -44,6 +44,6 @@ def test_octal_modes(value: str | int, mode: int) -> None:
 
 
 @pytest.mark.parametrize("value", ["bad", "u=q", "", "0888", 0o10000, -1, None, "u=rw,", True])
-def test_what_is_no_mode(value: object) -> None:
+def test_invalid_modes(value: object) -> None:
     with pytest.raises(ModeError):
         parse_mode(value, 0o644, directory=False)

@@ -102,18 +102,18 @@ def test_arguments_are_converted_and_completed(given_args: dict[str, Any], expec
         ({"path": "/a", "login": 3}, "wrong-type", "login", "not a mapping"),
     ],
 )
-def test_faults_name_the_option_and_the_hint(given_args: dict[str, Any], code: str, option: str, words: str) -> None:
+def test_errors_name_the_option_and_the_hint(given_args: dict[str, Any], code: str, option: str, words: str) -> None:
     faults = validate(TABLE, given_args).faults
     assert [(fault.code, fault.option) for fault in faults] == [(code, option)]
     assert words in str(faults[0])
 
 
-def test_every_fault_is_found_not_the_first_alone() -> None:
+def test_every_error_is_found_not_only_the_first() -> None:
     faults = validate(TABLE, {"state": "no", "force": "x", "zz": 1}).faults
     assert {fault.code for fault in faults} == {"unknown-option", "bad-choice", "wrong-type", "missing-option"}
 
 
-def test_templates_are_not_judged_before_they_are_known() -> None:
+def test_templates_are_not_checked_before_they_are_rendered() -> None:
     checked = validate(
         TABLE,
         {"path": "{{ p }}", "force": "{{ f }}", "state": "{{ s }}", "size": "{{ n }}"},
@@ -218,12 +218,12 @@ def test_a_converter_gives_a_value_or_says_that_it_cannot(kind: str, value: obje
 
 
 @given(st.integers())
-def test_whole_numbers_survive_their_text(number: int) -> None:
+def test_whole_numbers_survive_conversion_to_text(number: int) -> None:
     assert to_int(str(number)) == number
 
 
 @given(st.floats(allow_nan=False))
-def test_numbers_survive_their_text(number: float) -> None:
+def test_numbers_survive_conversion_to_text(number: float) -> None:
     assert to_float(repr(number)) == number
 
 

@@ -42,7 +42,7 @@ def tree(top: Path) -> dict[str, Any]:
 
 
 def spoken(value: Any, words: Mapping[str, str]) -> Any:
-    """Return a value with what the server's words mean in their place."""
+    """Return a value with the server's placeholders replaced by their values."""
     if isinstance(value, str):
         for word, meaning in words.items():
             value = value.replace(word, meaning)
@@ -52,7 +52,7 @@ def spoken(value: Any, words: Mapping[str, str]) -> Any:
 def outcome(
     base: Base, options: dict[str, Any], top: Path, patch: pytest.MonkeyPatch, load: Any, words: Mapping[str, str]
 ) -> str:
-    """Run a module in a tree of its own and give all that can be seen of it: its result, and the files."""
+    """Run a module in a new tree, and return everything observable: its result and the files."""
     top.mkdir()
     with patch.context() as changes:
         changes.setenv("TOP", str(top))
@@ -109,7 +109,7 @@ def test_leaving_it_out_changes_the_outcome(
 
 @pytest.fixture(scope="module")
 def words(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
-    """Serve the web; yields the words for it."""
+    """Run the web server, and yield its placeholders."""
     if shutil.which("openssl") is None:
         pytest.skip("not installed: openssl")
     with web(tmp_path_factory.mktemp("web")) as words:

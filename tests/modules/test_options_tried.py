@@ -1,4 +1,4 @@
-"""Every option of every module is given a value by a test, so that leaving it out is seen."""
+"""Every option of every module is set by some test, so that an ignored option is noticed."""
 
 from __future__ import annotations
 
@@ -92,7 +92,7 @@ def tasks_in(value: Any, above: tuple[int, ...] = ()) -> Iterator[tuple[str, Any
 def given_by_tasks(text: str) -> Iterator[tuple[str, set[str]]]:
     """Yield the module and the names of its arguments of every task in a text of YAML."""
     try:
-        parsed = list(yaml.load_all(text, Loader))  # the safe loader's heir
+        parsed = list(yaml.load_all(text, Loader))  # derived from the safe loader
     except (yaml.YAMLError, ValueError):
         return
     for key, value in tasks_in(parsed):
@@ -155,7 +155,7 @@ NOTHING_TO_SEE = {
     "dnf": {"auto_install_module_deps"},
     "unarchive": {"io_buffer_size"},
 }
-"""Options that by their own documentation change nothing that can be seen."""
+"""Options that are documented to have no visible effect."""
 
 OTHER_HOSTS: dict[str, set[str]] = {}
 """Options that matter on hosts and networks of a kind that the tests do not have."""

@@ -23,7 +23,7 @@ pytestmark = [pytest.mark.parity, pytest.mark.skipif(not ORACLE, reason="PYPLAY_
 
 @pytest.fixture(scope="module")
 def documented() -> dict[str, dict[str, Any]]:
-    """Return the documented options of all modules, asked for at once."""
+    """Return the documented options of all modules, fetched in one call."""
     done = subprocess.run([f"{ORACLE}/ansible-doc", "--json", *NAMES], capture_output=True, check=True)
     found = json.loads(done.stdout)
     return {name.rpartition(".")[2]: entry["doc"].get("options", {}) for name, entry in found.items()}

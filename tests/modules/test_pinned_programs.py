@@ -168,7 +168,7 @@ def test_a_link_back_to_its_own_directory_is_refused(module: RunModule, site: Si
     assert "it leads back to" in module(site.module, **site.options(site.lair / "app", 1))["msg"]
 
 
-def test_a_link_of_root_is_followed(module: RunModule, site: Site) -> None:
+def test_a_link_owned_by_root_is_followed(module: RunModule, site: Site) -> None:
     (site.lair / "app").symlink_to(site.hall)
     assert module(site.module, **site.options(site.lair / "app/new", 1))["changed"]
     assert (site.hall / "new/sub/file").read_text() == "1\n"

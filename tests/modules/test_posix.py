@@ -51,7 +51,7 @@ def file(tmp_path: Path) -> Path:
 
 
 @needs("setfacl")
-def test_entries_of_acls_come_and_go(module: RunModule, file: Path) -> None:
+def test_acl_entries_are_added_and_removed(module: RunModule, file: Path) -> None:
     given = {"path": file, "entity": "daemon", "etype": "user", "permissions": "rw"}
     assert module("acl", path=file)["acl"] == ["user::rw-", "group::r--", "other::---"]
     assert module("acl", state="present", check=True, **given)["changed"] is True
@@ -179,7 +179,7 @@ def test_options_can_be_secret(module: RunModule, tmp_path: Path) -> None:
     assert "geheim" in (tmp_path / "new" / "fstab").read_text()
 
 
-def test_two_areas_for_swapping(module: RunModule, tmp_path: Path) -> None:
+def test_two_swap_areas(module: RunModule, tmp_path: Path) -> None:
     for source in ("/dev/a", "/dev/b"):
         given = {"path": "none", "src": source, "fstype": "swap", "fstab": tmp_path / "fstab", "state": "present"}
         assert module("mount", **given)["changed"] is True
@@ -239,7 +239,7 @@ PATCH = """--- a/f
 
 
 @needs("patch")
-def test_patches_are_applied_and_taken_back(module: RunModule, tmp_path: Path) -> None:
+def test_patches_are_applied_and_reverted(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "p.diff").write_text(PATCH)
     path = tmp_path / "f"
     path.write_text("one\ntwo\n")
@@ -370,7 +370,7 @@ WORDS = [
 
 
 @pytest.mark.parametrize(("options", "words"), WORDS, ids=str)
-def test_the_words_for_rsync(module: RunModule, programs: Path, options: dict[str, Any], words: str) -> None:
+def test_the_arguments_for_rsync(module: RunModule, programs: Path, options: dict[str, Any], words: str) -> None:
     program(programs, "rsync", 'echo "$*"')
     given = {"src": "/s", "dest": "/d", **options}
     result = module("synchronize", **given)

@@ -1,4 +1,4 @@
-"""Root in a directory of another user who swaps names for links at every moment: no file outside is touched or told."""
+"""Root works in the directory of a user who keeps swapping names for links. No file outside is changed or revealed."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ9cZ00000000000000000000000000000000
 
 @pytest.fixture
 def place() -> Iterator[Path]:
-    """A directory that others may enter, as those of pytest may not be."""
+    """A directory that other users may enter, unlike pytest's."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder).chmod(0o755)
         yield Path(folder)
@@ -97,7 +97,7 @@ def test_root_is_not_led_to_another_file(lair: Path, victim: Path, work: Callabl
 
 
 def test_new_content_is_never_readable_by_those_who_may_not_read_it(lair: Path, victim: Path) -> None:
-    """A file of the attacker that all may read becomes one of root that nobody else may."""
+    """The attacker's world-readable file is replaced by one that only root may read."""
     mine = lair / "mine"
     end = time.monotonic() + 4
     with attack(READ, lair, victim):

@@ -36,7 +36,7 @@ name = EPEL
 """
 
 
-def test_a_repository_of_yum_comes_and_goes(module: RunModule, tmp_path: Path) -> None:
+def test_a_yum_repository_is_added_and_removed(module: RunModule, tmp_path: Path) -> None:
     path = tmp_path / "epel.repo"
     predicted = module("yum_repository", check=True, diff=True, reposdir=tmp_path, **EPEL)
     assert not path.exists()
@@ -88,7 +88,7 @@ def test_what_a_repository_needs(module: RunModule, options: dict[str, Any], mes
     assert message in result["msg"]
 
 
-def test_obsolete_settings_are_told(module: RunModule, tmp_path: Path) -> None:
+def test_obsolete_settings_are_reported(module: RunModule, tmp_path: Path) -> None:
     result = module("yum_repository", reposdir=tmp_path, keepalive=False, **EPEL)
     assert "keepalive" in result["deprecations"][0]["msg"]
 
@@ -253,7 +253,7 @@ WORDS = [
 
 
 @pytest.mark.parametrize(("options", "words"), WORDS, ids=lambda value: value if isinstance(value, str) else "")
-def test_a_rule_comes_and_goes(module: RunModule, rules: Path, options: dict[str, Any], words: str) -> None:
+def test_a_rule_is_added_and_removed(module: RunModule, rules: Path, options: dict[str, Any], words: str) -> None:
     given = dict(options, chain="INPUT")
     predicted = module("iptables", check=True, **given)
     assert "-A" not in rules.read_text()
@@ -343,7 +343,9 @@ def test_how_often_lists_are_fetched(
 
 
 @pytest.mark.parametrize("wanted", [True, False])
-def test_certificates_of_those_who_give_a_ppas_key(load: Any, monkeypatch: pytest.MonkeyPatch, *, wanted: bool) -> None:
+def test_certificates_are_validated_when_fetching_a_ppa_key(
+    load: Any, monkeypatch: pytest.MonkeyPatch, *, wanted: bool
+) -> None:
     loaded = load("apt_repository")
     asked: list[bool] = []
 

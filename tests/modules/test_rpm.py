@@ -1,4 +1,4 @@
-"""dnf and rpm_key against an rpm database and repository made on the spot; dnf5 against its words."""
+"""dnf and rpm_key against a temporary rpm database and repository. For dnf5 only arguments and output are tested."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ def run_dnf(module: RunModule, repository: Path, tmp_path: Path) -> RunDnf:
 
 
 def both(run_dnf: RunDnf, **args: Any) -> list[str]:
-    """Run with and without check mode, which must foretell the results; the second run changes nothing."""
+    """Run with and without check mode, which must predict the results. A second run must change nothing."""
     predicted = run_dnf(check=True, **args)
     done = run_dnf(**args)
     assert not done.get("failed"), done
@@ -94,7 +94,7 @@ def both(run_dnf: RunDnf, **args: Any) -> list[str]:
 
 
 @REAL
-def test_packages_come_are_updated_and_go(run_dnf: RunDnf, repository: Path) -> None:
+def test_packages_are_installed_updated_and_removed(run_dnf: RunDnf, repository: Path) -> None:
     assert both(run_dnf, name="bar") == ["Installed: bar-1.0-1.noarch", "Installed: foo-2.0-1.noarch"]
     assert run_dnf(name="foo-1.0") == {"changed": False, "msg": "Nothing to do", "rc": 0, "results": []}
     back = ["Installed: foo-1.0-1.noarch", "Removed: foo-2.0-1.noarch"]
@@ -120,7 +120,7 @@ def test_dependencies_are_removed_where_asked(run_dnf: RunDnf) -> None:
 
 
 @REAL
-def test_what_is_not_there(run_dnf: RunDnf) -> None:
+def test_missing_packages(run_dnf: RunDnf) -> None:
     missing = run_dnf(name="nope")
     assert (missing["failed"], missing["rc"], missing["failures"]) == (True, 1, ["No package nope available."])
     assert run_dnf(name="foo >= 3")["failures"] == ["No package foo >= 3 available."]
@@ -206,7 +206,7 @@ case $* in *repolist*) printf 'repo id  repo name\\nlocal  local\\n';; *) echo N
     ],
     ids=str,
 )  # fmt: skip
-def test_the_words_for_dnf5(
+def test_the_arguments_for_dnf5(
     module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, options: dict[str, Any], words: str
 ) -> None:
     (tmp_path / "dnf5").write_text(PROGRAM.format(top=tmp_path))
@@ -255,7 +255,7 @@ def test_keys_are_read_without_gpg(key: Path) -> None:
 
 
 @pytest.mark.parametrize("data", [b"", b"nonsense", b"\x99\x01", b"\xc6\xff", b"\xb4\x00", b"\x9b"])
-def test_what_is_no_key(data: bytes) -> None:
+def test_invalid_keys(data: bytes) -> None:
     with pytest.raises(ValueError, match=r"it|length"):
         openpgp.keys_in(data)
 

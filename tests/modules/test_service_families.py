@@ -1,4 +1,4 @@
-"""service and hostname on hosts of several families; stand-ins play their programs."""
+"""service and hostname on several families of systems, with stand-ins for their programs."""
 
 from __future__ import annotations
 
@@ -115,7 +115,7 @@ def host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Callable[..., Path]
 
 
 @pytest.mark.parametrize("family", FAMILIES)
-def test_a_life_of_a_service(module: RunModule, host: Callable[..., Path], family: str) -> None:
+def test_the_life_cycle_of_a_service(module: RunModule, host: Callable[..., Path], family: str) -> None:
     present, programs, expected = FAMILIES[family]
     top = host(present, programs, "FreeBSD" if family == "freebsd" else "Linux")
     asks = ("rc-service web status", "service web rcvar", "service web onestatus")
@@ -143,7 +143,7 @@ def test_a_life_of_a_service(module: RunModule, host: Callable[..., Path], famil
         ([], "FreeBSD", "/usr/local/etc/rc.d"),
     ],
 )
-def test_a_service_that_is_not_there(
+def test_a_service_that_is_missing(
     module: RunModule, host: Callable[..., Path], present: list[str], system: str, words: str
 ) -> None:
     host(present, {}, system)
@@ -254,13 +254,13 @@ def scripted(host: Callable[..., Path], monkeypatch: pytest.MonkeyPatch) -> Call
 
 
 def lines_of(top: Path) -> list[str]:
-    """Return what init scripts were told, but for questions."""
+    """Return the logged calls of init scripts, except status queries."""
     lines = (top / "log").read_text().splitlines() if (top / "log").exists() else []
     return [line for line in lines if " status" not in line]
 
 
 @pytest.mark.parametrize("name", ["service", "sysvinit"])
-def test_a_text_in_the_process_list_tells_that_a_script_runs(
+def test_a_pattern_in_the_process_list_shows_that_a_service_runs(
     module: RunModule, scripted: Callable[..., Path], name: str
 ) -> None:
     top = scripted()
@@ -272,7 +272,7 @@ def test_a_text_in_the_process_list_tells_that_a_script_runs(
 
 
 @pytest.mark.parametrize("name", ["service", "sysvinit"])
-def test_a_restart_rests_between_stop_and_start(
+def test_a_restart_sleeps_between_stop_and_start(
     module: RunModule, scripted: Callable[..., Path], naps: list[float], name: str
 ) -> None:
     top = scripted("web.up")
@@ -280,7 +280,7 @@ def test_a_restart_rests_between_stop_and_start(
     assert (lines_of(top), naps) == (["service web stop", "service web start"], [7])
 
 
-def test_words_for_a_script(module: RunModule, scripted: Callable[..., Path]) -> None:
+def test_arguments_for_a_script(module: RunModule, scripted: Callable[..., Path]) -> None:
     top = scripted()
     assert module("sysvinit", name="web", state="started", arguments="-a 'b'")["changed"] is True
     assert lines_of(top) == ["service web start -a 'b'"]

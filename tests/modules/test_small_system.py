@@ -209,7 +209,7 @@ def test_questions_are_answered_in_turn(module: RunModule) -> None:
     assert result["stdout"] == "name?hi a\r\nname?bye b"
 
 
-def test_one_answer_serves_again_and_may_be_shown(module: RunModule) -> None:
+def test_one_answer_is_reused_and_may_be_shown(module: RunModule) -> None:
     result = module("expect", command=ASK.replace("exit 3", "exit 0"), responses={"(?i)NAME": "a"}, echo=True)
     assert result["stdout"] == "name?a\r\nhi a\r\nname?a\r\nbye a"
     assert result["rc"] == 0
@@ -293,7 +293,7 @@ fi
 """
 
 
-def test_packages_of_debian_tell_their_origin(module: RunModule, programs: Path) -> None:
+def test_debian_packages_report_their_origin(module: RunModule, programs: Path) -> None:
     lines = "".join(f"installed\\t{name}\\t1\\tall\\tutils\\n" for name in ("ours", "theirs", "debian"))
     program(programs, "dpkg-query", f"printf '{lines}'")
     program(programs, "apt-cache", POLICY)

@@ -1,4 +1,4 @@
-"""stat: files that go away, or that cannot be read, while they are looked at, and what has no content."""
+"""stat: files that vanish or become unreadable while they are examined, and files without content."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 @pytest.mark.parametrize("where", [(os, "readlink"), (files, "checksum")], ids=["link", "content"])
 @pytest.mark.parametrize("number", [errno.EACCES, errno.EIO, errno.ENOENT])
-def test_a_fault_after_the_first_look_is_told(
+def test_an_error_after_the_first_stat_is_reported(
     module: RunModule, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, where: tuple[Any, str], number: int
 ) -> None:
     path = tmp_path / "f"
@@ -44,7 +44,7 @@ def test_a_fault_after_the_first_look_is_told(
 
 
 def without_content(folder: Path) -> list[Path]:
-    """Make one of each that has no content."""
+    """Create one file of each type that has no content."""
     (folder / "directory").mkdir()
     (folder / "link").symlink_to("directory")
     (folder / "nowhere").symlink_to("missing")
@@ -55,7 +55,7 @@ def without_content(folder: Path) -> list[Path]:
 
 
 @pytest.mark.skipif(shutil.which("file") is None, reason="there is no program file")
-def test_what_has_no_content_is_told_as_file_tells_it(module: RunModule, tmp_path: Path) -> None:
+def test_files_without_content_get_the_mime_type_that_file_gives(module: RunModule, tmp_path: Path) -> None:
     for path in without_content(tmp_path):
         for follow in (False, True) if path.exists() else (False,):
             words = ["file", "-b", "--mime-type", "--mime-encoding", *(["-L"] if follow else []), "--", str(path)]

@@ -1,4 +1,4 @@
-"""Modules that look into text files or edit them: character sets, commands that judge, time."""
+"""Modules that search or edit text files: character sets, validation commands and timeouts."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ def test_a_marker_with_a_carriage_return_is_found_again(module: RunModule, tmp_p
     assert module("blockinfile", **options)["changed"] is False
 
 
-def test_bytes_that_are_no_text_survive_an_edit(module: RunModule, tmp_path: Path) -> None:
+def test_binary_bytes_survive_an_edit(module: RunModule, tmp_path: Path) -> None:
     path = tmp_path / "f"
     path.write_bytes(b"\xff\xfe\r\nlast")
     module("lineinfile", path=path, line="more")
@@ -83,7 +83,7 @@ def test_an_unknown_character_set_is_a_failure(
     assert "nope" in result["msg"]
 
 
-def test_a_validate_that_is_no_command_is_a_failure(module: RunModule, tmp_path: Path) -> None:
+def test_a_validate_that_is_not_a_command_is_a_failure(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "f").write_text("a\n")
     result = module("lineinfile", path=tmp_path / "f", line="b", validate="echo 'open %s")
     assert result["failed"] is True
@@ -145,7 +145,7 @@ def test_unsafe_writes_come_from_the_environment_too(monkeypatch: pytest.MonkeyP
         ("wait_for", {"port": 1, "exclude_hosts": ["::1"], "timeout": 0}, "exclude_hosts"),
     ],
 )
-def test_a_fault_is_called_by_the_name_that_playbooks_look_for(
+def test_an_error_has_the_name_that_playbooks_look_for(
     module: RunModule, tmp_path: Path, name: str, options: dict[str, Any], words: str
 ) -> None:
     (tmp_path / "f").write_text("a\n")

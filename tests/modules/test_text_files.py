@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from conftest import RunModule
 
 
-def test_replace_tells_its_difference_only_where_it_is_asked_for(module: RunModule, tmp_path: Path) -> None:
+def test_replace_returns_its_diff_only_on_request(module: RunModule, tmp_path: Path) -> None:
     path = tmp_path / "f"
     path.write_text("foo\n")
     asked = {"path": path, "regexp": "foo", "replace": "bar"}

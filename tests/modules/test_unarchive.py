@@ -104,7 +104,7 @@ def test_a_task_that_fails_leaves_the_destination_as_it_was(
     assert not list((tmp_path / "dest").glob(".*"))
 
 
-def test_links_out_are_links_and_are_not_followed_later(module: RunModule, tmp_path: Path) -> None:
+def test_links_that_lead_outside_are_created_but_not_followed_later(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "dest").mkdir()
     (tmp_path / "outside").mkdir()
     make_tar(tmp_path / "x", [("away", LINK, "../outside")])
@@ -142,7 +142,7 @@ def test_setuid_of_zips_is_left_out(
         assert stat.S_IMODE((tmp_path / "dest/program").stat().st_mode) == mode
 
 
-def test_zips_leave_directories_that_are_there_as_they_are(module: RunModule, tmp_path: Path) -> None:
+def test_zips_leave_existing_directories_as_they_are(module: RunModule, tmp_path: Path) -> None:
     (tmp_path / "dest/dir").mkdir(parents=True, mode=0o750)
     with zipfile.ZipFile(tmp_path / "x", "w") as bundle:
         for name in ("dir/", "new/"):
@@ -164,7 +164,7 @@ def test_keep_newer_keeps_files_alone(module: RunModule, tmp_path: Path) -> None
     assert seen(tmp_path / "dest") == {"f": "newer", "l": "-> elsewhere"}
 
 
-def test_what_killed_runs_left_is_removed_even_if_nothing_is_unpacked(module: RunModule, tmp_path: Path) -> None:
+def test_leftovers_of_killed_runs_are_removed_even_if_nothing_is_unpacked(module: RunModule, tmp_path: Path) -> None:
     dest = tmp_path / "dest"
     (dest / ".pyplay-unpacked-0123456789ab/d/sub").mkdir(parents=True)
     (dest / ".pyplay-unpacked-0123456789ab/d/sub/f").write_text("half")
@@ -188,7 +188,7 @@ MOVING = [
 
 
 @pytest.mark.parametrize(("words", "folder"), MOVING, ids=str)
-def test_members_are_judged_and_staged_where_the_options_put_them(
+def test_members_are_checked_and_staged_where_the_options_put_them(
     module: RunModule, tmp_path: Path, words: list[str], folder: str
 ) -> None:
     dest, archive = tmp_path / "dest", tmp_path / "a.tar"

@@ -1,4 +1,4 @@
-"""uri against a real server: what is asked, and what is reported of the answer."""
+"""uri against a real server: the request that it sends, and what it reports of the response."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ if TYPE_CHECKING:
 
 @pytest.fixture(scope="module")
 def address() -> Iterator[str]:
-    """Serve the web; yields the address."""
+    """Run the web server, and yield its address."""
     with plain_web() as served:
         yield served
 
 
-def test_cookies_are_told(module: RunModule, address: str) -> None:
+def test_cookies_are_reported(module: RunModule, address: str) -> None:
     result = module("uri", url=f"{address}/named")
     assert (result["cookies"], result["cookies_string"]) == ({"a": "1"}, "a=1")
     assert (result["set_cookie"], result["x_many"]) == ("a=1; Path=/", "x y")
@@ -29,18 +29,18 @@ def test_cookies_are_told(module: RunModule, address: str) -> None:
     assert (bare["cookies"], bare["cookies_string"], bare["json"]) == ({}, "", [1, None])
 
 
-def test_a_redirect_that_is_not_followed_tells_the_whole_address(module: RunModule, address: str) -> None:
+def test_a_redirect_that_is_not_followed_gives_the_full_address(module: RunModule, address: str) -> None:
     result = module("uri", url=f"{address}/kept", follow_redirects="none", status_code=[307])
     assert (result["location"], result["status"], result["body"]) == (f"{address}/echo", 307, "")
     assert "cookies" not in result
 
 
-def test_packed_answers_are_not_wished_for(module: RunModule, address: str) -> None:
+def test_compressed_responses_are_not_requested(module: RunModule, address: str) -> None:
     assert module("uri", url=f"{address}/echo")["json"]["headers"]["Accept-Encoding"] == "identity"
     assert module("uri", url=f"{address}/packed", return_content=True)["content"] == "unpacked text"
 
 
-def test_a_file_that_is_there_is_asked_for_only_if_it_changed(module: RunModule, address: str, tmp_path: Path) -> None:
+def test_an_existing_file_is_downloaded_only_if_it_changed(module: RunModule, address: str, tmp_path: Path) -> None:
     kept = tmp_path / "kept"
     options = {"url": f"{address}/same", "dest": kept, "status_code": [200, 304]}
     assert module("uri", **options)["changed"] is True

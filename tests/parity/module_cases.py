@@ -17,7 +17,7 @@
     words: [keys]           # keys that hold our own words (msg): compared is only whether they are there
     web: true               # the variable `web` is the address of the web server of `tests/support/web.py`
 
-Beside the playbook stand the files of `modules/files`. Each task is registered; a name that a task itself registers is
+The files of `modules/files` are next to the playbook. Each task is registered; a name that a task itself registers is
 given another one in all but the last of the three runs, where other tasks of the phase read it, too.
 """
 
@@ -41,7 +41,7 @@ THRICE = ("present", "absent")
 BLOCKS = ("block", "rescue", "always")
 UNREGISTERED = re.compile(r"^(ansible\.builtin\.)?(import_\w+|include_tasks|include_role|meta)$")
 WANTING = "earlier tasks may create it"
-"""What a warning says where check mode does not fail for want of something."""
+"""The text of the warning that check mode gives instead of failing for a missing prerequisite."""
 DROPPED = {"invocation", "exception", "warnings", "deprecations"}
 MADE = re.compile(r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|ansible\.\w{8}|\.?\d+\.\d{4}-\d\d-\d\d@[\d:]+~")
 
@@ -78,7 +78,7 @@ class Case:
 
 
 def read(path: Path) -> Case:
-    """Return the case that a file describes; raises AssertionError for sections that there are not."""
+    """Return the case that a file describes. Raises AssertionError for an unknown section."""
     sections = yaml.safe_load(path.read_text())
     assert sections.keys() <= SECTIONS, f"{path.name}: unknown {sections.keys() - SECTIONS}"
     assert "present" in sections, f"{path.name}: nothing is tried"
@@ -156,7 +156,7 @@ def _named(tasks: list[Task], prefix: str, names: list[str]) -> list[Task]:
 
 
 def tasks_by_name(case: Case) -> dict[str, Task]:
-    """Return the task that each registered name of the errors and of the runs that change stands for."""
+    """Return the task behind each registered name, for the errors and for the runs that change something."""
     found: dict[str, Task] = {}
     for section in (*THRICE, "errors"):
         for number, task in enumerate(case.sections.get(section, []), 1):
@@ -197,7 +197,7 @@ def kinder(actual: Any, expected: Any, name: str) -> Any:
     if not isinstance(actual, dict) or not isinstance(expected, dict):
         return actual
     if "_check_" in name and expected.get("skipped") and not actual.get("skipped"):
-        return expected  # what has no check mode there
+        return expected  # modules without check mode in ansible-core
     if "_check_" in name and expected.get("failed") and actual.get("wanting"):
         return expected
     if "results" in expected and isinstance(actual.get("results"), list):

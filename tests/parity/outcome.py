@@ -28,7 +28,7 @@ class Outcome:
 
 
 def parse(code: int, stdout: str) -> Outcome:
-    """Return the outcome that `stdout` of an ansible-playbook compatible command reports."""
+    """Parse the `stdout` of an ansible-playbook compatible command."""
     outcome = Outcome(code)
     lines = iter(stdout.splitlines())
     for line in lines:
@@ -66,7 +66,7 @@ def _complete(text: str) -> bool:
 
 
 def normal(value: Any, *, failed: bool = False) -> Any:
-    """Return `value` without what differs between any two runs; of failures, our own words are left out, too."""
+    """Return `value` without parts that vary between runs, and without the messages of failures."""
     if isinstance(value, dict):
         dropped = VOLATILE | (MESSAGES if failed or value.get("failed") or value.get("skipped") else set())
         return {k: normal(v) for k, v in sorted(value.items()) if k not in dropped}

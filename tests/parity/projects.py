@@ -36,7 +36,7 @@ def run_both(files: Mapping[str, Any], directory: Path, *arguments: str) -> tupl
 
 
 def run(command: list[str], files: Mapping[str, Any], directory: Path, arguments: Iterable[str]) -> Outcome:
-    """Return the outcome of `site.yml`; the names of files are reported as if the project lay in `@`."""
+    """Return the outcome of `site.yml`, with `@` for the project's directory in file names."""
     write(directory, {"inventory.ini": LOCAL, "home/.keep": "", **files})
     environment = {k: v for k, v in os.environ.items() if not k.startswith(("ANSIBLE_", "PYPLAY_"))}
     environment |= {

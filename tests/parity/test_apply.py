@@ -59,7 +59,7 @@ def test_apply(arguments: list[str], tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("arguments", [[], ["--list-tasks"]], ids=" ".join)
-def test_directories_that_names_leave_need_not_be_there(arguments: list[str], tmp_path: Path) -> None:
+def test_a_directory_before_dot_dot_need_not_exist(arguments: list[str], tmp_path: Path) -> None:
     says = [{"debug": {"msg": "{{ role_name | default('no role') }}"}}]
     files = {
         "roles/common/tasks/main.yml": says,

@@ -1,4 +1,4 @@
-"""An `environment` that asks for facts of the environment before they are known: as in ansible-core."""
+"""An `environment` that reads environment facts before they are gathered behaves as in ansible-core."""
 
 from __future__ import annotations
 

@@ -53,7 +53,8 @@ FLOWS: dict[str, list[Any]] = {
 @pytest.mark.parametrize("forced", [True, False], ids=["forced", "plain"])
 @pytest.mark.parametrize("flow", FLOWS.values(), ids=FLOWS.keys())
 def test_flow(flow: list[Any], tmp_path: Path, *, forced: bool) -> None:
-    missing = any("rescue" in task and "fails" not in str(task) for task in flow)  # else the run ends in silence there
+    # otherwise ansible-core ends the run silently
+    missing = any("rescue" in task and "fails" not in str(task) for task in flow)
     first = {
         "hosts": "all",
         "gather_facts": False,

@@ -30,7 +30,7 @@ FLOWS: dict[str, list[Any]] = {
 
 
 def by_host(outcome: Any) -> Any:
-    """Return the outcome with its lines by host: tasks of several hosts run through each other."""
+    """Return the outcome with its lines grouped by host, since the tasks of several hosts interleave."""
     lines = [(entry, name) for name, entries in outcome.tasks for entry in entries]
     outcome.tasks = sorted(lines, key=lambda line: (str(line[0][1:2]), str(line)))
     return outcome

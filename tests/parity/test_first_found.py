@@ -1,4 +1,4 @@
-"""Where `first_found` looks, for whom, and what it makes of its options: as in ansible-core."""
+"""The search paths and options of `first_found` match ansible-core."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Kinds of differences that random projects showed: each held by a table of projects, compared with ansible-core."""
+"""Kinds of differences that random projects revealed. Each has a table of projects, compared with ansible-core."""
 
 from __future__ import annotations
 
@@ -131,7 +131,7 @@ def test_when_keywords_and_arguments_are_read(tmp_path: Path) -> None:
 
 
 def _without_faults(entry: Any) -> Any:
-    """Return a result without what is wrong with its conditions, which each implementation says in its own words."""
+    """Return a result without the messages about its conditions, which differ between the implementations."""
     return tuple(
         {k: v for k, v in part.items() if not (k.endswith("when_result") and isinstance(v, str))}
         if isinstance(part, dict)
@@ -142,7 +142,7 @@ def _without_faults(entry: Any) -> Any:
 
 @pytest.mark.parametrize("keywords", [{}, {"serial": 1}, {"serial": [2, 1], "hosts": "c:a:b"}])
 @pytest.mark.parametrize("order", ["inventory", "sorted", "reverse_sorted", "reverse_inventory"])
-def test_order_is_that_of_batches_and_not_of_the_hosts_of_a_play(
+def test_order_applies_to_batches_and_not_to_the_hosts_of_a_play(
     tmp_path: Path, order: str, keywords: dict[str, Any]
 ) -> None:
     names = ("ansible_play_hosts", "ansible_play_batch", "ansible_play_hosts_all", "play_hosts")

@@ -1,4 +1,4 @@
-"""Loops whose items come again, are null, or end at an item that was skipped: as in ansible-core."""
+"""Loops with repeated, null or finally skipped items behave as in ansible-core."""
 
 from __future__ import annotations
 

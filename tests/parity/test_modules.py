@@ -122,7 +122,7 @@ def test_a_module_does_what_it_does_under_ansible_core(case: Case, tmp_path: Pat
 
 
 def words(directory: Path, host: str) -> dict[str, str]:
-    """Return what is reported of the place of a run, and the word that stands for it in comparisons."""
+    """Return the run-specific paths and names, each with its placeholder for comparisons."""
     return {str(directory): "@", host: "HOST", f"198.18.0.1{host[1:]}": "ADDRESS"}
 
 
@@ -132,7 +132,7 @@ WITHOUT = {
     "meta": "the cases flow and inventory_changes of tests/parity/cases",
     **dict.fromkeys(("firewalld", "firewalld_info"), "names that lead to ansible.posix, but no modules of ours"),
 }
-"""What has no file of its own, and what is tried instead."""
+"""Modules without a case file, and how each is tested instead."""
 
 
 def test_every_module_has_a_case() -> None:

@@ -1,4 +1,4 @@
-"""Null in what argument specifications describe: as in ansible-core, for each type, place and way to be wanted."""
+"""Null in argument specifications behaves as in ansible-core, for each type, position and kind of requirement."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ def specification(kind: str, wanted: str, place: str) -> dict[str, Any]:
 
 
 def value(place: str) -> Any:
-    """Return what gives null to that option."""
+    """Return the arguments that set that option to null."""
     return {"top": None, "inside": {"n": None}, "element": [{"n": None}]}[place]
 
 

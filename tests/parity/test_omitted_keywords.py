@@ -61,7 +61,7 @@ def test_plays(tmp_path: Path) -> None:
 
 
 def test_every_keyword_on_every_level_may_be_omitted(tmp_path: Path) -> None:
-    """More than ansible-core takes: it fails for most of those that are not strings on blocks and roles."""
+    """This goes beyond ansible-core, which fails for most non-string keywords on blocks and roles."""
     names = {*AROUND, *OF_TASKS, *OF_PLAYS} - {"name", "gather_facts"}
     names |= {"any_errors_fatal", "become_exe", "become_flags", "debugger", "delay", "delegate_facts", "fact_path"}
     names |= {

@@ -53,7 +53,7 @@ def test_kinds_that_once_differed_agree(pair: Pair, kind: str) -> None:
     assert pair.difference(made) is None
 
 
-def test_what_passes_as_documented_is_in_the_documentation() -> None:
+def test_excused_differences_are_in_the_documentation() -> None:
     page = (HERE.parent.parent / "docs/coming-from-ansible.md").read_text(encoding="utf-8")
     assert [row for row in (*COURSE, *DISPLAY, *ONE_LINE) if row not in page] == []
 

@@ -1,6 +1,6 @@
 """Which keys results have: as registered, as shown by `-v`, and in the document of the callback `json`.
 
-Kinds of tasks by ways in which they end, beside ansible-core: keys, types and flags of results, not their texts.
+Each kind of task and outcome is compared with ansible-core by keys, types and flags, not by texts.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ FILES = {"templates/t.j2": "1\n", "parts/1": "1\n", "parts/2": "2\n", "w/.keep":
 KINDER = {"of assemble diff", "known_hosts check", "of known_hosts check"}
 """Results with keys that ansible-core's do not have, on purpose: see the documentation."""
 OWN = {"invocation", "ansible_facts", "warnings"}
-"""What is not compared: facts, and what is asked elsewhere."""
+"""Keys that are not compared: facts, and keys that other tests cover."""
 
 
 def shape(value: Any) -> Any:

@@ -1,4 +1,4 @@
-"""Roles that use themselves: by another file of tasks it is not a cycle, as in ansible-core."""
+"""A role may use another of its own task files. As in ansible-core, that is not a cycle."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def test_a_role_may_import_its_other_files(tmp_path: Path) -> None:
         pytest.param({"main.yml": "main"}, id="the role"),
     ],
 )
-def test_what_goes_round_is_refused(files: dict[str, str], tmp_path: Path) -> None:
+def test_a_cycle_is_refused(files: dict[str, str], tmp_path: Path) -> None:
     tasks = {
         f"roles/r/tasks/{name}": [{"import_role": {"name": "r", "tasks_from": other}}] for name, other in files.items()
     }

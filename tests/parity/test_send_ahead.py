@@ -39,7 +39,7 @@ MADE = re.compile(r"ansible-tmp-[\w.-]+|\.ansible_tmp\w+|tmp\w{8}|\.\d+\.\d{4}-\
 
 @pytest.fixture(scope="module")
 def variables(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
-    """Yield the variables that reach an SSH server which lasts as long as the module's tests."""
+    """Yield the connection variables of an SSH server that lives as long as this module's tests."""
     directory = tmp_path_factory.mktemp("hosts")
     command = [sys.executable, str(ROOT / "examples/embedded_hosts.py"), "--hosts", "1", "--dir", str(directory)]
     with subprocess.Popen([*command, "--until-eof"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as hosts:
@@ -53,7 +53,7 @@ def variables(tmp_path_factory: pytest.TempPathFactory) -> Iterator[str]:
 
 
 def run(case: Path, directory: Path, variables: str, *, ahead: bool) -> list[str]:
-    """Run a case's command lines; return what they printed, without what two runs never share."""
+    """Run a case's command lines, and return their output without parts that vary between runs."""
     shutil.copytree(case, directory)
     for name in ("work", "home"):
         (directory / name).mkdir()
@@ -85,7 +85,7 @@ def files(directory: Path) -> dict[str, tuple[int, bytes]]:
 
 
 @pytest.mark.parametrize("name", CHOSEN)
-def test_a_case_is_the_same_with_and_without(name: str, variables: str, tmp_path: Path) -> None:
+def test_a_case_is_the_same_with_and_without_look_ahead(name: str, variables: str, tmp_path: Path) -> None:
     (tmp_path / "a").mkdir()
     (tmp_path / "b").mkdir()
     without, on = tmp_path / "a" / "case", tmp_path / "b" / "case"

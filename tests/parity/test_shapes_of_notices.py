@@ -1,4 +1,4 @@
-"""`warnings` and `deprecations` of results are lists or not there, whatever a module says: as in ansible-core."""
+"""As in ansible-core, `warnings` and `deprecations` are lists or absent, whatever a module returns."""
 
 from __future__ import annotations
 

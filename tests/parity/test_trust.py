@@ -1,4 +1,4 @@
-"""What stays trusted on its way: as in ansible-core, for text that a user wrote and for what programs print."""
+"""Which operations keep text trusted, compared with ansible-core, for users' text and programs' output."""
 
 from __future__ import annotations
 
@@ -76,5 +76,5 @@ def test_what_stays_trusted(names: Any, trusted: bool, tmp_path: Path) -> None: 
 
 
 def states(outcome: Any) -> dict[str, list[str]]:
-    """Return the states of every task: the words of failures are each engine's own."""
+    """Return the state of every task. Failure messages differ between the engines, and are left out."""
     return {name: sorted({entry[0] for entry in entries} - {"...ignoring"}) for name, entries in outcome.tasks}

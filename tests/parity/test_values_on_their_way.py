@@ -1,4 +1,4 @@
-"""Keys of mappings, vault values, `_task` and the play's hosts, wherever they can be read: beside ansible-core."""
+"""Mapping keys, vault values, `_task` and the play's hosts match ansible-core wherever they can be read."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def key_tasks() -> list[dict[str, Any]]:
     return tasks
 
 
-def test_values_on_their_way(tmp_path: Path) -> None:
+def test_values_match_core_wherever_they_are_read(tmp_path: Path) -> None:
     tasks = [
         *key_tasks(),
         {"service": {"name": "shop", "use": "own_manager"}},

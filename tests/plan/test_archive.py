@@ -28,12 +28,12 @@ def read(path: Path, key: Key | None = KEY, version: str = "1") -> list[bytes]:
     return read_archive(str(path), key, version, ["plan"])
 
 
-def test_it_is_private(saved: Path) -> None:
+def test_a_plan_file_is_private(saved: Path) -> None:
     assert (saved.stat().st_mode & 0o777, read(saved)) == (0o600, [b"steps"])
     assert list(saved.parent.iterdir()) == [saved]
 
 
-def test_no_cut_and_no_changed_byte_gives_other_content(saved: Path) -> None:
+def test_truncation_or_a_changed_byte_never_gives_other_content(saved: Path) -> None:
     data = saved.read_bytes()
     for at in range(len(data)):
         saved.write_bytes(data[:at])

@@ -44,7 +44,7 @@ def test_vault_passwords_are_never_written() -> None:
 
 
 @pytest.mark.parametrize("tag", ["os:system", "pyplay.cli.main:main", "pyplay.plan.archive:Path", "nothing"])
-def test_only_records_of_pyplay_are_made(tag: str) -> None:
+def test_only_record_types_of_pyplay_are_decoded(tag: str) -> None:
     with pytest.raises(ValueError, match="unknown tag"):
         decode(f'{{"$": "{tag}"}}')
 

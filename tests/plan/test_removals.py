@@ -1,4 +1,4 @@
-"""What becomes of resources whose claims end, and what lifecycle rules say to that."""
+"""What happens to resources that are no longer claimed, and how lifecycle rules affect that."""
 
 from __future__ import annotations
 

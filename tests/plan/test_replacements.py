@@ -38,11 +38,11 @@ def spread_to(first: Step) -> list[str]:
     return [each.name for each in spread_steps if "spread_from" in each.lifecycle]
 
 
-def test_it_spreads_to_all_that_is_needed_and_no_further() -> None:
+def test_create_before_destroy_spreads_to_all_dependencies_and_no_further() -> None:
     assert spread_to(step("/key")) == ["/key", "/a"]
 
 
 @pytest.mark.parametrize("first", [step("/key", create_before_destroy=False), step("/key", Change.REPLACE)])
-def test_what_must_go_first_is_an_error_with_the_chain(first: Step) -> None:
+def test_a_dependency_that_must_be_removed_first_is_an_error_with_the_chain(first: Step) -> None:
     with pytest.raises(ReplacementError, match=r"'/a/b' \(here\) has .* needs '/a' \(here\), which needs '/key'"):
         spread_to(first)

@@ -45,7 +45,7 @@ class Project:
         return self.loader.load_playbook(str(self.root / "site.yml"))
 
     def tasks(self, text: str, files: dict[str, str] | None = None, **more: Any) -> list[Task]:
-        """Return the tasks that a list of tasks holds, blocks and imports opened."""
+        """Return the tasks of a task list, with blocks and imports flattened."""
         play = "- hosts: all\n  tasks:\n" + "".join(f"    {line}\n" for line in dedent(text).strip("\n").split("\n"))
         (loaded,) = self.load(play, files, **more)
         return self.flat(loaded.tasks)
@@ -62,7 +62,7 @@ class Project:
         return [f"!{t.args['_raw_params']}" if t.implicit else str(t.label) for t in found]
 
     def flat(self, items: Iterable[Task | Block]) -> list[Task]:
-        """Return the tasks in `items`, blocks opened."""
+        """Return the tasks in `items`, with blocks flattened."""
         found: list[Task] = []
         for item in items:
             if isinstance(item, Block):

@@ -64,7 +64,7 @@ def test_a_dynamic_include_gives_the_same_addresses_each_time(project: Any) -> N
         assert [task.address for task in project.flat(blocks)] == ["site.yml > all > id:each[x] > more.yml > inner"]
 
 
-def test_an_id_stands_once(project: Any) -> None:
+def test_an_id_must_be_unique(project: Any) -> None:
     text = "- hosts: all\n  tasks:\n  - {id: 5, ping: }\n  - {id: 5, ping: }"
     assert project.faults(text) == [("duplicate-id", 4)]
 

@@ -152,7 +152,7 @@ def test_includes_among_handlers_bring_handlers(project: Project) -> None:
     ("text", "code"),
     [("- ping:\n  wehn: x\n", "unknown-keyword"), ("a: [\n", "unclosed-bracket"), ("a: b\n", "not-a-list")],
 )
-def test_faults_in_included_files(project: Project, text: str, code: str) -> None:
+def test_errors_in_included_files(project: Project, text: str, code: str) -> None:
     (include,) = project.tasks("- include_tasks: t.yml", {"t.yml": text})
     with pytest.raises(PlaybookError) as caught:
         project.loader.load_tasks("t.yml", include)
@@ -171,7 +171,7 @@ def test_a_missing_file_is_named_with_what_was_meant(project: Project) -> None:
     assert project.loader.find_tasks("gone.yml", include) is None
 
 
-def test_a_thousand_includes_take_a_moment(project: Project) -> None:
+def test_a_thousand_includes_load_quickly(project: Project) -> None:
     (include,) = project.tasks("- include_tasks: t.yml", {"t.yml": "- debug: {msg: x}\n  when: y\n" * 3})
     start = time.process_time()
     for number in range(1000):

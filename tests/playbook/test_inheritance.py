@@ -50,7 +50,7 @@ def test_the_table_and_these_tests_agree() -> None:
     assert all(row.doc for row in TABLE)
 
 
-def test_what_adds_up_is_ordered_from_the_outside(project: Project) -> None:
+def test_cumulative_keywords_are_ordered_from_the_outside_in(project: Project) -> None:
     (play,) = project.load("""
         - hosts: all
           environment: {A: 1}
@@ -93,6 +93,6 @@ def test_an_import_hands_its_keywords_down(project: Project) -> None:
     ]
 
 
-def test_an_empty_keyword_counts_as_not_there(project: Project) -> None:
+def test_an_empty_keyword_counts_as_unset(project: Project) -> None:
     found = project.tasks("- block:\n    - ping:\n      become:\n      when:\n  become: true")
     assert (found[0].become, found[0].when) == (True, ())

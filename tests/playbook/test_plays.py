@@ -144,7 +144,7 @@ def test_names_of_imports_are_rendered_with_static_variables(project: Project) -
         ("- hosts: a\n  tasks: [{ping: , wehn: x}]\n- hosts: b\n  taks: []\n", [("unknown-keyword", 2), ("unknown-keyword", 4)]),
     ],
 )  # fmt: skip
-def test_faults(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
+def test_errors(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
     assert sorted(project.faults(text)) == sorted(expected)
 
 
@@ -181,7 +181,7 @@ ROUND = {
 
 
 @pytest.mark.parametrize(("files", "circle", "where"), ROUND.values(), ids=ROUND)
-def test_what_goes_round_is_shown_as_the_cycle_with_its_places(
+def test_an_import_cycle_is_shown_with_its_locations(
     project: Project, files: dict[str, str], circle: str, where: list[str]
 ) -> None:
     with pytest.raises(PlaybookError) as caught:
@@ -199,13 +199,13 @@ def test_a_key_given_twice_is_a_warning(project: Project) -> None:
     assert [w.code for w in project.warnings] == ["duplicate-key"]
 
 
-def test_tasks_that_no_user_wrote(project: Project) -> None:
+def test_implicit_tasks(project: Project) -> None:
     (play,) = project.load("- hosts: all\n  become: true\n")
     task = project.loader.make_task(play, "ansible.builtin.setup", {}, tags=("always",), become=play.keywords["become"])
     assert (task.become, task.play_id, project.loader.tasks[task.id]) == (True, play.id, task)
 
 
-def test_a_thousand_tasks_and_fifty_roles_parse_in_a_moment(project: Project) -> None:
+def test_a_thousand_tasks_and_fifty_roles_parse_quickly(project: Project) -> None:
     task = "- name: t\n  copy:\n    src: a\n    dest: b\n  when: x\n  tags: [a]\n"
     files = {f"roles/r{i}/tasks/main.yml": task * 20 for i in range(50)}
     roles = ", ".join(f"r{i}" for i in range(50))

@@ -149,7 +149,7 @@ def test_tasks_of_a_role_search_the_collections_that_its_meta_names(project: Pro
     assert tasks[0].collections == ("of.play",)
 
 
-def test_import_role_stands_where_it_was_written(project: Project) -> None:
+def test_import_role_is_expanded_in_place(project: Project) -> None:
     (play,) = project.load(
         """
         - hosts: all
@@ -177,7 +177,7 @@ def test_import_role_stands_where_it_was_written(project: Project) -> None:
     assert [t.label for t in project.flat(compile_handlers(play))] == ["r : h"]
 
 
-def test_a_part_of_a_role_may_stand_elsewhere(project: Project) -> None:
+def test_a_part_of_a_role_may_come_from_another_file(project: Project) -> None:
     project.write({"away.yml": "- ping:\n  name: away\n", "roles/bare/vars/main.yml": "x: 1\n"})
     (play,) = project.load(
         f"- hosts: all\n  tasks: [{{import_role: {{name: bare, tasks_from: {project.root}/away.yml}}}}]\n"
@@ -197,7 +197,7 @@ def test_a_part_of_a_role_may_stand_elsewhere(project: Project) -> None:
         ("./sub/../x.yml", ["x.yml"], "x.yml"),
     ],
 )
-def test_a_given_name_is_that_of_a_file_before_endings_are_tried(
+def test_a_given_file_name_is_tried_before_extensions_are_added(
     project: Project, given: str, files: list[str], found: str
 ) -> None:
     (play,) = project.load(
@@ -207,7 +207,7 @@ def test_a_given_name_is_that_of_a_file_before_endings_are_tried(
     assert f"r : {found}" in project.order(play)
 
 
-def test_handlers_stand_once_and_those_of_dependencies_first(project: Project) -> None:
+def test_handlers_appear_once_and_those_of_dependencies_first(project: Project) -> None:
     files = {**role("a", deps="[b]"), **role("b")}
     for name in "ab":
         files[f"roles/{name}/handlers/main.yml"] = f"- ping:\n  name: h{name}\n"
@@ -219,7 +219,7 @@ def test_handlers_stand_once_and_those_of_dependencies_first(project: Project) -
     assert [t.name for t in project.flat(role_handlers(play.roles[0]))] == ["hb", "ha"]
 
 
-def test_a_described_role_checks_its_variables_first(project: Project) -> None:
+def test_a_role_with_an_argument_spec_checks_its_variables_first(project: Project) -> None:
     specs = "argument_specs:\n  main:\n    short_description: The thing\n    options:\n      n: {type: int}\n"
     (play,) = project.load(
         "- hosts: all\n  roles: [{role: r, n: 3, tags: x, vars: {of_no_option: 1}}]\n",
@@ -245,7 +245,7 @@ def test_a_described_role_checks_its_variables_first(project: Project) -> None:
         ("[gone, r, away]", [("missing-role", 2), ("missing-role", 2)]),
     ],
 )
-def test_faults(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
+def test_errors(project: Project, text: str, expected: list[tuple[str, int]]) -> None:
     assert project.faults(f"- hosts: all\n  roles: {text}\n", role("r")) == expected
 
 
@@ -255,7 +255,7 @@ def test_a_misspelt_role_is_recognised(project: Project) -> None:
     assert caught.value.diagnostics[0].help == "did you mean 'nginx'?"
 
 
-def test_faults_inside_a_role_are_placed_in_its_files(project: Project) -> None:
+def test_errors_inside_a_role_are_placed_in_its_files(project: Project) -> None:
     files = {
         **role("r", tasks="- ping:\n  wehn: x\n"),
         "roles/r/vars/main.yml": "- a\n",
@@ -266,13 +266,13 @@ def test_faults_inside_a_role_are_placed_in_its_files(project: Project) -> None:
 
 
 @pytest.mark.parametrize("specs", ["[1]", "{main: foo}", "text"])
-def test_specifications_that_are_no_mapping_are_faults(project: Project, specs: str) -> None:
+def test_specifications_that_are_not_a_mapping_are_errors(project: Project, specs: str) -> None:
     files = {**role("r"), "roles/r/meta/argument_specs.yml": f"argument_specs: {specs}\n"}
     found = project.faults("- hosts: all\n  roles: [r]\n", files)
     assert found == [("bad-meta", 1)]
 
 
-def test_a_role_in_a_subdirectory_of_a_collection_goes_without_its_name(project: Project) -> None:
+def test_the_name_of_a_collection_role_leaves_out_its_subdirectory(project: Project) -> None:
     (project.root / "ansible.cfg").write_text("[defaults]\ncollections_path = coll\n")
     files = {"coll/ansible_collections/ns/col/roles/outer/roles/deep/tasks/main.yml": "- ping:\n  name: here\n"}
     (play,) = project.load("- hosts: all\n  roles: [ns.col.outer.roles.deep]\n", files)

@@ -1,4 +1,4 @@
-"""The schema for editors takes what is right, and refuses what no playbook may hold."""
+"""The schema for editors accepts valid playbooks and refuses invalid ones."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ SCHEMA = playbook_schema({"copy": {"dest": {"type": "path", "aliases": ["name"]}
 
 
 def fits(value: Any, schema: dict[str, Any]) -> bool:
-    """Whether `value` fits a schema made of the words that ours are made of."""
+    """Whether `value` is valid under a schema. Only the JSON Schema keywords that ours use are supported."""
     if "$ref" in schema:
         return fits(value, SCHEMA["$defs"][schema["$ref"].rpartition("/")[2]])
     known = {"description", "title", "$schema", "$defs"} | CHECKS.keys() | {"patternProperties", "additionalProperties"}
@@ -91,12 +91,12 @@ def test_playbooks_that_run_fit(path: Path) -> None:
         "{hosts: a, tasks: [{copy: [1]}]}",
     ],
 )
-def test_what_no_playbook_may_hold_does_not_fit(play: str) -> None:
+def test_invalid_playbooks_do_not_fit(play: str) -> None:
     assert not fits([yaml.safe_load(play)], SCHEMA)
 
 
 @pytest.mark.parametrize("row", TABLE, ids=lambda row: row.name)
-def test_every_keyword_is_described_where_it_may_stand(row: Any) -> None:
+def test_every_keyword_is_described_where_it_is_allowed(row: Any) -> None:
     for kind in row.on - {"handler"}:
         assert SCHEMA["$defs"][kind]["properties"][row.name]["description"] == row.doc
     if "handler" in row.on:

@@ -48,7 +48,7 @@ def test_actions_in_all_their_spellings(project: Project, task: str, action: str
     assert found.args == args
 
 
-def test_args_lie_beneath_what_stands_beside_the_name(project: Project) -> None:
+def test_inline_arguments_override_args(project: Project) -> None:
     (task,) = project.tasks("- command: ls chdir=/\n  args: {chdir: /tmp, creates: /x}")
     assert task.args == {"_raw_params": "ls", "chdir": "/", "creates": "/x"}
     (task,) = project.tasks("- debug:\n  args: '{{ options }}'")
@@ -147,7 +147,7 @@ def test_kinds(project: Project) -> None:
     ]  # fmt: skip
 
 
-def test_arguments_know_where_they_stand(project: Project) -> None:
+def test_arguments_know_their_location(project: Project) -> None:
     (task,) = project.tasks("- copy:\n    src: a\n    dest: b")
     assert task.origin.line == 3
     assert (task.arg_origins["dest"].line, task.arg_origins["dest"].column) == (5, 9)
@@ -195,7 +195,7 @@ FAULTS = [
 
 
 @pytest.mark.parametrize(("text", "expected"), FAULTS)
-def test_faults_are_all_found_at_their_lines(
+def test_errors_are_all_found_at_their_lines(
     project: Project, text: str, expected: list[tuple[str, int]], known_only: dict[str, Any]
 ) -> None:
     play = "- hosts: all\n  tasks:\n" + "".join(f"    {line}\n" for line in text.split("\n"))
@@ -243,17 +243,17 @@ def test_a_task_that_is_just_named_meta_runs(project: Project) -> None:
         ("- import_tasks: t.yml\n  register: x", "no-effect"),
     ],
 )
-def test_what_core_takes_in_silence_is_a_warning(project: Project, text: str, code: str) -> None:
+def test_what_core_accepts_silently_is_a_warning(project: Project, text: str, code: str) -> None:
     assert [t.action for t in project.tasks(text, {"t.yml": "- ping:\n"})] == ["ping"]
     assert [w.code for w in project.warnings] == [code]
 
 
-def test_a_module_may_be_called_as_a_keyword_of_other_objects(project: Project) -> None:
+def test_a_module_may_have_the_name_of_a_keyword_of_other_objects(project: Project) -> None:
     (task,) = project.tasks("- gather_facts:\n    parallel: true")
     assert (task.resolved_action, task.args) == ("ansible.builtin.gather_facts", {"parallel": True})
 
 
-def test_lookups_of_loops_are_judged_where_they_are_known(project: Project) -> None:
+def test_lookups_of_loops_are_checked_if_they_are_known(project: Project) -> None:
     known = ["items", "dict", "fileglob"]
     play = "- hosts: all\n  tasks:\n    - ping:\n      with_itmes: []\n    - ping:\n      with_dict: {}\n"
     found = project.faults(play, find_lookup=known.__contains__, known_lookups=lambda: known)
@@ -261,7 +261,7 @@ def test_lookups_of_loops_are_judged_where_they_are_known(project: Project) -> N
 
 
 @pytest.mark.parametrize("text", ["action: debugg", "local_action: debugg a=1", "action: {module: debugg}"])
-def test_a_module_that_action_names_is_missed_only_when_it_is_reached(
+def test_a_missing_module_named_by_action_fails_only_when_reached(
     project: Project, text: str, known_only: dict[str, Any]
 ) -> None:
     (task,) = project.tasks(f"- {text}", **known_only)

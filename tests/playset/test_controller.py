@@ -46,7 +46,7 @@ def controller_of(project, jobs, names=("shop",)):
     return controller
 
 
-def test_it_goes_on_where_another_one_died(site):
+def test_a_controller_continues_where_another_one_died(site):
     site.define(numbered(1, 2, 3))
     site.reconcile()
     done = []
@@ -57,7 +57,7 @@ def test_it_goes_on_where_another_one_died(site):
     assert done == ["recover app-2", "sync app-2", "sync app-3"]
 
 
-def test_an_order_from_elsewhere_counts_at_once_and_for_one_playset(site):
+def test_an_external_order_applies_at_once_and_to_one_playset(site):
     for name, numbers in (("blog", (3, 4)), ("shop", (1, 2))):
         site.define(numbered(*numbers), name=name)
         site.reconcile()

@@ -52,7 +52,7 @@ def gitlab_routes():
 
 
 class Forge(BaseHTTPRequestHandler):
-    """Gives two items a page, whatever is asked for."""
+    """Returns two items per page, whatever page size is requested."""
 
     def log_message(self, *_):
         pass
@@ -184,7 +184,7 @@ def test_real_clients_read_the_same(ask, server, provider, read):
     assert ask("pull_request", provider, "number", "branch", "author", forks=True) == pulls
 
 
-def test_a_plugin_server_gets_the_token_of_the_moment(site, server):
+def test_a_plugin_server_gets_the_current_token(site, server):
     site.define({"plugin": {"url": server, "token_file": "token", "parameters": {"a": 1}}})
     site.write({"token": "expired", "password": "pw"})
     with site.open(vault_password_file=("password",)) as project:

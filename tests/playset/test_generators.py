@@ -56,7 +56,7 @@ def test_generators(site, generator, expected):
     (program("sleep 60", timeout=0.05), "took more than 0.05 s"),
     ({"plugin": {"command": ["./missing"]}}, "cannot run"),
 ])  # fmt: skip
-def test_a_failing_generator_is_an_error_with_its_place(site, generator, message):
+def test_a_failing_generator_is_an_error_with_its_location(site, generator, message):
     with pytest.raises(PlaysetError, match=f"generate:.*{message}") as caught:
         site.generate(generator)
     assert caught.value.diagnostics[0].origin.line > 3

@@ -120,7 +120,7 @@ def test_hostile_trees(site, names, depth, message):
         site.reconcile()
 
 
-def test_a_tag_cannot_stand_in_for_a_branch(site):
+def test_a_tag_cannot_pass_for_a_branch(site):
     site.commit({"c.yml": "a: tag"})
     site.git("tag", "main")
     site.commit({"c.yml": "a: branch"})

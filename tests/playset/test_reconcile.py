@@ -114,7 +114,7 @@ def test_a_generator_overrides_the_template_and_vars_wait_for_the_run(site):
     ({}, {"ansible_ssh_common_args": "-oProxyCommand=id"}, "cannot be named"),
     ({}, {"hostvars": 1}, "cannot be named"),
 ])  # fmt: skip
-def test_data_cannot_steer(site, template, data, message):
+def test_unsafe_generator_data_is_refused(site, template, data, message):
     site.write({"repo/c.json": json.dumps({"n": 1, **data})})
     (site.root / "repo/link").symlink_to(site.root / "app/site.yml")
     site.commit({})

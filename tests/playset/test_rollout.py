@@ -114,7 +114,7 @@ class World:
         self.rollout = finish(self.rollout, self.playset, name, Outcome(health, "why"), self.now)
 
     def settle(self, **failing):
-        """Run until nothing is left to do; `check={"a1": BAD}` makes jobs fail. Return who was synced or destroyed."""
+        """Run until nothing is left to do; `check={"a1": BAD}` makes jobs fail. Return the synced or destroyed applications."""
         self.log = []
         for _ in range(1000):
             self.start()
@@ -342,7 +342,7 @@ class Model(RuleBasedStateMachine):
         assert world.on_hosts == dict.fromkeys(NAMES, revision)
 
     def teardown(self):
-        """It ends or says who is waited for; and whatever happened before, a good revision gets through."""
+        """The rollout ends or names what it waits for, and a good revision always gets through afterwards."""
         if self.world:
             self.world.settle()
             standing, reason = self.world.verdict

@@ -64,7 +64,7 @@ def test_two_applications_cannot_manage_one_resource(site):
 
 
 @pytest.mark.slow
-def test_a_killed_controller_goes_on_after_its_children_have_ended(site):
+def test_a_killed_controller_continues_after_its_children_have_ended(site):
     os.mkfifo("gate")
     wait = "{shell: 'cd {{ out }}; echo begin {{ n }} >> trace; if [ {{ n }} = 2 -a -p gate ]; then cat gate; rm gate; fi; echo end >> trace'}"
     site.write({"app/site.yml": playbook(wait)})

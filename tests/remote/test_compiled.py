@@ -1,4 +1,4 @@
-"""Hosts whose Python has the controller's bytecode get code of ours, others source; nobody can tell from the results."""
+"""Hosts with the controller's Python version get bytecode, and others get source. The results are the same."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ if not has_respawned():
     respawn_module(module.params["python"])
 module.exit_json(python=sys.executable)
 """
-# This Python, but it greets with another bytecode tag.
+# This Python, but it reports another bytecode tag.
 OTHER_PYTHON = f"""#!{sys.executable}
 import os, sys
 os.execv(sys.executable, [sys.executable, *(word.replace(".cache_tag", ".name") for word in sys.argv[1:])])
@@ -110,7 +110,7 @@ def _keeping(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
 
 
 @pytest.mark.usefixtures("_keeping")
-def test_a_module_respawns_under_any_python_after_its_parts_came_as_code(tmp_path: Path) -> None:
+def test_a_module_respawns_under_any_python_after_its_imports_came_as_bytecode(tmp_path: Path) -> None:
     write_module(tmp_path, "theirs.py", "from ansible.module_utils.basic import *\nAnsibleModule({}).exit_json()\n")
     write_module(tmp_path, "respawns.py", RESPAWNS)
     pythons = [str(PYTHONS[0]), str(PYTHONS[-1])]
@@ -121,7 +121,7 @@ def test_a_module_respawns_under_any_python_after_its_parts_came_as_code(tmp_pat
 
 
 @pytest.mark.usefixtures("_keeping")
-def test_code_and_source_give_the_same(tmp_path: Path) -> None:
+def test_bytecode_and_source_give_the_same_results(tmp_path: Path) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)
     write_module(tmp_path, "broken.py", BROKEN)
     calls = [
@@ -149,13 +149,13 @@ def test_code_and_source_give_the_same(tmp_path: Path) -> None:
 
 
 @pytest.mark.usefixtures("_keeping")
-def test_what_is_far_gets_the_short_source_at_once(tmp_path: Path) -> None:
+def test_a_far_host_gets_the_short_source_at_once(tmp_path: Path) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)
     assert call_on(sys.executable, tmp_path, ("theirs", {}, {}), kind=FarConnection)[0]["source"] is True
 
 
 @pytest.mark.usefixtures("_keeping")
-def test_where_no_code_can_be_kept_source_travels(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_source_is_sent_if_bytecode_cannot_be_cached(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     write_module(tmp_path, "theirs.py", THEIRS)
     monkeypatch.setattr(sys, "dont_write_bytecode", True)  # Python's own -B
     assert call_on(sys.executable, tmp_path, ("theirs", {}, {}))[0]["source"] is True
@@ -174,7 +174,7 @@ def test_a_host_that_gets_code_compiles_nothing() -> None:
     assert [part.name for part in builder().build("setup").parts if part.source and not part.code] == []
 
 
-def test_a_part_is_read_as_what_came_last() -> None:
+def test_a_part_is_loaded_in_the_form_that_arrived_last() -> None:
     sources = Sources()
     for text, compiled in (("a = 1", True), ("a = 2", False), ("a = 3", True)):
         code = compile(text, "part", "exec")

@@ -86,7 +86,7 @@ def test_arguments_are_converted_and_completed(tmp_path: Path, python: Path) -> 
         pytest.param({"name": "x", "force": None}, "force", id="null where the default is no null"),
     ],
 )
-def test_faulty_arguments_are_named(tmp_path: Path, given: dict[str, Any], word: str) -> None:
+def test_invalid_arguments_are_named(tmp_path: Path, given: dict[str, Any], word: str) -> None:
     result = call(tmp_path, SPEC, given)
     assert result["failed"] is True
     assert word in result["msg"]
@@ -218,7 +218,7 @@ module.exit_json(path=module.params["path"], state=module.params["state"])
 """
 
 
-def test_results_tell_of_files_that_are_there(tmp_path: Path) -> None:
+def test_results_describe_existing_files(tmp_path: Path) -> None:
     absent = call(tmp_path, PATHS, {"path": str(tmp_path / "absent"), "state": "present"})
     assert (absent["state"], "mode" in absent) == ("present", False)
     there = call(tmp_path, PATHS, {"path": str(tmp_path), "state": "present"})
@@ -312,7 +312,7 @@ def test_every_part_can_be_imported(tmp_path: Path, python: Path) -> None:
     assert (result["quoted"], result["reader"]) == ("a%20b", "ConfigParser")
 
 
-def test_only_what_is_imported_travels(tmp_path: Path) -> None:
+def test_only_imported_parts_are_sent(tmp_path: Path) -> None:
     path = write_module(tmp_path / "library", "m.py", "from ansible.module_utils.parsing.convert_bool import boolean\n")
     names = {part.name for part in builder(path.parent).build("m").parts}
     assert "ansible.module_utils.parsing.convert_bool" in names
@@ -372,7 +372,7 @@ module.exit_json(
 
 
 @pytest.mark.parametrize("python", OLDEST_AND_NEWEST, ids=lambda path: path.parts[-3])
-def test_facts_are_there_for_modules(tmp_path: Path, python: Path) -> None:
+def test_facts_are_available_to_modules(tmp_path: Path, python: Path) -> None:
     result = call(tmp_path, FACTS, {}, python)
     assert {"distribution", "os_family"} <= set(result["some"])
     assert "hostname" not in result["some"]
@@ -411,6 +411,6 @@ except OSError as error:
 
 
 @pytest.mark.parametrize(("verbosity", "told"), [(0, False), (3, True)])
-def test_a_traceback_is_told_to_who_wants_it(tmp_path: Path, verbosity: int, *, told: bool) -> None:
+def test_a_traceback_is_returned_on_request(tmp_path: Path, verbosity: int, *, told: bool) -> None:
     result = call(tmp_path, FAILING, {"_ansible_verbosity": verbosity})
     assert (result["msg"], result["known"], "exception" in result) == ("it failed: No such file or directory", 1, told)

@@ -1,4 +1,4 @@
-"""JSON without `json`: the same text, values and faults on every Python; and what else hosts do without."""
+"""The replacement for `json` gives the same text, values and errors on every Python. Hosts load few libraries."""
 
 from __future__ import annotations
 
@@ -54,13 +54,13 @@ for path in sys.argv[2:]:
 
 
 @pytest.mark.parametrize("python", [*PYTHONS, Path(sys.executable)], ids=lambda path: path.parts[-3])
-def test_it_does_as_json_does(python: Path) -> None:
+def test_it_behaves_like_json(python: Path) -> None:
     command = [str(python), "-I", "-S", "-c", COMPARED, str(SOURCE)]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
     assert done.stderr == ""
 
 
-def test_where_there_is_no_such_library_json_does_it() -> None:
+def test_json_is_the_fallback_without_the_c_library() -> None:
     script = """
 import sys
 sys.modules["_json"] = None  # importing it raises ImportError

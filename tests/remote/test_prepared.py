@@ -1,4 +1,4 @@
-"""What a Runner does before it forks: bodies of our own modules run there, once, and do nothing but define."""
+"""The Runner executes the top level of built-in modules once before it forks, so it must only define things."""
 
 from __future__ import annotations
 

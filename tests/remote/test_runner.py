@@ -81,7 +81,7 @@ def test_a_child_starts_clean(tmp_path: Path, python: Path) -> None:
     }  # fmt: skip
 
 
-def test_calls_run_side_by_side_and_answer_as_they_end(tmp_path: Path) -> None:
+def test_calls_run_concurrently_and_answer_as_they_end(tmp_path: Path) -> None:
     write_module(tmp_path, "nap.py", SHOW + "time.sleep(args['s']); print(json.dumps({'s': args['s']}))\n")
 
     async def go() -> None:
@@ -131,7 +131,7 @@ def test_a_traceback_names_the_module_and_its_line(tmp_path: Path) -> None:
     assert "child.py" not in result["exception"]
 
 
-def test_a_syntax_error_is_told(tmp_path: Path) -> None:
+def test_a_syntax_error_is_reported(tmp_path: Path) -> None:
     assert "SyntaxError" in run_module(tmp_path, "import json\nprint(\n")["module_stderr"]
 
 
@@ -156,7 +156,7 @@ def test_the_environment_is_the_calls_alone(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_variables_that_python_reads_at_its_start_take_a_fresh_one(tmp_path: Path) -> None:
+def test_variables_that_python_reads_at_startup_need_a_fresh_interpreter(tmp_path: Path) -> None:
     write_module(tmp_path / "extra", "extra_thing.py", "VALUE = 5\n")
     text = SHOW + (
         "import extra_thing\n"
@@ -166,7 +166,7 @@ def test_variables_that_python_reads_at_its_start_take_a_fresh_one(tmp_path: Pat
     assert run_module(tmp_path, text, {"q": 1}, **call) == {"v": 5, "a": {"q": 1}, "b": "content"}
 
 
-def test_a_call_that_outlives_its_time_is_ended(tmp_path: Path) -> None:
+def test_a_call_that_exceeds_its_timeout_is_ended(tmp_path: Path) -> None:
     mark, module = spinning(tmp_path)
 
     async def go() -> None:
@@ -222,7 +222,7 @@ def test_a_blob_is_sent_only_if_asked_for(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_a_file_that_vanished_is_told(tmp_path: Path) -> None:
+def test_a_file_that_vanished_is_reported(tmp_path: Path) -> None:
     text = HEAD + "list(channel.request_blob('a'))\n"
     with pytest.raises(RunnerError, match="No such file"):
         run_module(tmp_path, text, blobs={"a": str(tmp_path / "missing")})
@@ -319,7 +319,7 @@ def test_a_binary_runs(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_a_program_that_cannot_run_is_told(tmp_path: Path) -> None:
+def test_a_program_that_cannot_run_is_reported(tmp_path: Path) -> None:
     write_module(tmp_path, "bad.sh", "#!/nonexistent/ruby\n")
 
     async def go() -> None:
@@ -342,7 +342,7 @@ def test_any_python_program_is_a_module(tmp_path: Path, text: str) -> None:
     assert run_module(tmp_path, text + "print(json.dumps(a))\n", {"k": "v"}) == {"k": "v"}
 
 
-def test_modules_of_others_see_the_path_of_a_plain_python(tmp_path: Path) -> None:
+def test_third_party_modules_see_the_path_of_a_plain_python(tmp_path: Path) -> None:
     python = PYTHONS[-1]
     text = "import json, sys, site\nprint(json.dumps({'path': sys.path[:], 'user': site.ENABLE_USER_SITE}))\n"
     seen = run_module(tmp_path, text, interpreter=str(python))
@@ -355,7 +355,7 @@ def test_modules_of_others_see_the_path_of_a_plain_python(tmp_path: Path) -> Non
     assert seen == plain
 
 
-def test_built_in_modules_run_bare(tmp_path: Path) -> None:
+def test_built_in_modules_run_without_site_packages(tmp_path: Path) -> None:
     async def go() -> None:
         async with runner() as client:
             module = builder().build("ping")
@@ -371,7 +371,7 @@ def test_built_in_modules_run_bare(tmp_path: Path) -> None:
 
 
 def spinning(tmp_path: Path) -> tuple[str, Any]:
-    """Return a mark to be found in the process list, and a module that runs for a minute under it."""
+    """Return a marker to find in the process list, and a module that runs with it for a minute."""
     mark = f"pyplay-mark-{os.getpid()}-{time.monotonic_ns()}"
     text = HEAD + f"import subprocess\nsubprocess.call(['sh', '-c', 'sleep 60; :', '{mark}'])\n"
     write_module(tmp_path, "spin.py", text)
@@ -379,7 +379,7 @@ def spinning(tmp_path: Path) -> tuple[str, Any]:
 
 
 async def start_client(*, share: bool = True, limits: SessionLimits = LIMITS) -> tuple[Connector, RunnerClient]:
-    """Start a Runner straight under this Python, without the shell of a search."""
+    """Start a Runner directly under this Python, without interpreter discovery."""
     connector = Connector()
     connection = await connector.open(local_options())
     client = await RunnerClient.start(connection, None, sys.executable, host="localhost", share=share, limits=limits)
@@ -400,7 +400,7 @@ def pids_of(mark: str) -> list[int]:
 
 
 @pytest.mark.parametrize("how", ["eof", "kill -9 of the Runner", "SIGTERM to the Runner", "silence"])
-def test_what_runs_ends_with_the_controller_or_the_runner(tmp_path: Path, how: str) -> None:
+def test_running_modules_end_with_the_controller_or_the_runner(tmp_path: Path, how: str) -> None:
     async def go() -> None:
         connector, client = await start_client(limits=SessionLimits(heartbeat=1) if how == "silence" else LIMITS)
         mark, module = spinning(tmp_path)
@@ -496,7 +496,8 @@ def test_a_steady_task_costs_one_frame_each_way_and_at_most_one_fork(tmp_path: P
     lines = [line.split(None, 1)[1] for line in trace.splitlines()]
     assert sum(line.startswith(("clone", "fork", "vfork")) for line in lines) == (0 if share else 5)
     assert sum(line.startswith("read(0,") for line in lines) == 5
-    assert sum(line.startswith("write(1,") for line in lines) == (5 if share else 10)  # a child's to its pipe, too
+    # including a child's write to its pipe
+    assert sum(line.startswith("write(1,") for line in lines) == (5 if share else 10)
     assert not [line for line in lines if line.startswith("execve")]
     assert not [line for line in lines if line.startswith("openat") and ".py" in line]
 
@@ -505,7 +506,7 @@ def test_a_steady_task_costs_one_frame_each_way_and_at_most_one_fork(tmp_path: P
 
 
 def job_text(lines: str) -> str:
-    """Return a module that takes a moment, then says `lines`."""
+    """Return a module that sleeps for `args["s"]` seconds, then runs `lines`."""
     return SHOW + f"time.sleep(args.get('s', 0))\n{lines}\n"
 
 
@@ -553,13 +554,13 @@ def test_a_job_is_ended_after_its_time(tmp_path: Path) -> None:
     assert drive(until(lambda: not pids_of(mark)))
 
 
-def test_a_job_that_says_nothing_has_failed(tmp_path: Path) -> None:
+def test_a_job_without_output_has_failed(tmp_path: Path) -> None:
     _, path = run_job(tmp_path, job_text("sys.stderr.write('why'); sys.exit(3)"), {}, 20)
     status = final(path)
     assert (status["failed"], status["rc"], status["module_stderr"]) == (True, 3, "why")
 
 
-def test_a_job_whose_directory_cannot_be_made_tells_so(tmp_path: Path) -> None:
+def test_a_job_reports_that_its_directory_cannot_be_made(tmp_path: Path) -> None:
     (tmp_path / "jobs").write_text("")
     answer, _ = run_job(tmp_path, job_text(""), {}, 20)
     assert answer["failed"]
@@ -606,11 +607,11 @@ print(json.dumps(dict(ppid=os.getppid())))
             renewed = await asyncio.gather(*(ppid() for _ in range(5)))
             assert set(renewed) == {renewed[0]} != {first}
             busy.unlink()
-            assert await slow == first  # what runs in the old one runs to its end
+            assert await slow == first  # calls in the old Runner finish
             assert await until(lambda: not Path(f"/proc/{first}").exists())
             slow = asyncio.create_task(ppid(slow=True))
             assert await until(busy.exists)
-            client.renew()  # as a reset of the connection asks for
+            client.renew()  # as a connection reset requires
             again = await asyncio.gather(*(ppid() for _ in range(3)))
             assert set(again) == {again[0]} != {renewed[0]}
             busy.unlink()

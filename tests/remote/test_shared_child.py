@@ -62,7 +62,7 @@ async def client_of(*, share: bool = True, interpreter: str | None = None) -> As
 
 
 def probe(tmp_path: Path, text: str = PROBE) -> BuiltModule:
-    """Return a module that may share a process though it is none of ours, and does there what it is told."""
+    """Return a test module that is allowed to share a process, and that runs the code in its arguments."""
     write_module(tmp_path / "lib", "probe.py", text)
     built = builder(tmp_path / "lib").build("probe")
     assert built.style == "pyplay"
@@ -86,7 +86,7 @@ def children_of(client: RunnerClient) -> list[int]:
     return found
 
 
-def test_calls_share_a_process_unless_something_speaks_against_it(tmp_path: Path) -> None:
+def test_calls_share_a_process_unless_a_rule_forbids_it(tmp_path: Path) -> None:
     async def go() -> None:
         module = probe(tmp_path)
         async with client_of() as client:
@@ -135,12 +135,12 @@ LEAVES = [
 ]
 
 
-def test_whatever_a_call_leaves_behind_the_next_one_does_not_meet(tmp_path: Path) -> None:
+def test_state_left_by_a_call_does_not_reach_the_next(tmp_path: Path) -> None:
     async def go() -> None:
         module = probe(tmp_path)
         look = "seen['state'] = repr([os.umask(0o22), os.getcwd(), sorted(os.environ), os.dup(0), sys.path, len(KEPT)])"
         async with client_of() as client:
-            fresh = await ask(client, module, look)  # what it does itself ends this one, too
+            fresh = await ask(client, module, look)  # its own changes end this child too
             for do in LEAVES:
                 first = await ask(client, module)
                 await client.call(module, {"do": do})
@@ -153,7 +153,7 @@ def test_whatever_a_call_leaves_behind_the_next_one_does_not_meet(tmp_path: Path
     drive(go())
 
 
-def test_the_answer_of_a_call_that_ends_its_process_is_whole(tmp_path: Path) -> None:
+def test_the_answer_of_a_call_that_ends_its_process_is_complete(tmp_path: Path) -> None:
     async def go() -> None:
         module = probe(tmp_path)
         async with client_of() as client:
@@ -171,7 +171,7 @@ def test_the_answer_of_a_call_that_ends_its_process_is_whole(tmp_path: Path) -> 
     drive(go())
 
 
-def test_what_a_module_raises_is_shown_from_its_own_frames_on(tmp_path: Path) -> None:
+def test_a_traceback_starts_at_the_frames_of_the_module(tmp_path: Path) -> None:
     async def go() -> list[bytes]:
         told: list[bytes] = []
         for share in (True, False):
@@ -212,7 +212,7 @@ def test_each_call_keeps_a_copy_of_its_own(tmp_path: Path, name: str) -> None:
     assert len(set(copies)) == len(copies) == 5
 
 
-def test_one_that_hangs_holds_nobody_up_and_can_be_ended(tmp_path: Path) -> None:
+def test_a_hanging_call_blocks_no_other_and_can_be_ended(tmp_path: Path) -> None:
     started = tmp_path / "started"
     hang = f"open('{started}', 'w').close(); time.sleep(60)"
 
@@ -250,7 +250,7 @@ def test_a_shared_child_that_was_killed_while_it_waited_is_replaced(tmp_path: Pa
 
 
 @pytest.mark.parametrize("how", ["close", "kill"])
-def test_it_ends_with_the_runner(tmp_path: Path, how: str) -> None:
+def test_the_shared_child_ends_with_the_runner(tmp_path: Path, how: str) -> None:
     async def go() -> None:
         async with client_of(interpreter=sys.executable) as client:
             pid = (await ask(client, probe(tmp_path)))["pid"]
@@ -290,7 +290,7 @@ def test_content_that_was_not_read_to_its_end_does_not_reach_the_next_call(tmp_p
 
 
 def any_call(chance: random.Random, root: Path) -> tuple[str, dict[str, Any], dict[str, bytes]]:
-    """Return a call of a module that shares a process: it may fail, change things or find all as it should be."""
+    """Return a call of a module that shares a process. It may fail, change something, or change nothing."""
     path, text = f"{root}/{chance.choice('abc')}", chance.choice(["one\n", "two\n", "ü\n" * 40])
     mode = chance.choice([None, "0600", "u+x", "0755", "nonsense"])
     state = chance.choice(["touch", "absent", "directory", "file"])
@@ -337,7 +337,7 @@ TOLD = (
 
 
 def outcome(root: Path, seed: int, *, share: bool) -> list[Any]:
-    """Run a series of calls in an empty `root`; returns what they answered and what is there in the end."""
+    """Run a series of calls in an empty `root`. Return their results and the final files."""
     root.mkdir()
 
     async def go() -> list[Any]:
@@ -433,7 +433,7 @@ def test_modules_that_share_leave_a_process_as_they_found_it(tmp_path: Path, pyt
     assert int(done.stdout.split()[-1]) > len(SHARED) + 3
 
 
-def test_those_that_share_are_ours_and_start_nothing_that_stays() -> None:
+def test_modules_that_share_are_builtin_and_start_nothing_that_stays() -> None:
     for name in SHARED:
         module = builder().build(name)
         assert module.builtin

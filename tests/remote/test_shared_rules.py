@@ -1,4 +1,4 @@
-"""Our modules and those written for Ansible judge the same table alike, at any depth, and hide the same secrets."""
+"""Built-in and Ansible-style modules validate the same table alike, at any depth, and hide the same secrets."""
 
 from __future__ import annotations
 
@@ -56,6 +56,6 @@ def test_a_secret_is_hidden_in_a_refused_call_too(depth: str, name: str, option:
     assert SECRET not in json.dumps(result, default=repr)
 
 
-def test_a_table_with_suboptions_is_told_the_right_key() -> None:
+def test_a_table_with_suboptions_gets_a_hint_with_the_right_key() -> None:
     (fault,) = validate({"options": {"outer": {"type": "dict", "suboptions": {"a": {}}}}}, {"outer": {}}).faults
     assert "are called `options`" in str(fault)

@@ -1,4 +1,4 @@
-"""Programs started without `subprocess`: they begin, run and end as those that it starts."""
+"""Programs started with `posix_spawn` behave like those started with `subprocess`."""
 
 from __future__ import annotations
 
@@ -49,11 +49,11 @@ def script(folder: Path, text: str, mode: int = 0o755, name: str = "tool") -> Pa
         (["printf", r"\377"], (0, r"\xff", "")),
     ],
 )
-def test_how_it_ended_and_what_it_wrote(run: Callable[..., Any], argv: Any, expected: tuple[int, str, str]) -> None:
+def test_exit_status_and_output(run: Callable[..., Any], argv: Any, expected: tuple[int, str, str]) -> None:
     assert run(argv) == expected
 
 
-def test_what_it_reads_and_writes_may_be_large(run: Callable[..., Any]) -> None:
+def test_input_and_output_may_be_large(run: Callable[..., Any]) -> None:
     text = "x" * 1000000
     assert run(["cat"], stdin=text) == (0, text, "")
     assert run(["true"], stdin=text) == (0, "", "")
@@ -64,7 +64,7 @@ def test_what_it_reads_and_writes_may_be_large(run: Callable[..., Any]) -> None:
     ("text", "mode", "number"),
     [(None, 0, errno.ENOENT), ("#!/bin/sh\n", 0o644, errno.EACCES), ("echo no first line\n", 0o755, errno.ENOEXEC)],
 )
-def test_why_it_could_not_be_started(
+def test_the_reason_for_a_failed_start(
     run: Callable[..., Any], tmp_path: Path, text: str | None, mode: int, number: int
 ) -> None:
     path = str(tmp_path / "tool") if text is None else str(script(tmp_path, text, mode))
@@ -74,14 +74,14 @@ def test_why_it_could_not_be_started(
         assert (caught.value.errno, caught.value.filename) == (number, argv[0])
 
 
-def test_it_is_looked_for_in_its_own_path(run: Callable[..., Any], tmp_path: Path) -> None:
+def test_a_program_is_searched_in_the_path_of_its_environment(run: Callable[..., Any], tmp_path: Path) -> None:
     (tmp_path / "first" / "tool").mkdir(parents=True)
     script(tmp_path, "#!/bin/sh\necho found\n")
     found = run(["tool"], environment={"PATH": f"{tmp_path}/first:{tmp_path}:/bin"})
     assert found == (0, "found\n", "")
 
 
-def test_it_gets_the_standard_streams_and_no_other_descriptor(run: Callable[..., Any]) -> None:
+def test_a_program_gets_the_standard_streams_and_no_other_descriptor(run: Callable[..., Any]) -> None:
     near, far = os.pipe()
     os.set_inheritable(far, True)  # noqa: FBT003  # the library's signature
     try:
@@ -91,7 +91,7 @@ def test_it_gets_the_standard_streams_and_no_other_descriptor(run: Callable[...,
         os.close(far)
 
 
-def test_nothing_of_it_is_left_open(run: Callable[..., Any]) -> None:
+def test_no_descriptor_is_left_open(run: Callable[..., Any]) -> None:
     before = os.listdir("/proc/self/fd")  # noqa: PTH208  # as it is listed below
     run(["true"])
     run(["cat"], stdin="x")
@@ -107,7 +107,7 @@ def test_a_daemon_that_holds_the_output_is_not_waited_for(run: Callable[..., Any
 
 
 @pytest.mark.parametrize("argv", ["sleep 5", "exec >&- 2>&-; sleep 5"])
-def test_it_is_ended_when_its_time_is_over(run: Callable[..., Any], argv: str) -> None:
+def test_a_program_is_ended_at_its_timeout(run: Callable[..., Any], argv: str) -> None:
     start = time.monotonic()
     with pytest.raises(process.TimedOut):
         run(f"exec {argv}" if argv.startswith("sleep") else argv, timeout=0.3)
@@ -124,7 +124,7 @@ def test_a_line_is_split_as_shlex_splits_it(line: str) -> None:
 
 
 @pytest.mark.parametrize("seconds", [0.0, 0.000001, 59.9999996, 3600.25, 86400.5, 200000.0, -1.5, -90000.25])
-def test_a_span_is_spelt_as_timedelta_spells_it(seconds: float) -> None:
+def test_a_duration_is_formatted_as_timedelta_formats_it(seconds: float) -> None:
     from datetime import timedelta  # noqa: PLC0415  # what is compared with
 
     spelt = str(timedelta(seconds=seconds))

@@ -48,5 +48,5 @@ def test_random_trees_lose_only_what_is_ours(meddling: dict[str, str]) -> None:
 
 
 @given(TEXTS, TEXTS)
-def test_an_edit_is_taken_back_exactly(before: str, after: str) -> None:
+def test_an_edit_is_undone_exactly(before: str, after: str) -> None:
     assert edits.revert(after, edits.between(before, after)) == before

@@ -19,7 +19,7 @@ from pyplay.report.shown import exact
         pytest.param([5, "x", None, {"before": 5, "after": {"a": "\x1b"}}], id="no diffs"),
     ],
 )
-def test_a_diff_cannot_steer_the_terminal(diff: Any) -> None:
+def test_a_diff_cannot_control_the_terminal(diff: Any) -> None:
     assert not set(diff_text(diff)) & set("\x1b\x07\r")
 
 

@@ -31,5 +31,5 @@ def test_times_are_shown_in_iso_form(other: dict[Any, Any]) -> None:
     st.dictionaries(st.text(max_size=3), SCALARS | st.lists(SCALARS, max_size=2), max_size=4),
     st.sampled_from([None, 2, 4]),
 )
-def test_it_is_what_the_library_writes(value: dict[str, Any], indent: int | None) -> None:
+def test_the_output_matches_the_json_library(value: dict[str, Any], indent: int | None) -> None:
     assert dump(value, indent=indent) == json.dumps(value, indent=indent, sort_keys=True, ensure_ascii=False)

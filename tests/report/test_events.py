@@ -1,4 +1,4 @@
-"""Events are handed to those that want them."""
+"""Events are delivered to the reporters that handle them."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def test_each_reporter_takes_the_event(number: int) -> None:
     assert [r.plays for r in reporters] == [["a"]] * number
 
 
-def test_a_reporter_may_come_later() -> None:
+def test_a_reporter_may_be_added_later() -> None:
     first, second = KeepsPlays(), KeepsPlays()
     fanout = Fanout([first])
     fanout.play_started(PlayStart(name="a"))

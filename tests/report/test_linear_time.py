@@ -1,4 +1,4 @@
-"""What is shown of a host's texts is made in linear time, whatever the texts are."""
+"""A host's text is formatted for display in linear time, whatever it contains."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def _masked(text: str) -> str:
 
 
 def _told(reporter: Callable[[Path], Reporter]) -> Callable[[str], object]:
-    """Tell a reporter of a host's failed task, all in whose result is the text."""
+    """Send a reporter a failed task whose result has the text in every field."""
 
     def tell(text: str) -> object:
         with TemporaryDirectory() as directory:
@@ -91,7 +91,7 @@ def _told(reporter: Callable[[Path], Reporter]) -> Callable[[str], object]:
 
 
 def _facts(text: str) -> object:
-    """Take what a host says of itself: names, values and what is nested in them."""
+    """Process facts that have the text as names, values and nested values."""
     found = {f"ansible_{text[:20]}{number}": {text[:20]: [line]} for number, line in enumerate(text.splitlines())}
     facts = {**found, "ansible_local": {"a": text}, "ansible_mounts": [{"mount": line} for line in text.splitlines()]}
     assert parse_result(CallResult(0, json.dumps({"ansible_facts": facts}).encode(), b""))

@@ -1,4 +1,4 @@
-"""What meta actions tell of themselves."""
+"""The output lines of meta actions."""
 
 from __future__ import annotations
 
@@ -9,13 +9,13 @@ from pyplay.report.meta_lines import meta_lines
 
 
 @pytest.mark.parametrize("action", ONCE)
-def test_what_happens_once_is_told_once(action: str) -> None:
+def test_a_global_meta_action_is_reported_once(action: str) -> None:
     (line,) = meta_lines(action, ())
     assert line.startswith("META: ")
 
 
 @pytest.mark.parametrize("action", EACH)
-def test_what_happens_for_each_host_is_told_for_each(action: str) -> None:
+def test_a_per_host_meta_action_is_reported_for_each_host(action: str) -> None:
     assert len(meta_lines(action, ["a", "b"])) == 2
 
 

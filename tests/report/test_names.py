@@ -31,20 +31,20 @@ def test_names_short_and_full(stdout: str, enabled: tuple[str, ...], shows: str,
 
 
 @pytest.mark.parametrize("name", ["nothing", "foo.bar.json", "awx_display", "community.general.selective"])
-def test_a_callback_of_others_for_standard_output_is_left_to_the_plugins(name: str) -> None:
+def test_a_third_party_stdout_callback_is_left_to_the_plugins(name: str) -> None:
     choice = choose(name, ())
     assert choice.stdout == "default"
     assert (name in choice.names, is_ours(name), choice.warnings) == (True, False, ())
 
 
 @pytest.mark.parametrize("name", ["ara_default", "community.general.slack", "mail", "logstash", "foo.bar.tree"])
-def test_an_enabled_callback_of_others_is_left_to_the_plugins(name: str) -> None:
+def test_an_enabled_third_party_callback_is_left_to_the_plugins(name: str) -> None:
     choice = choose("default", (name, "timer", name))
     assert choice.beside == ("timer",)
     assert (name in choice.names, is_ours(name), choice.warnings) == (True, False, ())
 
 
-def test_a_reporter_that_shows_alone_goes_with_no_other() -> None:
+def test_an_exclusive_reporter_is_not_combined_with_others() -> None:
     choice = choose("default", ("json",))
     assert choice.beside == ()
     assert "stdout_callback = json" in str(choice.warnings[0].help)
@@ -56,5 +56,5 @@ def test_every_name_can_be_made(name: str) -> None:
     assert Assembly(output, OutputOptions(), Settings(), lambda _: None).make(name)
 
 
-def test_only_what_shows_a_run_has_a_progress_line() -> None:
+def test_only_reporters_that_display_a_run_have_a_progress_line() -> None:
     assert LIVE < SHOWING

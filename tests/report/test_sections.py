@@ -21,5 +21,5 @@ from pyplay.report.sections import with_sections
         ),
     ],
 )
-def test_outputs_and_message_stand_as_text(shown: dict[str, Any], expected: str) -> None:
+def test_outputs_and_message_are_shown_as_text(shown: dict[str, Any], expected: str) -> None:
     assert with_sections(shown, 4) == expected

@@ -44,7 +44,7 @@ def test_dense_has_a_line_per_task() -> None:
     ]
 
 
-def test_dense_marks_with_colours_where_there_are_some() -> None:
+def test_dense_uses_colours_if_they_are_on() -> None:
     lines = written(DenseReporter, colour=True)
     assert lines[1] == "task 1 (r : one): \x1b[0;33ma\x1b[0m \x1b[0;31mb\x1b[0m"
 
@@ -84,12 +84,12 @@ def shown_of_odd_names(kind: Any, *, exact: bool) -> str:
 
 
 @pytest.mark.parametrize("kind", [DenseReporter, UnixyReporter, TextReporter])
-def test_hosts_cannot_steer_the_terminal(kind: Any) -> None:
+def test_hosts_cannot_control_the_terminal(kind: Any) -> None:
     assert not set(shown_of_odd_names(kind, exact=False)) & set("\x1b\x07")
 
 
 @pytest.mark.parametrize("kind", [DenseReporter, UnixyReporter, TextReporter])
-def test_pipes_take_what_hosts_sent(kind: Any) -> None:
+def test_text_from_hosts_is_not_escaped_for_a_pipe(kind: Any) -> None:
     text = shown_of_odd_names(kind, exact=True)
     assert {"\x1b", "\x07"} <= set(text)
     assert "\\x" not in text

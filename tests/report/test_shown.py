@@ -1,4 +1,4 @@
-"""What is shown of a host's text: nothing that steers a terminal."""
+"""A host's text is shown without anything that controls a terminal."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def test_gathered_facts_are_not_shown(action: str, result: dict[str, object], *,
     assert is_gathered(result, action) is expected
 
 
-def test_a_modules_traceback_is_for_those_who_ask() -> None:
+def test_a_modules_traceback_is_shown_on_request() -> None:
     result = {"msg": "boom", "module_stderr": "Traceback …", "exception": "Traceback …"}
     assert "Traceback" not in str(clean(result))
     assert clean(result, verbosity=3) == result

@@ -40,7 +40,7 @@ def _applied(before: list[str], diff: list[str]) -> list[str]:
 
 
 @given(TEXTS, TEXTS, st.integers(0, 4))
-def test_a_diff_that_was_given_up_is_one_change_that_makes_the_other_text(
+def test_an_abandoned_diff_is_one_change_that_produces_the_other_text(
     before: list[str], after: list[str], context: int
 ) -> None:
     diff = list(unified_diff(before, after, "old", "new", context, most=-1))

@@ -20,13 +20,13 @@ def test_warnings_go_to_standard_error_once() -> None:
     assert err[0].startswith("warning[w]: beware\n")
 
 
-def test_line_ends_of_other_systems_are_no_control_characters() -> None:
+def test_foreign_line_ends_are_not_control_characters() -> None:
     err: list[str] = []
     Warner(Output(err.append, err.append)).warn(Diagnostic("w", "a\r\nb\rc", severity=Severity.WARNING))
     assert "a\nb\\x0dc" in "".join(err)
 
 
-def test_what_no_terminal_reads_is_not_changed() -> None:
+def test_output_that_is_not_for_a_terminal_is_unchanged() -> None:
     err: list[str] = []
     output = Output(err.append, err.append, exact_err=True)
     Warner(output).warn(Diagnostic("w", "a\r\nb\rc\x1b[1m\udcff", severity=Severity.WARNING))

@@ -1,4 +1,4 @@
-"""Files of reporters are there as a whole or not at all."""
+"""Reporters write their files atomically."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def test_a_full_disk_leaves_what_was_there(tmp_path: Path, before: str | None) -
     assert [file.read_text() for file in tmp_path.iterdir()] == ([] if before is None else [before])
 
 
-def test_a_link_stays_one(tmp_path: Path) -> None:
+def test_a_link_stays_a_link(tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to("target")
     write_whole(tmp_path / "link", ["text"])
     assert (tmp_path / "link").is_symlink()
@@ -56,6 +56,6 @@ def test_a_pipe_is_written_to(tmp_path: Path) -> None:
     assert read == ["text"]
 
 
-def test_bytes_that_are_no_text_are_written_as_escapes(tmp_path: Path) -> None:
+def test_binary_bytes_are_written_as_escapes(tmp_path: Path) -> None:
     write_whole(tmp_path / "report", ['{"name": "a\udc80"}'])
     assert json.loads((tmp_path / "report").read_bytes()) == {"name": "a\udc80"}

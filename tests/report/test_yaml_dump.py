@@ -37,7 +37,7 @@ class OddDate(dt.date):
     """A kind of date that YAML does not know."""
 
 
-def test_dates_stand_as_yaml_has_them() -> None:
+def test_dates_are_written_in_yaml_form() -> None:
     value = [dt.date(2020, 1, 2), dt.datetime(2020, 1, 2, 3, 4, 5, tzinfo=dt.UTC), dt.time(3, 4), OddDate(2020, 1, 2)]
     text = dump_yaml({"msg": value}, ResultFormat(yaml=True))
     assert [line.strip() for line in text.splitlines()[2:]] == [

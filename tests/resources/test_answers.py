@@ -1,4 +1,4 @@
-"""What a host says of resources is checked, and so is what a user declares."""
+"""Resource reports from hosts and resource declarations from users are validated."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def test_a_report_that_cannot_be_true_fails_the_call(machine: Machine) -> None:
 
 
 @pytest.mark.parametrize("case", [{"setup": "mkdir -m 755 d"}])
-def test_a_host_that_finds_the_approved_resources_says_only_that(machine: Machine) -> None:
+def test_a_host_that_finds_the_approved_resources_sends_a_short_answer(machine: Machine) -> None:
     async def go() -> None:
         args = {"path": f"{machine.directory}/d", "state": "directory"}
         async with machine.connect() as caller:
@@ -71,7 +71,9 @@ def test_a_host_that_finds_the_approved_resources_says_only_that(machine: Machin
 
 
 @pytest.mark.parametrize(("brief", "result"), [(False, {}), (True, {"changed": True}), (True, {"failed": True})])
-def test_only_an_unchanged_call_that_was_allowed_to_may_answer_so(*, brief: bool, result: dict[str, bool]) -> None:
+def test_only_an_unchanged_call_with_permission_may_send_the_short_answer(
+    *, brief: bool, result: dict[str, bool]
+) -> None:
     class Liar:
         async def module(self, name: str, _args: Any, *, examiner: Any) -> dict[str, Any]:
             examiner(BUILDER.build(name), BUILDER)
@@ -126,7 +128,7 @@ def test_shipped_declarations(module: str, args: dict[str, Any], expected: Any) 
         ("{kind: path}", "not specified"),
     ],
 )
-def test_a_mistake_has_its_place_and_its_hint(table: str, message: str, tmp_path: Path) -> None:
+def test_a_mistake_has_a_location_and_a_hint(table: str, message: str, tmp_path: Path) -> None:
     (tmp_path / "resources.yml").write_text(f"pyplay_resources:\n  mine: {table}\n")
     with pytest.raises(PlaybookError, match=message) as raised:
         Declarations.load([str(tmp_path)])

@@ -65,7 +65,7 @@ def assert_true(machine: Machine, steps: dict[str, Any], changed: dict[str, bool
 
 
 def planned(machine: Machine, project: Project) -> dict[str, Any]:
-    """Return the steps of a plan that changed nothing, and that says of each task what the task's name ends with."""
+    """Return the steps of a plan. It must change nothing, and predict the state that each task's name ends with."""
     files = machine.files()
     steps = project.plan()
     assert machine.files() == files

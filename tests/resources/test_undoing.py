@@ -29,7 +29,7 @@ def playbooks() -> dict[str, Any]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", rows(playbooks()))
-def test_an_undo_takes_the_change_back(machine: Machine, tmp_path: Path) -> None:
+def test_an_undo_reverts_the_change(machine: Machine, tmp_path: Path) -> None:
     def changes() -> list[Any]:
         named = (each for each in project.plan()["it"]["resources"] if not each["implied"])
         return [(each["id"], each["change"], each["attributes"]) for each in named]

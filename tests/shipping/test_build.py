@@ -69,7 +69,7 @@ def test_the_digest_knows_every_part(tmp_path: Path) -> None:
 # -- names ----------------------------------------------------------------------------------------------------------
 
 
-def test_roles_of_the_run_lend_their_modules_behind_all_others(tmp_path: Path) -> None:
+def test_roles_of_the_run_supply_modules_with_the_lowest_priority(tmp_path: Path) -> None:
     write_module(tmp_path / "lender/library", "lent.py", OURS)
     write_module(tmp_path / "lender/library", "only.py", OURS)
     search = layout(tmp_path)
@@ -118,7 +118,7 @@ def test_without_the_role_its_library_is_not_seen(tmp_path: Path) -> None:
     assert layout(tmp_path).find("everywhere").path == tmp_path / "play/library/everywhere.py"
 
 
-def test_an_unknown_name_is_told_with_the_nearest(tmp_path: Path) -> None:
+def test_an_unknown_name_is_reported_with_the_nearest(tmp_path: Path) -> None:
     search = layout(tmp_path)
     with pytest.raises(PlaybookError, match="module `evrywhere` not found") as caught:
         search.find("evrywhere")
@@ -170,7 +170,7 @@ def test_kinds(tmp_path: Path, name: str, source: bytes, style: str) -> None:
         (b"puts 1", ""),
     ],
 )
-def test_the_first_line_names_what_runs_a_program(tmp_path: Path, line: bytes, word: str) -> None:
+def test_the_first_line_names_the_interpreter(tmp_path: Path, line: bytes, word: str) -> None:
     path = tmp_path / "library" / "prog"
     path.parent.mkdir()
     path.write_bytes(line + b"\n# WANT_JSON\n")
@@ -199,7 +199,7 @@ def test_options_are_read_not_run(text: str, expected: object) -> None:
         ("import json\n", True),
     ],
 )
-def test_who_needs_the_hosts_packages(tmp_path: Path, text: str, *, needs_site: bool) -> None:
+def test_which_modules_need_the_hosts_packages(tmp_path: Path, text: str, *, needs_site: bool) -> None:
     write_module(tmp_path, "m.py", text)
     assert builder(tmp_path).build("m").needs_site is needs_site
 
@@ -215,10 +215,10 @@ def test_who_needs_the_hosts_packages(tmp_path: Path, text: str, *, needs_site: 
         ("import json, requests\n", ["json"]),
     ],
 )
-def test_what_looks_for_other_libraries_is_not_imported_before_the_fork(
+def test_a_part_that_probes_for_libraries_is_not_imported_before_the_fork(
     tmp_path: Path, text: str, early: list[str]
 ) -> None:
-    """The Runner has no site-packages on its path: a part would keep in mind that there is no such library."""
+    """The Runner has no site-packages on its path, so the part would remember the library as missing."""
     parts = {
         "plain": "import json\n",
         "outside": "try:\n    import requests\nexcept ImportError:\n    requests = None\n",
@@ -291,7 +291,7 @@ def test_the_runner_is_small() -> None:
     sorted([*Path(pyplay.remote.__file__).parent.rglob("*.py"), *builtin_directory().glob("*.py")]),
     ids=lambda path: path.stem,
 )
-def test_what_is_left_out_of_a_source_is_words_alone(path: Path) -> None:
+def test_only_comments_and_docstrings_are_stripped_from_a_source(path: Path) -> None:
     def shape(source: bytes) -> str:
         tree = ast.parse(source)
         for node in ast.walk(tree):

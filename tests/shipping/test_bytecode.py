@@ -1,4 +1,4 @@
-"""Code for hosts with our bytecode: its lines are those of the source."""
+"""Bytecode for hosts keeps the line numbers of the source."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ FAR_APART = "x = 1\n" + "\n" * 5000 + "y = [\n 1 / 0\n for _ in\n [0]]\n"
 
 
 def every(code: CodeType) -> Iterator[CodeType]:
-    """Yield a code and those inside it."""
+    """Yield a code object and those nested in it."""
     yield code
     for each in code.co_consts:
         if isinstance(each, CodeType):

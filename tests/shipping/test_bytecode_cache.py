@@ -1,4 +1,4 @@
-"""What is kept beside the compiled files of Python."""
+"""The cache next to Python's bytecode files."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def _writing(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(sys, "pycache_prefix", None)
 
 
-def test_it_is_made_once_for_each_key(tmp_path: Path) -> None:
+def test_a_value_is_made_once_for_each_key(tmp_path: Path) -> None:
     make = Maker()
     assert cached(tmp_path / "a.py", "one", make) == (b"made", 1)
     assert cached(tmp_path / "a.py", "one", make) == (b"made", 1)
@@ -46,7 +46,7 @@ def test_it_is_made_once_for_each_key(tmp_path: Path) -> None:
     assert names == [f"{name}.{sys.implementation.cache_tag}.opt-pyplay.pyc" for name in "ab"]
 
 
-def test_what_is_broken_anywhere_is_made_anew(tmp_path: Path) -> None:
+def test_a_damaged_cache_file_is_made_again(tmp_path: Path) -> None:
     make = Maker()
     cached(tmp_path / "a.py", "one", make)
     place = next((tmp_path / "__pycache__").iterdir())
@@ -55,14 +55,14 @@ def test_what_is_broken_anywhere_is_made_anew(tmp_path: Path) -> None:
     broken += [good[:at] + bytes([good[at] ^ 1 << at % 8]) + good[at + 1 :] for at in range(len(good))]
     broken += [
         good[:at] + b"\0" * (len(good) - at) for at in range(len(good) - 8)
-    ]  # blocks that never came to the disk
+    ]  # blocks that were never written to disk
     for times, data in enumerate(broken, start=2):
         place.write_bytes(data)
         assert cached(tmp_path / "a.py", "one", make) == (b"made", times), data
         assert cached(tmp_path / "a.py", "one", make) == (b"made", times), data
 
 
-def test_nothing_is_kept_where_python_keeps_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_nothing_is_cached_where_python_caches_nothing(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     make = Maker()
     (tmp_path / "file").touch()
     assert cached(tmp_path / "file" / "a.py", "one", make) is None  # no directory can be made there
@@ -95,7 +95,7 @@ def _given_away(place: Path) -> None:
 
 
 @pytest.mark.parametrize("change", [_link, _pipe, _given_away, lambda place: place.chmod(0o646)])
-def test_what_others_decide_about_counts_as_nothing(tmp_path: Path, change: Callable[[Path], object]) -> None:
+def test_a_cache_file_that_others_control_is_ignored(tmp_path: Path, change: Callable[[Path], object]) -> None:
     make = Maker()
     (tmp_path / "a.py").touch()
     cached(tmp_path / "a.py", "one", make)
@@ -106,7 +106,7 @@ def test_what_others_decide_about_counts_as_nothing(tmp_path: Path, change: Call
     assert cached(tmp_path / "a.py", "one", make) == (b"made", 2)
 
 
-def test_what_the_owner_of_the_source_kept_counts(tmp_path: Path) -> None:
+def test_a_cache_file_of_the_sources_owner_is_used(tmp_path: Path) -> None:
     if os.geteuid() != 0:
         pytest.skip("only root gives files away")
     make = Maker()

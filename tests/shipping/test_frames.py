@@ -1,4 +1,4 @@
-"""Frames: what is encoded is what is split, however the bytes arrive; both ends agree."""
+"""Frames decode to what was encoded, however the bytes are split, and both ends agree on the format."""
 
 from __future__ import annotations
 
@@ -55,7 +55,7 @@ def test_both_ends_write_the_same(frame: tuple[FrameKind, int, dict | None, byte
     assert runner.frame(kind, call, header, body) == encode_frame(kind, call, header, body)
 
 
-def test_both_ends_have_the_same_words_and_bounds() -> None:
+def test_both_ends_have_the_same_kinds_and_limits() -> None:
     assert {kind.name: kind.value for kind in FrameKind} == {
         kind.name: getattr(runner, kind.name) for kind in FrameKind
     }
@@ -70,7 +70,7 @@ def test_both_ends_have_the_same_words_and_bounds() -> None:
         pytest.param(bytes((7,)) + b"\0\0\0\1" + b"\0\0\0\0" + b"\xff\0\0\0", id="a huge body"),
     ],
 )
-def test_what_is_no_frame_is_refused_before_it_is_read(data: bytes) -> None:
+def test_an_invalid_frame_is_refused_before_it_is_read(data: bytes) -> None:
     with pytest.raises(RunnerError, match="invalid data instead of frames"):
         list(FrameSplitter().feed(data))
 
@@ -105,9 +105,7 @@ def test_what_no_runner_sends_is_refused(data: bytes) -> None:
 
 
 @given(st.binary(max_size=200), st.sampled_from(FrameKind), st.integers(0, 40), st.integers(0, 40))
-def test_bytes_of_any_kind_give_frames_of_the_table_or_one_error(
-    data: bytes, kind: FrameKind, header: int, body: int
-) -> None:
+def test_arbitrary_bytes_give_known_frames_or_one_error(data: bytes, kind: FrameKind, header: int, body: int) -> None:
     stream = bytes((kind,)) + b"\0\0\0\1" + header.to_bytes(4, "big") + body.to_bytes(4, "big") + data
     try:
         frames = list(FrameSplitter().feed(stream))

@@ -1,4 +1,4 @@
-"""A host that does not do as Runners do: it is told at once, with the reason, and nothing waits for it or grows."""
+"""A host that breaks the Runner protocol is reported at once with the reason, without hangs or memory growth."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ DONE = 'frame(RESULT, 1, {"rc": 0, "out": 2, "used": False}, b"{}")'
 def call_it(
     tmp_path: Path, body: str, place: LanePlace | None = None, limits: SessionLimits = LIMITS, **how: Any
 ) -> Any:
-    """Call a module of a Runner that does what `body` says once it was called."""
+    """Call a module on a fake Runner, which executes `body` when it gets the call."""
     path = tmp_path / "python"
     text = textwrap.dedent(PROGRAM).replace("{python}", sys.executable).replace("{body}", textwrap.dedent(body))
     path.write_text(text.lstrip())
@@ -110,7 +110,7 @@ def test_the_first_call_of_a_lane_cannot_be_barred(tmp_path: Path) -> None:
         call_it(tmp_path, "called()\nout(frame(BARRED, 1))", LanePlace(1, 1))
 
 
-def test_what_the_host_sends_to_a_cancelled_call_is_passed_over(tmp_path: Path) -> None:
+def test_frames_for_a_cancelled_call_are_ignored(tmp_path: Path) -> None:
     body = (
         f'called()\nout(frame(OUT, 1, None, b"x" * 9))\nwait_for(CANCEL)\nout(frame(OUT, 1, None, b"x"))\nout({DONE})'
     )
@@ -119,7 +119,7 @@ def test_what_the_host_sends_to_a_cancelled_call_is_passed_over(tmp_path: Path) 
 
 
 @pytest.mark.parametrize("stream", [1, 2])
-def test_a_program_that_writes_for_ever_before_its_first_word_is_given_up_at_once(tmp_path: Path, stream: int) -> None:
+def test_endless_output_before_the_greeting_is_given_up_at_once(tmp_path: Path, stream: int) -> None:
     path = tmp_path / "python"
     path.write_text(f"#!/bin/sh\nexec yes aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa >&{stream}\n")
     path.chmod(0o755)

@@ -1,4 +1,4 @@
-"""Reading what a module answered."""
+"""Parsing the output of a module."""
 
 from __future__ import annotations
 
@@ -128,7 +128,7 @@ def test_no_answer_is_a_failure_that_shows_everything(call: CallResult, msg: str
     assert result["module_stderr"] == call.stderr.decode()
 
 
-def test_bytes_that_are_no_text_survive() -> None:
+def test_binary_bytes_survive() -> None:
     assert parse_result(CallResult(0, b'{"a": "\xff"}', b""))["a"] == "\udcff"
 
 
@@ -150,7 +150,7 @@ def test_an_interpreter_may_be_named_or_searched(interpreter: str | None, words:
     assert not set("'\\\n!") & set("".join(command[2:])) or interpreter == "'/opt/my python/bin/python'"
 
 
-def test_what_a_host_says_first() -> None:
+def test_the_greeting_of_a_host() -> None:
     found = parse_hello("3.9.2 cpython-39-61 /usr/bin/my python3", None)
     assert (found.version, found.path, found.discovered) == ((3, 9, 2), "/usr/bin/my python3", True)
     assert found.bytecode == "cpython-39-61"
@@ -171,7 +171,7 @@ def test_what_a_host_says_first() -> None:
         (("/opt/a", "python3"), "/usr/bin/python3", False),
     ],
 )
-def test_where_no_candidate_is_there_the_usual_python_is_taken(
+def test_without_any_candidate_the_usual_python_is_used(
     candidates: tuple[str, ...],
     path: str,
     unasked: bool,  # noqa: FBT001  # a case
@@ -196,7 +196,7 @@ def test_why_a_python_did_not_start(status: int | None, said: str, match: str) -
 
 
 @pytest.mark.parametrize("line", ["", "x.y.z /usr/bin/python3", "3.9 /usr/bin/python3", "' none"])
-def test_an_answer_that_is_none_is_told(line: str) -> None:
+def test_an_invalid_answer_is_reported(line: str) -> None:
     with pytest.raises(RunnerError, match="did not report its version"):
         parse_hello(line, None)
 
@@ -215,7 +215,7 @@ def test_an_answer_that_is_none_is_told(line: str) -> None:
         ("/usr/bin/python3", 1, False),
     ],
 )
-def test_what_can_only_be_another_command(interpreter: str | None, status: int | None, never: bool) -> None:  # noqa: FBT001  # a case
+def test_which_statuses_mean_that_python_never_ran(interpreter: str | None, status: int | None, never: bool) -> None:  # noqa: FBT001  # a case
     assert never_ran(interpreter, status) is never
 
 
@@ -239,7 +239,7 @@ def test_reading_an_answer_takes_linear_time(lines: list[str]) -> None:
     assert seconds(1 << 20) < 8 * 6 * small, "eight times the bytes take more than eight times as long, by far"
 
 
-def test_an_object_behind_many_beginnings_is_found() -> None:
+def test_an_object_after_many_false_starts_is_found() -> None:
     text = '{"a":\n' * 200_000 + '{"b": 2}\n'
     assert parse_result(CallResult(0, text.encode(), b""))["b"] == 2
 
@@ -249,7 +249,7 @@ NESTED = {"objects": ('{"a":', "}"), "lists": ("[", "]"), "both": ('[{"a":', "}]
 
 @pytest.mark.parametrize(("opening", "closing"), NESTED.values(), ids=NESTED)
 @pytest.mark.parametrize("times", [MAX_DEPTH // 2 - 1, MAX_DEPTH, 400])
-def test_a_result_is_nested_only_so_deep(opening: str, closing: str, times: int) -> None:
+def test_the_nesting_of_a_result_is_limited(opening: str, closing: str, times: int) -> None:
     text = f'{{"many": {[[]] * 200}, "x": {opening * times}1{closing * times}}}'
     result = parse_result(CallResult(0, text.encode(), b""))
     deep = 1 + times * len(closing) > MAX_DEPTH
@@ -273,7 +273,7 @@ def test_a_result_of_too_many_members_is_refused(before: str, result: dict[str, 
 
 
 @pytest.mark.parametrize("more", [0, 1])
-def test_a_result_has_only_so_many_facts(more: int) -> None:
+def test_the_number_of_facts_is_limited(more: int) -> None:
     text = json.dumps({"ansible_facts": dict.fromkeys(range(MAX_FACTS + more), 0)})
     result = parse_result(CallResult(0, text.encode(), b""))
     assert ("ansible_facts" in result, "failed" in result) == (not more, bool(more))

@@ -22,5 +22,5 @@ def test_a_boolean_is_read_from_a_value_or_word(value: Any, expected: bool | Non
 
 
 @pytest.mark.parametrize(("value", "expected"), [(None, False), ("no", False), ("{{ x }}", True), (True, True)])
-def test_what_is_not_known_yet_may_be_true(value: Any, expected: bool) -> None:  # noqa: FBT001  # a case
+def test_a_value_that_is_not_known_yet_may_be_true(value: Any, expected: bool) -> None:  # noqa: FBT001  # a case
     assert may_be_true(value) is expected

@@ -67,18 +67,18 @@ def test_plugins_have_names_and_files(installed: Collections) -> None:
         ("acme.tools.away", "other.place.away", False),
     ],
 )
-def test_routes_lead_to_where_plugins_are(installed: Collections, name: str, target: str, *, there: bool) -> None:
+def test_routes_lead_to_the_plugins(installed: Collections, name: str, target: str, *, there: bool) -> None:
     found = installed.resolve("modules", name)
     assert found is not None
     assert (found.name, bool(found.path)) == (target, there)
 
 
-def test_what_is_not_there_is_not_found(installed: Collections) -> None:
+def test_missing_plugins_are_not_found(installed: Collections) -> None:
     assert installed.resolve("modules", "acme.tools.none") is None
     assert installed.resolve("modules", "acme.none.new") is None
 
 
-def test_deprecations_and_removals_say_the_collections_text(installed: Collections) -> None:
+def test_deprecations_and_removals_give_the_collections_text(installed: Collections) -> None:
     found = installed.resolve("modules", "acme.tools.old")
     assert found is not None
     assert found.notices[0].message == "'acme.tools.old' will be removed in version 9.0.0: say new"
@@ -94,7 +94,7 @@ def test_groups_have_the_members_of_those_that_they_extend(installed: Collection
     assert installed.group_members("acme.tools.none") is None
 
 
-def test_beside_the_playbook_goes_first(tmp_path: Path) -> None:
+def test_collections_beside_the_playbook_come_first(tmp_path: Path) -> None:
     make(tmp_path / "home" / ".ansible" / "collections")
     project = tmp_path / "project"
     own = make(project / "collections")
@@ -126,7 +126,7 @@ def test_names() -> None:
     assert owner_of("/x/a/b/playbooks/p.yml") is None
 
 
-def test_homes_of_short_names() -> None:
+def test_collections_of_short_names() -> None:
     assert homes.full_name("modules", "ufw") == "community.general.ufw"
     assert homes.full_name("filter", "ipaddr") == "ansible.utils.ipaddr"
     assert homes.full_name("lookup", "nothing") is None

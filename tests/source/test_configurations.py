@@ -1,4 +1,4 @@
-"""Configuration files in the manner of public projects mean what ansible-config says that they mean."""
+"""Configuration files modelled on public projects are read as ansible-config reads them."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from pyplay.source.settings import load_settings
 FILES = sorted((Path(__file__).parent / "configurations").glob("*.cfg"))
 LISTED = Path(__file__).parent / "ansible_settings.json"
 MEANINGS = Path(__file__).parent / "configurations.json"
-"""What ansible-config of ansible-core 2.21 says about each file: the settings that are no default, by name."""
+"""The non-default settings of each file by name, according to ansible-config of ansible-core 2.21."""
 
 TYPES = ("become", "cache", "callback", "connection", "inventory", "lookup", "shell", "vars")
 
 MERGED = {"DEFAULT_TIMEOUT", "ANSIBLE_PIPELINING", "HOST_KEY_CHECKING"}
-"""Settings here that plugins of Ansible have apart, with ini entries of their own: compared as options of the plugin."""
+"""Settings that Ansible's plugins each have separately, with their own ini entries. Compared as plugin options."""
 ELSEWHERE = {"cache.jsonfile._uri", "connection.ssh.private_key_file"}
 """Options that are compared as settings: as options Ansible shows them in another form."""
 
@@ -33,7 +33,7 @@ def _environ(home: str) -> dict[str, str]:
 
 
 def _meaning(path: Path, project: Path) -> dict[str, Any]:
-    """Return the settings that the file at `path` makes no default, by Ansible's names; `TYPE.PLUGIN.OPTION` for plugins."""
+    """Return the settings that the file at `path` changes, by Ansible's names (`TYPE.PLUGIN.OPTION` for plugins)."""
     (project / "ansible.cfg").write_text(path.read_text())
     environ, cwd = _environ(str(project.parent / "home")), str(project)
     catalogue = Catalogue(load_settings(environ, cwd), environ, cwd)
@@ -49,7 +49,7 @@ def _moved(value: Any, project: Path) -> Any:
 
 
 @pytest.mark.parametrize("path", FILES, ids=lambda path: path.stem)
-def test_a_file_means_what_ansible_takes_it_for(path: Path, tmp_path: Path) -> None:
+def test_a_file_is_read_as_ansible_reads_it(path: Path, tmp_path: Path) -> None:
     project = tmp_path / "srv" / "project"
     project.mkdir(parents=True)
     expected = json.loads(MEANINGS.read_text())[path.stem]
@@ -67,7 +67,7 @@ def test_what_is_stored_is_what_ansible_config_says_now(path: Path, tmp_path: Pa
 
 
 def oracle_meaning(binaries: str, path: Path, place: Path) -> dict[str, Any]:
-    """Return what the ansible-config in the directory `binaries` says about a file, of what is known here."""
+    """Return the known settings of a file, as reported by the ansible-config in the directory `binaries`."""
     project = place / "srv" / "project"
     (project.parent / "home").mkdir(parents=True)
     project.mkdir()

@@ -35,7 +35,7 @@ def test_a_value_is_kept_until_it_is_stale_or_removed(tmp_path: Path, value: Any
     assert cache.load("a/b") == value
     (file,) = (tmp_path / "new").iterdir()
     assert (file.name, json.loads(json.loads(file.read_text())["__payload__"])) == ("p_s1_a_b", value)
-    for moment in (1, time.time() + 86400):  # long ago, or of a clock that was a day ahead and was set right since
+    for moment in (1, time.time() + 86400):  # very old, or written while the clock was a day ahead
         os.utime(file, (moment, moment))
         assert cache.load("a/b") is None
     assert JsonCache(cache.directory, prefix="p_").load("a/b") == value
@@ -43,7 +43,7 @@ def test_a_value_is_kept_until_it_is_stale_or_removed(tmp_path: Path, value: Any
     assert list((tmp_path / "new").iterdir()) == []
 
 
-def test_what_older_versions_kept_is_read_and_garbage_is_not(tmp_path: Path) -> None:
+def test_files_of_older_versions_are_read_and_garbage_is_not(tmp_path: Path) -> None:
     (tmp_path / "old").write_text('["x"]')
     (tmp_path / "s1_bad").write_text("{")
     cache = JsonCache(str(tmp_path))
@@ -67,7 +67,7 @@ def _given_away(place: Path) -> None:
 
 
 @pytest.mark.parametrize("change", [_link, _pipe, _given_away, lambda place: place.chmod(0o646)])
-def test_what_others_decide_about_counts_as_nothing(tmp_path: Path, change: Callable[[Path], object]) -> None:
+def test_a_cache_file_that_others_control_is_ignored(tmp_path: Path, change: Callable[[Path], object]) -> None:
     cache = JsonCache(str(tmp_path / "new"))
     cache.save("h", {"a": 1})
     (place,) = (tmp_path / "new").iterdir()

@@ -9,11 +9,11 @@ from pyplay.source.paths import can_be_read, exists, is_dir, is_file, suffix
 
 
 @pytest.mark.parametrize("name", ["x" * 5000, "a/" * 3000, "nul\0", "", "gone"])
-def test_what_cannot_be_looked_at_is_not_there(name: str) -> None:
+def test_an_inaccessible_path_counts_as_missing(name: str) -> None:
     assert (exists(name), is_file(name), is_dir(name), can_be_read(name)) == (False, False, False, False)
 
 
-def test_what_is_there_is_told_apart(tmp_path: Path) -> None:
+def test_files_and_directories_are_distinguished(tmp_path: Path) -> None:
     file = tmp_path / "file"
     file.touch()
     assert (exists(file), is_file(file), is_dir(file)) == (True, True, False)

@@ -59,7 +59,7 @@ GENERAL = {
     "workers/contract/values.py": "the accessor itself",
     "workers/task/remote.py": "the program that the first line of a module names",
 }
-"""Files that read by a name which is not spelled there, and what the name is."""
+"""Files that read a variable by a computed name, and what that name is."""
 
 
 def find_calls() -> Iterator[tuple[str, ast.expr]]:
@@ -102,7 +102,7 @@ def named_in_expressions() -> Iterator[tuple[str, str]]:
 
 
 def names() -> Iterator[tuple[str, str]]:
-    """Yield the names that calls spell, made whole where a method or a program's name is a part of them."""
+    """Yield the literal names in calls, completed where a method or a program name is part of them."""
     for place, word in CALLS:
         if isinstance(word, ast.Constant) and isinstance(word.value, str):
             yield place, word.value
@@ -117,7 +117,7 @@ def names() -> Iterator[tuple[str, str]]:
 READ_BY_NAME = sorted({(place, name) for place, name in (*names(), *named_in_expressions()) if "ansible" in name})
 
 
-def test_reads_of_names_that_are_not_spelled_are_known() -> None:
+def test_reads_by_computed_names_are_known() -> None:
     unseen = {place for place, word in CALLS if not isinstance(word, (ast.Constant, ast.JoinedStr))}
     assert unseen == set(GENERAL)
 
@@ -167,7 +167,7 @@ def test_no_fact_is_an_option(name: str) -> None:
 
 
 @pytest.mark.parametrize("name", sorted({*MAGIC, *HOST_MAGIC, *FALLBACKS, *reads.TEMPLATE_GLOBALS}))
-def test_no_fact_is_what_pyplay_says_itself(name: str) -> None:
+def test_no_fact_is_a_magic_variable(name: str) -> None:
     assert not may_be_injected(name)
 
 
@@ -194,7 +194,7 @@ def test_facts_of_playbooks_stay_variables(name: str) -> None:
     assert may_be_injected(name)
 
 
-def test_what_setup_says_stays_a_variable() -> None:
+def test_facts_from_setup_stay_variables() -> None:
     table = re.findall(r'^    \("(\w+)", "', FACTS.read_text(), re.MULTILINE)
     assert len(table) > 20
     assert [name for name in table if not may_be_injected(f"ansible_{name}")] == []
@@ -205,7 +205,7 @@ WRITTEN: list[Any] = [Trusted("x"), "", 3, True, None, [], SourceList(["x"]), So
 
 
 @pytest.mark.parametrize("value", DATA)
-def test_text_of_no_user_is_data(value: object) -> None:
+def test_text_that_no_user_wrote_is_data(value: object) -> None:
     assert is_data(value)
     with pytest.raises(OptionsError, match="ansible_ssh_args"):
         check_user_written("ansible_ssh_args", value)
@@ -214,23 +214,23 @@ def test_text_of_no_user_is_data(value: object) -> None:
 
 
 @pytest.mark.parametrize("value", WRITTEN)
-def test_what_a_user_wrote_is_none(value: object) -> None:
+def test_text_that_a_user_wrote_is_not_data(value: object) -> None:
     assert not is_data(value)
     check_user_written("ansible_ssh_args", value)
 
 
 PROGRAMS = re.compile(r"exe$|executable$|_args$|flags$|command$|_file$|_cert$|_key$|kubeconfig$|provider$|method$")
-"""Options that choose programs, words for them, or files here."""
+"""Options that choose programs, their arguments, or files on the controller."""
 
 
 @pytest.mark.parametrize(
     "name", [name for name in OPTIONS if PROGRAMS.search(name) and not name.endswith("private_key")]
 )
-def test_what_chooses_programs_and_files_takes_what_users_wrote(name: str) -> None:
+def test_options_that_choose_programs_and_files_take_only_user_values(name: str) -> None:
     assert who_may_set(name) is SetBy.USERS
 
 
 @pytest.mark.parametrize("name", ["ansible_host", "ansible_user", "ansible_port", "ansible_password", "ansible_become",
                                   "ansible_ssh_user", "ansible_kubectl_pod", "ansible_docker_user"])  # fmt: skip
-def test_where_and_as_whom_may_come_from_data(name: str) -> None:
+def test_address_and_user_may_come_from_data(name: str) -> None:
     assert who_may_set(name) is SetBy.PLAYBOOKS

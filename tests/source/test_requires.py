@@ -1,4 +1,4 @@
-"""What a collection's `requires_ansible` takes."""
+"""The syntax of a collection's `requires_ansible`."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def test_every_clause_must_hold(text: str, version: str, *, met: bool) -> None:
     assert is_satisfied(text, version) is met
 
 
-def test_what_is_no_comparison_is_said() -> None:
+def test_an_invalid_comparison_is_reported() -> None:
     with pytest.raises(ValueError, match="'newest' is not a version constraint"):
         is_satisfied(">=2.9,newest")
 

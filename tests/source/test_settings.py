@@ -31,7 +31,7 @@ def load(place: Path, config: str | None = None, **environ: str) -> Settings:
 
 def test_every_row_has_a_name_of_its_own_and_a_doc() -> None:
     assert len({row.name for row in SETTINGS}) == len(SETTINGS)
-    shared = ("inventory_yaml_extensions", "inventory_cache_")  # they have names of others, too
+    shared = ("inventory_yaml_extensions", "inventory_cache_")  # they also have aliases from other tools
     own = [row for row in SETTINGS if not row.name.startswith(shared)]
     names = [name for row in own for name in row.env]
     assert len(set(names)) == len(names)
@@ -120,7 +120,7 @@ def test_a_directory_that_anybody_may_write_to_gives_no_config(place: Path) -> N
     assert load(place, ANSIBLE_CONFIG=str(place / "ansible.cfg")).forks == 3
 
 
-def test_a_config_that_anybody_may_write_to_is_passed_over(place: Path) -> None:
+def test_a_config_that_anybody_may_write_to_is_ignored(place: Path) -> None:
     path = place / "ansible.cfg"
     path.write_text("[defaults]\nforks = 3\n")
     path.chmod(0o646)
@@ -132,7 +132,7 @@ def test_a_config_that_anybody_may_write_to_is_passed_over(place: Path) -> None:
 
 
 @pytest.mark.parametrize("name", ["ansible.cfg", "."])
-def test_a_config_of_another_user_is_warned_of(place: Path, name: str) -> None:
+def test_a_config_of_another_user_is_warned_about(place: Path, name: str) -> None:
     path = place / "ansible.cfg"
     path.write_text("[defaults]\nforks = 3\n")
     if os.geteuid() != 0:
@@ -146,7 +146,7 @@ def test_a_config_of_another_user_is_warned_of(place: Path, name: str) -> None:
     assert not load(place, SUDO_UID="12345").warnings
 
 
-def test_who_sets_what_cannot_be_honoured_is_warned_and_the_rest_is_only_named(place: Path) -> None:
+def test_unsupported_settings_warn_and_harmless_ones_are_only_listed(place: Path) -> None:
     table = [
         Setting("harmful", SettingKind.INT, 1, "", ini=(("defaults", "harmful"),), no_effect="why", unmet=True),
         Setting("harmless", SettingKind.INT, 1, "", env=("HARMLESS",), no_effect="why"),
@@ -207,12 +207,12 @@ def test_the_config_in_the_home_is_read_last(place: Path) -> None:
         ("[defaults]\nforks = 3\n[ssh_connection]\n[defaults]\n", r"\[defaults\] appears twice"),
     ],
 )
-def test_what_does_not_fit_is_refused(place: Path, config: str, match: str) -> None:
+def test_invalid_values_are_refused(place: Path, config: str, match: str) -> None:
     with pytest.raises(OptionsError, match=match):
         load(place, config)
 
 
-def test_unknown_names_of_others_never_fail(place: Path) -> None:
+def test_unknown_names_of_other_tools_never_fail(place: Path) -> None:
     assert load(place, "[defaults]\nfrobnicate = 1\n[galaxy]\nserver = x\n", ANSIBLE_WHATEVER="1").forks == 50
 
 

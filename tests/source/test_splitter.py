@@ -78,7 +78,7 @@ def test_quotes_inside_of_templates_hide_braces(text: str, words: list[str]) -> 
     assert split_args(text) == words
 
 
-def test_values_keep_trust_and_place() -> None:
+def test_values_keep_trust_and_location() -> None:
     origin = Origin("f", 3, 4)
     value = parse_kv(Trusted("a=1", origin))["a"]
     assert isinstance(value, Trusted)
@@ -87,7 +87,7 @@ def test_values_keep_trust_and_place() -> None:
 
 
 @pytest.mark.parametrize("text", ['a="b', "a='b", "a={{ b", "x {% if"])
-def test_what_is_open_is_refused_at_its_place(text: str) -> None:
+def test_an_unclosed_quote_or_brace_is_refused_at_its_location(text: str) -> None:
     with pytest.raises(PlaybookError) as caught:
         parse_kv(Trusted(text, Origin("f", 3, 4)))
     assert caught.value.diagnostics[0].origin == Origin("f", 3, 4)
@@ -115,7 +115,7 @@ def test_any_text_is_split_or_refused(text: str) -> None:
     (r"k=a\tb", "a\tb"), (r"k=a\n", "a"), (r"k=\r\r", ""), (r"k=\x4g", r"\x4g"), (r"k=\e", r"\e"),
 ])  # fmt: skip
 def test_escapes_of_values_are_those_of_core(text: str, value: str) -> None:
-    """No octal numbers, and white space around a value is none of it, escaped or not: observed in ansible-core 2.21."""
+    """No octal escapes, and white space around a value is dropped even if escaped, as in ansible-core 2.21."""
     assert parse_kv(text) == {"k": value}
 
 

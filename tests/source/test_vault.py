@@ -41,7 +41,7 @@ def test_round_trip(data: bytes, label: str) -> None:
     assert all(len(line) <= 80 for line in text.splitlines())
 
 
-def test_a_sealed_value_tells_nothing_and_opens_once() -> None:
+def test_a_sealed_value_reveals_nothing_and_is_decrypted_once() -> None:
     value = VaultText(FOREIGN, Origin("v.yml", 3, 4), VaultSecrets((PW,)))
     assert "sec" not in repr(value) + str(value) + f"{value}"
     assert value.reveal() is value.reveal()
@@ -139,7 +139,7 @@ def test_sources_that_give_no_password_are_refused(tmp_path: Path) -> None:
         load_vault_secrets(ask=True)
 
 
-def test_a_password_program_is_found_where_it_stands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_password_program_is_found_by_its_relative_path(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     program = tmp_path / "real" / "program"
     program.parent.mkdir()
     program.write_text('#!/bin/sh\nbasename "$0"\n')

@@ -57,7 +57,7 @@ def test_scalars_mean_what_yaml_1_1_says(parser: type, text: str, expected: obje
     assert type(value) is type(expected) or isinstance(value, (Trusted, SourceMap))
 
 
-def test_everything_knows_where_it_stands(parser: type) -> None:
+def test_every_value_knows_its_location(parser: type) -> None:
     value = yaml.load_text("a: 1\nb:\n  - x\n  - {c: 'y'}\n", "f.yml", parser=parser)
     assert isinstance(value, SourceMap)
     assert value.origin == Origin("f.yml", 1, 1)
@@ -94,7 +94,7 @@ def test_merge_keys_and_anchors(parser: type) -> None:
     assert value == pyyaml.safe_load(text)
 
 
-def test_a_key_given_twice_is_told_and_the_last_one_counts() -> None:
+def test_a_duplicate_key_is_reported_and_the_last_one_wins() -> None:
     told: list[Diagnostic] = []
     assert yaml.load_text("a: 1\na: 2\n", "f", on_warning=told.append) == {"a": 2}
     assert [(d.code, d.origin, d.severity) for d in told] == [("duplicate-key", Origin("f", 2, 1), Severity.WARNING)]
@@ -143,7 +143,7 @@ BROKEN = [
 
 
 @pytest.mark.parametrize(("text", "code", "line", "column"), BROKEN)
-def test_broken_text_is_placed_and_explained(text: str, code: str, line: int, column: int) -> None:
+def test_broken_text_is_located_and_explained(text: str, code: str, line: int, column: int) -> None:
     with pytest.raises(PlaybookError) as caught:
         yaml.load_text(text, "f.yml")
     (fault,) = caught.value.diagnostics
@@ -212,7 +212,7 @@ def test_files(tmp_path: Path) -> None:
         yaml.load_file(tmp_path / "gone.yml")
 
 
-def test_a_thousand_tasks_are_read_in_a_moment() -> None:
+def test_a_thousand_tasks_are_read_quickly() -> None:
     text = "- hosts: all\n  tasks:\n" + "".join(
         f"    - name: task {i}\n      copy:\n        src: a{i}\n        dest: /tmp/{i}\n      when: x is defined\n"
         for i in range(1000)

@@ -1,4 +1,4 @@
-"""Text that is nested too deeply says so, whichever limit it meets: the parser's, Python's, that of JSON."""
+"""Text that is nested too deeply gets a clear error, whichever limit it hits: the parser's, Python's or JSON's."""
 
 from __future__ import annotations
 
@@ -31,5 +31,5 @@ def test_too_deep(text: str) -> None:
     assert fault.origin.line
 
 
-def test_what_people_write_is_read() -> None:
+def test_ordinary_nesting_is_read() -> None:
     assert load_text("a: " + "[" * 100 + "]" * 100, "flat.yml")

@@ -14,6 +14,6 @@ print(click.Option(["--x"], help="  a\\n  b").help.split(), "inspect" in sys.mod
 """
 
 
-def test_what_click_names_is_loaded_when_it_is_called() -> None:
+def test_modules_that_click_imports_are_loaded_on_first_use() -> None:
     done = subprocess.run([sys.executable, "-c", SCRIPT], capture_output=True, text=True, check=False)
     assert done.stdout.splitlines() == ["a word many True", "['a', 'b'] True"], done.stderr

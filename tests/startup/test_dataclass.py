@@ -113,7 +113,7 @@ class Point:
     y: int = 0
 
 
-def test_equal_values_have_one_hash_and_travel() -> None:
+def test_equal_values_have_one_hash_and_can_be_pickled() -> None:
     assert {Point(1): "here"}[Point(1, 0)] == "here"
     assert pickle.loads(pickle.dumps(Point(1, 2))) == Point(1, 2)
 
@@ -131,7 +131,7 @@ class Bare:
 
 
 @pytest.mark.parametrize("protocol", [0, 2, pickle.HIGHEST_PROTOCOL])
-def test_what_is_default_and_what_is_not_comes_back(protocol: int) -> None:
+def test_default_and_non_default_fields_survive_pickling(protocol: int) -> None:
     for value in (Loose(), Loose(number=6), Loose(words=["a"], nothing=0), Point(0), Point(1, 2), Bare()):
         for copied in (pickle.loads(pickle.dumps(value, protocol)), copy.copy(value), copy.deepcopy(value)):
             assert type(copied) is type(value)
@@ -156,7 +156,7 @@ class ManyFrozen:
     word: str = ""
 
 
-def test_however_many_travel_each_comes_back() -> None:
+def test_any_number_of_instances_survives_pickling() -> None:
     for cls in Many, ManyFrozen:
         taking, putting = cls.__getstate__, cls.__setstate__
         given = [cls(number) for number in range(1000)]
@@ -202,7 +202,7 @@ def test_a_value_that_holds_itself_is_shown() -> None:
     assert repr(ring).endswith("Ring(links=[...])")
 
 
-def test_init_is_written_for_classes_with_many_instances_alone() -> None:
+def test_init_is_generated_only_for_classes_with_many_instances() -> None:
     @quick(slots=True)
     class Late:
         name: str = ""
@@ -214,7 +214,7 @@ def test_init_is_written_for_classes_with_many_instances_alone() -> None:
     assert Late.__init__ is not first
 
 
-def test_fields_are_looked_for_when_somebody_asks() -> None:
+def test_fields_are_computed_on_first_access() -> None:
     with calls_of(dataclasses.dataclass) as asked:
 
         @quick(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""Modules that are loaded when something of them is asked for."""
+"""Modules that are loaded on first attribute access."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def heavy(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> str:
     return name
 
 
-def test_a_module_is_loaded_when_something_of_it_is_asked_for(heavy: str) -> None:
+def test_a_module_is_loaded_on_first_attribute_access(heavy: str) -> None:
     with late_modules(heavy):
         late = importlib.import_module(heavy)
     assert heavy not in sys.modules
@@ -35,7 +35,7 @@ def test_a_module_is_loaded_when_something_of_it_is_asked_for(heavy: str) -> Non
         _ = late.QUESTION
 
 
-def test_what_is_asked_for_meanwhile_is_there(heavy: str) -> None:
+def test_attributes_can_be_accessed_inside_the_block(heavy: str) -> None:
     with late_modules(heavy):
         assert importlib.import_module(heavy).ANSWER == 42
         loaded = sys.modules[heavy]
@@ -69,7 +69,7 @@ def test_a_function_loads_its_module_when_it_is_called(heavy: str, tmp_path: Pat
     assert sys.modules[heavy] is loaded
 
 
-def test_a_function_that_is_called_meanwhile_does_its_work(heavy: str, tmp_path: Path) -> None:
+def test_a_function_can_be_called_inside_the_block(heavy: str, tmp_path: Path) -> None:
     (tmp_path / f"{heavy}.py").write_text("ANSWER = 42\ndef answer():\n    return ANSWER\n")
     with late_modules(heavy, functions=(f"{heavy}.answer",)):
         late = importlib.import_module(heavy)
@@ -78,7 +78,7 @@ def test_a_function_that_is_called_meanwhile_does_its_work(heavy: str, tmp_path:
     assert late.ANSWER == 42
 
 
-def test_a_module_that_is_not_there_is_missed_when_it_is_used(heavy: str) -> None:
+def test_a_missing_module_fails_on_first_use(heavy: str) -> None:
     with late_modules(f"{heavy}_2"):
         late = importlib.import_module(f"{heavy}_2")
     with pytest.raises(ModuleNotFoundError, match=f"{heavy}_2"):

@@ -1,4 +1,4 @@
-"""Types whose brackets are left unread."""
+"""Types whose subscripts are not evaluated."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from pyplay.startup.plain_annotations import plain_annotations
         pytest.param("pairs == {1: 2}", id="cast to"),
     ],
 )
-def test_a_type_whose_brackets_are_left_unread_is_else_the_real_one(holds: str) -> None:
+def test_a_type_with_unevaluated_subscripts_is_otherwise_the_real_one(holds: str) -> None:
     names: dict[str, Any] = {}
     with plain_annotations():
         exec("from typing import Dict, Sequence, cast", names)

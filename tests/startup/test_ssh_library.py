@@ -1,4 +1,4 @@
-"""Loading asyncssh without what it does not need; each case in a Python of its own."""
+"""Loading asyncssh without the parts that are not needed. Each case runs in a new Python."""
 
 from __future__ import annotations
 
@@ -41,7 +41,7 @@ def test_asyncssh_is_loaded_quickly_and_leaves_no_trace(holds: str) -> None:
     assert done.returncode == 0, done.stderr
 
 
-def test_one_that_wants_more_is_loaded_as_usual(tmp_path: Path) -> None:
+def test_a_version_that_needs_more_is_loaded_as_usual(tmp_path: Path) -> None:
     (tmp_path / "asyncssh.py").write_text("from typing_extensions import deprecated\n")
     code = "import sys; from pyplay.startup import ssh_library as s\ntry: s.load_asyncssh()\nexcept ImportError: pass\n"
     code += "import asyncssh; sys.exit(asyncssh.deprecated is None)"
@@ -50,7 +50,7 @@ def test_one_that_wants_more_is_loaded_as_usual(tmp_path: Path) -> None:
     assert done.returncode == 0, done.stderr
 
 
-def test_one_that_reads_its_annotations_is_loaded_as_usual(tmp_path: Path) -> None:
+def test_a_version_that_reads_its_annotations_is_loaded_as_usual(tmp_path: Path) -> None:
     text = "from typing import Optional, Union\nassert Optional[int].__args__, 'no types'\n"
     (tmp_path / "asyncssh.py").write_text(text)
     code = "import sys; from pyplay.startup import ssh_library as s\ntry: s.load_asyncssh()\nexcept ImportError: pass\n"

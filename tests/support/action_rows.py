@@ -1,6 +1,6 @@
 """Options of actions, each with a call for which leaving it out changes the outcome.
 
-In a call `@` is the directory that plays the host's part: it holds the file `f` ("old") and `link`, which leads to it.
+In a call `@` is the directory that represents the host: it holds the file `f` ("old") and `link`, which leads to it.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A process without rights that owns a directory in which root works, and swaps names there for links all the time."""
+"""An unprivileged process that owns a directory in which root works, and keeps swapping its entries for links."""
 
 from __future__ import annotations
 
@@ -105,7 +105,7 @@ One of the kind `temporary` is the same for files.
 
 @contextlib.contextmanager
 def attack(program: str, *words: object) -> Iterator[None]:
-    """Run one of the programs, with a directory, the victim and further words, for as long as the context lasts."""
+    """Run one of the programs during the block, with a directory, the victim and further arguments."""
     humble = f"import ctypes, os, sys; os.setgroups([]); os.setgid({NOBODY}); os.setuid({NOBODY})\n"
     attacker = subprocess.Popen(
         [sys.executable, "-c", humble + program, *map(str, words)], stdout=subprocess.PIPE, text=True
@@ -121,7 +121,7 @@ def attack(program: str, *words: object) -> Iterator[None]:
 
 
 def leaks(lair: Path) -> list[str]:
-    """Return the attacker's files, or those that he may read, that hold the victim's content; removes backups."""
+    """Return the files that the attacker owns or can read and that hold the victim's content. Removes backups."""
     names: list[str] = []
     for base, _, found in os.walk(lair):
         for name in found:

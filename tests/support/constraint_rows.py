@@ -1,4 +1,4 @@
-"""Version constraints, and the newest of some versions that each wants, "" for none."""
+"""Version constraints, each with the newest version that it allows, or "" for none."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""What modules that change something are tried with: a tree, small programs in the place of the system's, options.
+"""Test cases for modules that write: a tree, stand-ins for system programs, and options.
 
-In a row `@` is a directory of the test's own, in which `TREE` stands. Programs find it as `$TOP`, and keep what they
+In a row `@` is a directory of the test's own, which holds `TREE`. Programs find it as `$TOP`, and keep what they
 receive in it, so that a check that wrote is seen.
 """
 
@@ -417,7 +417,7 @@ SYSTEM = [
         "printf '[r]\\nname = d\\n' > dir/r.repo",
     ),
 ]
-"""Rows that need programs, or files that are the system's elsewhere."""
+"""Rows that need programs, or files that are normally system files."""
 
 ROWS = [*FILES, *SYSTEM]
 
@@ -438,4 +438,4 @@ ELSEWHERE = {
     "sysvinit": "test_lab",
     "user": "test_lab",
 }
-"""Modules that need the databases of a real system, and the test file that has it."""
+"""Modules that need the databases of a real system, each with the file that tests it."""

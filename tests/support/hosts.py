@@ -29,7 +29,7 @@ LAB_DIR = Path(os.environ.get("LAB_DIR", "/var/tmp/lab"))
 
 
 def _pythons() -> list[Path]:
-    """Return the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (paths parted by :), the oldest first.
+    """Return the interpreters to try: those of pyenv and of PYPLAY_PYTHONS (separated by colons), the oldest first.
 
     The directory above its `bin` says the version of each.
     """

@@ -42,12 +42,12 @@ _HOSTS = {
     "s": "ansible_host=127.0.0.1 ansible_port=1",
     "n": "",
 }
-"""What the inventory says of hosts by their first letter: unreachable, unreachable unless local, nothing; else local."""
+"""Host settings by the first letter of the name: unreachable, unreachable unless local, none; otherwise local."""
 
 
 @dataclass(frozen=True)
 class Variant:
-    """One play: `keyword` on an object of `kind`, or left out; `number` makes its names its own."""
+    """One play, with or without `keyword` on an object of `kind`. `number` makes its names unique."""
 
     keyword: str
     kind: str

@@ -95,7 +95,7 @@ def kill(host: Path, victim: str, chance: random.Random) -> None:
 
 
 def check(host: Path) -> str:
-    """Hold the ledger and the next plan against the host; return what the kill came to."""
+    """Check the ledger and the next plan against the host, and return the outcome of the kill."""
     done = {str(host / name) for name in NAMES if is_done(host / name)}
     with closing(ledger_at(LEDGER)) as ledger:
         confirmed = {key.identity for key in ledger.entries("localhost")}
@@ -119,7 +119,7 @@ def check(host: Path) -> str:
 
 
 def main(rounds: int, seed: int = 0) -> None:
-    """Kill `rounds` applies, and print how many came to what."""
+    """Kill `rounds` applies, and print how often each outcome occurred."""
     ctypes.CDLL(None).prctl(_SUBREAPER, 1)
     os.environ.update(PYPLAY_KEY=KEY, PYPLAY_LEDGER_URL=str(LEDGER))
     for name in (*(f"pyplay.{name}" for name in LOADED), *TALKING, "cryptography.hazmat.primitives.ciphers.aead"):

@@ -1,4 +1,4 @@
-"""Runs modules in children of a warm process, as a Runner does, and kills them at a moment of one's choice.
+"""Runs modules in children of a warm process, as a Runner does, and kills them at a chosen moment.
 
 As a program: `killing.py MODULE` reads lines of JSON, {"args": …, "after": seconds or null}, and answers each with one.
 """
@@ -54,7 +54,7 @@ class Killer:
         self._process.wait()
 
     def call(self, args: Mapping[str, Any], after: float | None = None) -> End:
-        """Run the module, and kill it with SIGKILL `after` so many seconds, if it still runs then."""
+        """Run the module, and send it SIGKILL if it is still running `after` seconds later."""
         assert self._process.stdin is not None
         assert self._process.stdout is not None
         self._process.stdin.write(json.dumps({"args": dict(args), "after": after}) + "\n")

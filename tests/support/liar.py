@@ -1,4 +1,4 @@
-"""A host that lies: run as its Python, this is before the real one and rewrites the results of modules.
+"""A host that lies: this wraps the host's real Python, and rewrites the results of modules.
 
 `~/lies.py` on the host defines `lie(result)`, which changes a result in place. All that the host is sent is appended to
 `~/heard`.

@@ -1,4 +1,4 @@
-"""Whether work grows as its input does: by CPU time of inputs that differ in length alone."""
+"""Check that work grows linearly, by the CPU time of inputs that differ only in length."""
 
 from __future__ import annotations
 
@@ -8,13 +8,13 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-LEAST = 0.001  # seconds: shorter times are mostly the clock's
-HANGS = 0.4  # seconds that no small input takes: larger ones would not end
+LEAST = 0.001  # seconds; shorter times are mostly clock noise
+HANGS = 0.4  # seconds; if a small input takes this long, larger ones would never finish
 SLACK = 4  # quadratic work takes 64 times as long, and linear work 8 times
 
 
 def is_linear(work: Callable[[int], object], small: int) -> bool:
-    """Whether `work` on eight times the size takes about eight times as long; tried again, as machines are busy."""
+    """Whether `work` takes about eight times as long for eight times the size. Retries, since machines are busy."""
     return any(_grows_linearly(work, small) for _ in range(3))
 
 

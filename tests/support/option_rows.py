@@ -1,7 +1,7 @@
 """Options of modules, each with a call for which leaving it out changes the outcome.
 
 As in `contract_rows`, `@` is a directory with a tree, and programs in the place of the system's find it as `$TOP`;
-what they are told they write to `$TOP/log`.
+they log their arguments to `$TOP/log`.
 """
 
 from __future__ import annotations
@@ -32,17 +32,17 @@ class Base:
     root: bool = False  # only root may do it
 
     def but(self, **args: Any) -> Base:
-        """Return the same with other arguments too."""
+        """Return a copy with more arguments."""
         return replace(self, args={**self.args, **args})
 
     def after(self, prepare: str) -> Base:
-        """Return the same in a tree where more was done."""
+        """Return a copy whose tree gets further preparation."""
         return replace(self, prepare=f"{self.prepare}\n{prepare}")
 
 
 @dataclass(frozen=True, slots=True)
 class Varied:
-    """A base and an option: what is `shown` is in the outcome with the value, and not in that without it.
+    """A base and an option. `shown` must be in the outcome with the option, and absent without it.
 
     After `not: ` it is the other way round.
     """
@@ -146,13 +146,13 @@ KEYGEN = replace(
 
 
 def nap(seconds: float) -> None:
-    """Note a pause, in place of making it."""
+    """Record a pause instead of sleeping."""
     with (Path(os.environ["TOP"]) / "log").open("a") as log:
         log.write(f"nap {seconds:g}\n")
 
 
 def short_nap(seconds: float, sleep: Any = time.sleep) -> None:
-    """Note a pause, and make a short one."""
+    """Record a pause, and sleep only briefly."""
     nap(seconds)
     sleep(0.2)  # lets the module's real clock advance
 
@@ -493,4 +493,4 @@ WEB_ROWS = [
         (Base("apt_key", {"url": "%https/key"}, programs={"apt-key": LOG}), "validate_certs", False, "not: certificate"),
     )
 ]  # fmt: skip
-"""Rows that need the web server of `web`, whose words they use."""
+"""Rows that need the server of `web`, and use its placeholders."""

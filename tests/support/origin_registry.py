@@ -46,7 +46,7 @@ class OriginRegistry:
         site.json("/.well-known/terraform.json", '{"providers.v1": "/v1/providers/", "modules.v1": "/m/"}')
 
     def add(self, version: str, *platforms: str, name: str = "acme/demo", **changes: Any) -> None:
-        """Add a version; `changes` replace what is said of its archives."""
+        """Add a version. `changes` override the metadata of its archives."""
         type_ = name.partition("/")[2]
         files = {f"terraform-provider-{type_}_{version}_{each}.zip": each for each in platforms}
         archives = {file: packed(type_, version, platform) for file, platform in files.items()}

@@ -7,7 +7,7 @@ import zipfile
 
 
 def packed(type_: str, version: str, platform: str = "linux_amd64", **files: str) -> bytes:
-    """Return an archive whose program says what it is."""
+    """Return an archive whose program prints its own identity."""
     stream = io.BytesIO()
     with zipfile.ZipFile(stream, "w", zipfile.ZIP_DEFLATED) as archive:
         contents = {f"terraform-provider-{type_}_v{version}": f"#!/bin/sh\n# {version} {platform}\n", **files}

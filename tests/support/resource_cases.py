@@ -95,7 +95,7 @@ class Machine:
 
 @dataclass
 class Caller:
-    """Examines calls over a real Runner."""
+    """Probes calls over a real Runner."""
 
     client: RunnerClient
     environment: dict[str, str]

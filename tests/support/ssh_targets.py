@@ -1,4 +1,4 @@
-"""Where a login by asyncssh goes, without logging in."""
+"""Resolve the target of an asyncssh login, without logging in."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 def find_target(options: ConnectionOptions, config: Callable[[str | None], SshConfig]) -> SshTarget:
-    """Decide everything about a login by asyncssh. Raises SshConfigError, and NeedsSsh where it cannot do it."""
+    """Resolve an asyncssh login. Raises SshConfigError, or NeedsSsh if asyncssh cannot do it."""
     plan = plan_login(options, config)
     if plan.why is not None:
         raise NeedsSsh(plan.why)

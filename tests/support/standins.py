@@ -1,4 +1,4 @@
-"""Programs that stand in for engines that are missing: they look at their words and run what comes after them here."""
+"""Stand-ins for container engines that are not installed: they check their arguments and run the command locally."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ def stand_in(
     fault: str = "",
     status: int = 1,
 ) -> Path:
-    """Write a program `name` that wants exactly `words` before those it runs, or ends with a `fault`."""
+    """Write a program `name` that expects exactly `words` before the command, or that fails with `fault`."""
     folder.mkdir(parents=True, exist_ok=True)
     path = folder / name
     path.write_text(PROGRAM.format(python=sys.executable))

@@ -1,4 +1,4 @@
-"""A web server over TLS for tests: it answers as it is told, also wrongly, slowly or in part, and keeps what it was asked."""
+"""A scripted HTTPS server for tests. It can answer wrongly, slowly or partly, and it records its requests."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 
 def certificate(directory: Path, *names: str, days: int = 2) -> tuple[Path, Path]:
-    """Return a certificate that signs itself, and its key; with negative `days` it has expired."""
+    """Return a self-signed certificate and its key. With negative `days` it has expired."""
     directory.mkdir(parents=True, exist_ok=True)
     key = ec.generate_private_key(ec.SECP256R1())
     name = x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, "localhost")])
@@ -63,7 +63,7 @@ class Asked:
 
 
 class TlsSite:
-    """The server; each path has one answer, or a list of which the last stays. `asked` are the requests so far."""
+    """The server. Each path has one answer, or a list whose last answer repeats. `asked` holds the requests."""
 
     def __init__(self, cert: Path | None, key: Path | None = None) -> None:
         self.answers: dict[str, Answer | list[Answer]] = {}
@@ -124,7 +124,7 @@ class _Server(ThreadingHTTPServer):
     daemon_threads = True
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Say nothing of clients that turn away."""
+        """Ignore clients that disconnect."""
 
 
 @contextlib.contextmanager

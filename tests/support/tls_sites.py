@@ -1,4 +1,4 @@
-"""Web sites over TLS on loopback, for tests: our own server, and a real nginx by the lines that we write."""
+"""HTTPS sites on loopback for tests: pyplay's own server, and a real nginx with the generated configuration."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 NGINX = shutil.which("nginx", path=os.environ["PATH"] + ":/usr/sbin")
 Site = tuple[str, ssl.SSLContext, "Path"]
-"""The URL of the site, what trusts it, and the file of its certificate."""
+"""The URL of the site, a context that trusts it, and its certificate file."""
 
 
 @contextmanager

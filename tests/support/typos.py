@@ -16,7 +16,7 @@ NOT_MENDED = "no hint that can be followed"
 
 @dataclass(frozen=True)
 class Typo:
-    """A text with one slip in it; `kind` and `line` (from 1) tell which and where."""
+    """A text with one typo. `kind` says which, and `line` (from 1) where."""
 
     kind: str
     line: int
@@ -27,7 +27,7 @@ class Typo:
 
 
 def typos(text: str) -> Iterator[Typo]:
-    """Yield `text` with one slip each."""
+    """Yield copies of `text` with one typo each."""
     lines = text.split("\n")
     for index, line in enumerate(lines):
         for kind, changed in _of_line(line):
@@ -66,7 +66,7 @@ def _of_line(line: str) -> Iterator[tuple[str, str]]:
 
 
 def fixed(text: str, fault: Diagnostic) -> str:
-    """Return `text` as it is when the help of `fault` is followed. Raises ValueError where it says nothing to do."""
+    """Return `text` after following the hint of `fault`. Raises ValueError if the hint proposes nothing."""
     if fault.origin is None or not fault.origin.line:
         raise ValueError(NOT_MENDED)
     lines = text.split("\n")
@@ -90,7 +90,7 @@ def _indent(line: str, column: int, length: int, match: re.Match[str]) -> str:
 
 
 def _whole(line: str, column: int, length: int, match: re.Match[str]) -> str:
-    """Write the line as told, indented as it was or as told."""
+    """Replace the line as the hint says, keeping its indentation unless the hint gives one."""
     del column, length
     width = int(match[1]) if match[1] else len(line) - len(line.lstrip(" "))
     return " " * width + match[2]

@@ -1,4 +1,4 @@
-"""A web server for tests: it tells what it was asked, redirects, waits, packs and wants passwords; with TLS, too."""
+"""A web server for tests, with or without TLS. It echoes requests, redirects, delays, compresses and needs logins."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class Handler(BaseHTTPRequestHandler):
     """Answers by the last part of the path; what it does not know is `echo`."""
 
     def log_message(self, format: str, *args: Any) -> None:  # noqa: A002  # the library's name
-        """Say nothing."""
+        """Log nothing."""
 
     def address_string(self) -> str:
         """Return no name: a client by a Unix socket has none."""
@@ -100,7 +100,7 @@ class Server(ThreadingHTTPServer):
     daemon_threads = True
 
     def handle_error(self, request: Any, client_address: Any) -> None:
-        """Say nothing: some clients are meant to turn away."""
+        """Ignore errors: some clients are meant to disconnect."""
 
 
 class SocketServer(socketserver.ThreadingUnixStreamServer):
@@ -110,7 +110,7 @@ class SocketServer(socketserver.ThreadingUnixStreamServer):
 
 
 def certificates(directory: Path) -> None:
-    """Make `server.pem`, which signs itself, and `client.pem` with `client.crt` and `client.key`, which the server trusts."""
+    """Create the self-signed `server.pem`, and a trusted `client.pem`, also split as `client.crt` and `client.key`."""
     for name, subject, more in (
         ("server", "/CN=127.0.0.1", ["-addext", "subjectAltName=IP:127.0.0.1"]),
         ("client", "/CN=the-client", []),
@@ -144,7 +144,7 @@ def plain_web() -> Iterator[str]:
 
 @contextlib.contextmanager
 def web(directory: Path) -> Iterator[dict[str, str]]:
-    """Serve; yields what the words of rows mean: `%http`, `%https`, `%socket`, and `%pki` for the certificates."""
+    """Run the servers, and yield the placeholders `%http`, `%https`, `%socket` and `%pki` (the certificates)."""
     certificates(directory)
     plain, secure = Server(("127.0.0.1", 0), Handler), Server(("127.0.0.1", 0), Handler)
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

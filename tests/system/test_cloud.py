@@ -1,4 +1,4 @@
-"""Hosts that a cloud gives: made by a module of a collection against moto, added to the inventory, then configured.
+"""Cloud hosts: made by a module of a collection against moto, added to the inventory, then configured.
 
 PYPLAY_CLOUD names a virtual environment with moto's server, boto3 and the collection amazon.aws in its site-packages
 (`pip install 'moto[server]' boto3 ansible`). The instances are SSH servers on loopback, as moto's have no machine.

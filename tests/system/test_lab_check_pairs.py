@@ -1,7 +1,6 @@
-"""In check mode on a bare host, nothing fails that the real run does not: tasks that make, before tasks that use it.
+"""On a bare host, check mode fails only where the real run fails, even if one task needs what another creates.
 
-Each maker is run with every task that uses what it makes, first in check mode, then really. That the uses fail where
-nothing makes what they need is tried, too: otherwise check mode would not tell a name that is spelled wrongly.
+Each maker is run with every task that uses what it makes, first in check mode, then really. Without a maker those tasks must fail, or check mode would miss a misspelt name.
 """
 
 from __future__ import annotations
@@ -262,7 +261,7 @@ def host(lab: Lab, request: pytest.FixtureRequest) -> Iterator[Lab]:
 
 
 @pytest.mark.parametrize("kind", MADE)
-def test_check_mode_fails_at_nothing_that_the_run_does_not(host: Lab, kind: str) -> None:
+def test_check_mode_fails_only_where_the_run_fails(host: Lab, kind: str) -> None:
     makers, uses, undo = MADE[kind]
     host.exec(HOST, undo)
     told: list[str] = []
@@ -285,7 +284,7 @@ def test_check_mode_fails_at_nothing_that_the_run_does_not(host: Lab, kind: str)
 
 @pytest.mark.parametrize(("kind", "numbers"), [("group", range(4)), ("unit", range(5))])
 def test_names_that_nothing_makes_fail_in_check_mode(host: Lab, kind: str, numbers: range) -> None:
-    """A prediction that makes something else forgives nothing."""
+    """A predicted change to another resource does not excuse the missing one."""
     _, uses, undo = MADE[kind]
     host.exec(HOST, undo)
     others: list[dict[str, Any]] = [

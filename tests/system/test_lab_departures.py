@@ -1,4 +1,4 @@
-"""Users go, move and change while pyplay has worked as them: what stays of it from task to task is in nobody's way."""
+"""A Runner that stays alive between tasks does not prevent removing or changing its user."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ AS_ROOT = """
 """
 
 
-def test_a_user_goes_whose_runner_was_there(lab: Lab) -> None:
+def test_a_user_who_had_a_runner_can_be_removed(lab: Lab) -> None:
     lab.exec(HOST, UNDO)
     try:
         run = lab.play(AS_ROOT, inventory=lab.inventory(hosts=HOST))

@@ -44,7 +44,7 @@ PLAY = """
 
 @dataclass(frozen=True)
 class Row:
-    """One try: what is odd about the host, and what comes of it: `WORKS`, or words of the one line that is said."""
+    """One case: what is unusual about the host, and the outcome, which is `WORKS` or a part of the error line."""
 
     what: str
     result: str = WORKS
@@ -223,7 +223,7 @@ def sshd(lab, options: tuple[str, ...]) -> Iterator[None]:
 
 @contextmanager
 def user_with_shell(lab, path: str) -> Iterator[None]:
-    """Have a user `odd` whose login shell is `path`."""
+    """Create a user `odd` whose login shell is `path`."""
     make = (
         f"useradd -m -s {path} odd; install -d -m 700 -o odd ~odd/.ssh; cp ~deploy/.ssh/authorized_keys ~odd/.ssh/; "
         "chown odd ~odd/.ssh/*; echo 'odd ALL=(ALL:ALL) NOPASSWD: ALL' > /etc/sudoers.d/odd"
@@ -245,7 +245,7 @@ def done_and_undone(lab, before: str, after: str) -> Iterator[None]:
 
 
 def bring(lab, packages: tuple[str, ...]) -> None:
-    """Put programs of Debian's packages on the host; skips where they cannot be had."""
+    """Install programs from Debian packages on the host. Skips the test if they are unavailable."""
     place = lab.directory / "packages"
     place.mkdir()
     got = subprocess.run(["apt-get", "download", *packages], cwd=place, capture_output=True, check=False)
@@ -263,7 +263,7 @@ def bring(lab, packages: tuple[str, ...]) -> None:
 
 @contextmanager
 def prepared(lab, row: Row) -> Iterator[None]:
-    """Have the host as the row wants it, and afterwards as it was."""
+    """Set up the host for the row, and restore it afterwards."""
     with ExitStack() as stack:
         if row.packages:
             bring(lab, row.packages)
@@ -320,7 +320,7 @@ def test_ten_connections_to_a_server_that_takes_two_at_a_time(lab, kind: str) ->
 
 @pytest.mark.lab
 def test_many_keys_in_an_agent(lab) -> None:
-    """The named key comes first; without one the server hangs up, and what is said tells how to fix it."""
+    """The named key is tried first. Without one the server disconnects, and the error says how to fix that."""
     started = subprocess.run(["ssh-agent", "-s"], capture_output=True, text=True, check=True).stdout
     agent = dict(re.findall(r"(SSH_\w+)=([^;]+);", started))
     try:
@@ -374,7 +374,7 @@ BETWEEN_USERS = """
 
 @pytest.mark.lab
 @pytest.mark.parametrize("kind", ["ssh", "openssh"])
-def test_from_one_user_without_rights_to_another(lab, kind: str) -> None:
+def test_become_from_one_unprivileged_user_to_another(lab, kind: str) -> None:
     """By block, by variables and by facts; homes are closed to each other."""
     lab.write("words.j2", "for {{ who }}\n")
     lab.write("who.sh", "#!/bin/sh\nid -un\n")
@@ -390,7 +390,7 @@ LONG = "- hosts: all\n  gather_facts: false\n  tasks:\n  - command: sleep 8\n  -
 
 
 @pytest.mark.lab
-def test_a_short_cut_in_the_midst_of_a_long_task_is_outlasted(lab) -> None:
+def test_a_long_task_survives_a_short_outage(lab) -> None:
     where = inventory(lab, "deploy", key_file(lab, "id_ed25519"), "", {})
     process = lab.start("-i", where, str(lab.write("site.yml", LONG)), quiet=False)
     lab.wait_for_process(HOST, "sleep 8")
@@ -405,7 +405,7 @@ def test_a_short_cut_in_the_midst_of_a_long_task_is_outlasted(lab) -> None:
 
 @pytest.mark.lab
 @pytest.mark.parametrize("kind", ["ssh", "openssh"])
-def test_a_dead_connection_is_noticed_as_fast_as_keepalives_tell(lab, kind: str) -> None:
+def test_a_dead_connection_is_noticed_as_soon_as_keepalives_allow(lab, kind: str) -> None:
     words = "-o ServerAliveInterval=1 -o ServerAliveCountMax=2"
     where = inventory(lab, "deploy", key_file(lab, "id_ed25519"), words, {"ansible_connection": kind})
     command = f"sleep 60.{secrets.randbelow(10**6)}"  # that of an earlier test may still be running
@@ -428,7 +428,7 @@ LOOK = "cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ 2>/dev/null | tr '\\0' '\\
 
 @contextmanager
 def passwords(lab, **words: str) -> Iterator[None]:
-    """Have these passwords of users on the host; afterwards the lab's own."""
+    """Set these passwords on the host, and restore the lab's own afterwards."""
     on_host(lab, "chpasswd", _lines(words).encode())
     on_host(lab, "cat > /run/secrets", "\n".join(words.values()).encode())
     try:

@@ -1,4 +1,4 @@
-"""Ways in: passwords, sudo passwords, agents, jump hosts, host keys; and how each says no."""
+"""Logins with passwords, sudo passwords, agents, jump hosts and host keys, and how each of them fails."""
 
 from __future__ import annotations
 

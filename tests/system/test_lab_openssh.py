@@ -1,4 +1,4 @@
-"""The matrix of `docs/connections.md`: words and hosts that asyncssh can do, that ssh does for it, that nobody can do."""
+"""The matrix of `docs/connections.md`: which options and hosts work with asyncssh, need ssh, or are unsupported."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ ASYNCSSH, SSH = "asyncssh", "ssh"
 
 @dataclass(frozen=True)
 class Row:
-    """One try: how the host's sshd is set up, the words given, and who reaches it, or what is said instead."""
+    """One case: the sshd configuration, the ssh arguments, and the transport that is used or the expected error."""
 
     host: str
     words: str
@@ -60,7 +60,7 @@ MATRIX = (
 
 
 def inventory(lab, *, words: str = "", port: int = PORT, user: str = "deploy", key: bool = True, more: str = "") -> str:
-    """Return an inventory of h1 that is reached by these words."""
+    """Return an inventory that reaches h1 with these ssh arguments."""
     known = (
         f"-o UserKnownHostsFile={lab.state}/known_hosts -o GlobalKnownHostsFile=/dev/null -o StrictHostKeyChecking=yes"
     )
@@ -131,7 +131,7 @@ def test_a_forwarded_port_is_there_for_tasks(lab) -> None:
 
 
 @pytest.mark.lab
-def test_an_open_master_lets_in_who_has_no_key(lab) -> None:
+def test_an_open_master_connection_works_without_a_key(lab) -> None:
     path = lab.directory / "master"
     known = ("-o", f"UserKnownHostsFile={lab.state}/known_hosts")
     login = ("ssh", "-F", "none", *known, "-S", str(path))

@@ -19,7 +19,7 @@ VERSIONS = [f"3.{minor}" for minor in range(6, 16)]
 
 
 def interpreter(lab, version: str) -> str:
-    """Return the path of a Python on h1: one that is there, else one of this machine's that is put there."""
+    """Return the path of a Python on h1. If h1 lacks it, copy it from this machine."""
     found = lab.exec("h1", f"ls -d /opt/pythons/{version}.*/bin/python{version}").split()
     if found:
         return found[-1]

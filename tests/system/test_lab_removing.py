@@ -42,7 +42,7 @@ def test_after_apply_and_destroy_the_host_is_as_before(lab) -> None:
     assert set(lab.exec("h3", STATE).splitlines()) == before
 
 
-def test_what_is_wanted_under_another_name_of_the_machine_stays(lab) -> None:
+def test_a_resource_wanted_under_another_name_of_the_machine_stays(lab) -> None:
     def pyplay(hosts: str, *words: str) -> str:
         twin = {"name": "twin", **{name: f"{{{{ {name} }}}}" for name in REACHING}}
         copy = {"copy": {"dest": "/tmp/twice", "content": "x"}}

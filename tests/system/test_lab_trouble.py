@@ -133,7 +133,7 @@ def test_a_connection_lost_between_tasks_is_made_again(lab) -> None:
     assert run.recap["h1"]["ok"] == 4
 
 
-def test_fifty_delegations_to_one_host_run_side_by_side(lab) -> None:
+def test_fifty_delegations_to_one_host_run_concurrently(lab) -> None:
     hosts = "\n".join(f"v{n} ansible_host=198.18.0.11" for n in range(50))
     run = lab.play("""
 - hosts: many
@@ -161,7 +161,7 @@ def test_a_runner_killed_by_somebody_else_can_be_rescued(lab) -> None:
 
 
 @pytest.mark.parametrize("processes", [1, 2, 3, 4])
-def test_a_user_who_may_start_no_process_is_told_so(lab, processes: int) -> None:
+def test_a_user_who_may_start_no_process_gets_a_clear_error(lab, processes: int) -> None:
     limits = "/etc/security/limits.d/few.conf"
     lab.exec("h1", f"echo 'plain hard nproc {processes}' > {limits}", check=True)
     try:

@@ -1,4 +1,4 @@
-"""The kinds of resources that the story of a role lacks, taken back on a real host that changes its name."""
+"""Undoing the resource kinds that the role's story does not cover, on a real host that changes its name."""
 
 from __future__ import annotations
 
@@ -101,7 +101,7 @@ RELYING = """
 """
 
 
-def test_what_other_tasks_rely_on_goes_only_with_them(lab: Any) -> None:
+def test_a_resource_that_other_tasks_rely_on_is_removed_only_with_them(lab: Any) -> None:
     def apply(tasks: str) -> str:
         lab.write("tasks.yml", tasks)
         run = lab.pyplay("apply", "site.yml", "--prune", "--auto-approve", "-i", lab.inventory(hosts=HOST))

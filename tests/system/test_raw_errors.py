@@ -1,4 +1,4 @@
-"""What a raw line writes to standard error is its result's, however soon it comes after the beginning."""
+"""Standard error of a raw command reaches its result, however early it is written."""
 
 from __future__ import annotations
 

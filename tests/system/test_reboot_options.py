@@ -1,4 +1,4 @@
-"""The options of reboot, on a host whose `shutdown` only notes what it is told and makes the host look restarted."""
+"""The options of reboot, on a host whose `shutdown` only logs its arguments and simulates a restart."""
 
 from __future__ import annotations
 

@@ -99,7 +99,7 @@ def test_a_condition_is_refused(templar: Templar, condition: Any, code: str) -> 
     assert isinstance(caught.value, UndefinedError) is code.startswith("undefined")
 
 
-def test_data_is_no_condition(templar: Templar) -> None:
+def test_data_is_not_a_condition(templar: Templar) -> None:
     with pytest.raises(TemplateError) as caught:
         templar.condition("n == 5")
     assert caught.value.diagnostics[0].code == "untrusted-condition"
@@ -119,7 +119,7 @@ def test_data_is_no_condition(templar: Templar) -> None:
         ({"a": 1}, True),
     ],
 )
-def test_the_switch_takes_any_truth_with_a_warning(
+def test_the_setting_allows_non_boolean_conditions_with_a_warning(
     make_templar: Callable[..., Templar], condition: Any, *, expected: bool
 ) -> None:
     switched = Settings(allow_broken_conditionals=True)

@@ -1,4 +1,4 @@
-"""What is left of values without their undefined members."""
+"""Removing the undefined members of values."""
 
 from __future__ import annotations
 

@@ -14,7 +14,7 @@ from pyplay.templating.lazy import LazyList, LazyMap
 
 
 def double(value: Any) -> Any:
-    """Stand for rendering: tuples are templates for twice their number."""
+    """A fake renderer: a tuple is a template for twice its number."""
     return value[0] * 2 if isinstance(value, tuple) else value
 
 
@@ -90,7 +90,7 @@ def test_a_lazy_map_reads_as_a_dict(raw: list[Any]) -> None:
         assert lazy().popitem() == list(expected.items())[-1]
 
 
-def test_what_is_not_looked_at_is_not_rendered_and_what_is_rendered_once() -> None:
+def test_members_are_rendered_only_when_read_and_only_once() -> None:
     seen: list[Any] = []
 
     def note(value: Any) -> Any:

@@ -26,7 +26,7 @@ OURS: dict[str, Any] = json.loads((HERE / "differences.json").read_text())
 
 
 def checked(function: Any) -> Any:
-    """Return the function as the engine calls it: no undefined argument unless it is lazy."""
+    """Return the function as the engine calls it: undefined arguments are refused unless it is lazy."""
     if is_lazy(function):
         return function
 

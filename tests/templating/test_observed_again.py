@@ -13,7 +13,7 @@ import pytest
 HERE = Path(__file__).parent
 CASES = sorted(HERE.glob("*/cases/*.json"))
 UNSTABLE = ("password_hash", "vault('pw'", "hostname')|length")
-"""What core gives again every time, or what differs from machine to machine."""
+"""Expressions whose result changes with every run or machine."""
 
 
 UNORDERED = ("union", "intersect", "difference", "symmetric_difference")
@@ -33,7 +33,7 @@ def load_observe() -> Any:
 @pytest.mark.parity
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
 @pytest.mark.parametrize("path", CASES, ids=[path.stem for path in CASES])
-def test_core_still_gives_it(path: Path) -> None:
+def test_core_still_gives_the_stored_outcome(path: Path) -> None:
     table = json.loads(path.read_text())
     cases = [case for case in table["cases"] if not any(word in case[0] for word in UNSTABLE)]
     outcomes = load_observe().observe(table["vars"], [text for text, _ in cases], path.parent)

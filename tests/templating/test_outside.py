@@ -1,4 +1,4 @@
-"""What templates look at beside their variables is reported before."""
+"""Templates report that they will read something other than variables before they do."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pyplay.templating.templar import Templar
 
 
 def of_the_user(value: str) -> str:
-    """Stand for a user's filter."""
+    """A stand-in for a user's filter."""
     return value
 
 
@@ -27,7 +27,7 @@ def of_the_user(value: str) -> str:
     ("'a' | upper | string | length > 0 and 1 is odd and 'b' is match('b')", ""),
     ("'a' | basename | to_json | from_json", ""),
 ])  # fmt: skip
-def test_it_is_told_before(expression: str, expected: str) -> None:
+def test_an_outside_read_is_reported_before_it_happens(expression: str, expected: str) -> None:
     told: list[str] = []
     of_the_user.__module__ = "plugin"
     environment = standard_environment(

@@ -71,7 +71,7 @@ def test_vault_values_in_containers_and_filters(make_templar: Callable[..., Temp
     assert environment.secrets.mask("hidden letmein") == f"{MASK} {MASK}"
 
 
-def test_a_value_that_cannot_be_opened_is_told(make_templar: Callable[..., Templar]) -> None:
+def test_a_value_that_cannot_be_opened_is_reported(make_templar: Callable[..., Templar]) -> None:
     wrong = VaultSecrets((VaultSecret("default", b"other"),))
     with pytest.raises(PlaybookError):
         make_templar(v=sealed("x", secrets=wrong)).resolve(Trusted("{{ v }}"))
@@ -118,7 +118,7 @@ def test_a_value_knows_that_it_was_encrypted_until_new_text_is_made_of_it(
 @settings(max_examples=40)
 @given(st.lists(st.text("abAB '\"\\", min_size=4, max_size=9), min_size=1, max_size=8), st.integers(0, 8))
 def test_secrets_are_masked_whenever_they_became_known(added: list[str], shown_after: int) -> None:
-    """Whether the first text was shown before or after the others were known: none of them is in what is shown then."""
+    """It does not matter whether a text was shown before the other secrets became known: all are masked."""
     texts = SecretTexts()
     for number, text in enumerate(added):
         if number == shown_after:
@@ -129,7 +129,7 @@ def test_secrets_are_masked_whenever_they_became_known(added: list[str], shown_a
             assert texts.mask(f"<{text.strip()}>") == f"<{MASK}>"
 
 
-def test_a_part_that_was_made_of_a_secret_does_not_keep_the_whole_from_being_masked() -> None:
+def test_a_derived_part_of_a_secret_does_not_keep_the_whole_from_being_masked() -> None:
     texts = SecretTexts()
     texts.add("wombat-bilby")
     texts.mask("")
@@ -137,7 +137,7 @@ def test_a_part_that_was_made_of_a_secret_does_not_keep_the_whole_from_being_mas
     assert texts.mask("wombat-bilby wombat bilby bi") == f"{MASK} {MASK} {MASK} bi"
 
 
-def test_what_did_not_come_of_a_secret_is_none() -> None:
+def test_a_value_not_derived_from_a_secret_is_not_masked() -> None:
     texts = SecretTexts()
     texts.add("wombat")
     texts.derive(["admin:wombat"], ["admin", "wombat"])
@@ -207,7 +207,7 @@ def test_a_very_long_secret_is_masked_whole() -> None:
     assert texts.mask(f"<{secret}>") == f"<{MASK}>"
 
 
-def test_a_secret_that_a_filter_leaves_alone_does_not_cover_for_one_that_it_changes() -> None:
+def test_an_unchanged_secret_does_not_excuse_one_that_a_filter_changes() -> None:
     texts = SecretTexts()
     texts.add("wombat")
     texts.add("BILBY")

@@ -228,7 +228,7 @@ FAULTS: list[tuple[str, type[Exception], str, str]] = [
 
 
 @pytest.mark.parametrize(("template", "kind", "message", "code"), FAULTS, ids=[row[0] for row in FAULTS])
-def test_a_fault_is_told(templar: Templar, template: str, kind: type[Exception], message: str, code: str) -> None:
+def test_an_error_is_reported(templar: Templar, template: str, kind: type[Exception], message: str, code: str) -> None:
     with pytest.raises(kind) as caught:
         templar.resolve(Trusted(template))
     diagnostic = caught.value.diagnostics[0]  # type: ignore[attr-defined]
@@ -248,7 +248,7 @@ def test_a_fault_is_told(templar: Templar, template: str, kind: type[Exception],
         ("{{ a b }}", "an operator, a comma or a quote is missing before this word"),
     ],
 )
-def test_operators_of_other_languages_are_told_with_ours(templar: Templar, template: str, hint: str) -> None:
+def test_operators_of_other_languages_get_a_hint_with_ours(templar: Templar, template: str, hint: str) -> None:
     with pytest.raises(TemplateError) as caught:
         templar.resolve(Trusted(template))
     assert caught.value.diagnostics[0].help == hint
@@ -267,7 +267,7 @@ def test_operators_of_other_languages_are_told_with_ours(templar: Templar, templ
         ({"system": "Linux"}, "{{ ansible_distribution }}", False),
     ],
 )
-def test_a_fact_without_facts_is_told_as_such(
+def test_reading_a_fact_before_gathering_gets_a_hint(
     make_templar: Callable[..., Templar], facts: dict[str, str] | None, template: str, *, told: bool
 ) -> None:
     variables = {"empty_map": {}} if facts is None else {"empty_map": {}, "ansible_facts": facts}
@@ -295,7 +295,7 @@ def test_text_without_template_syntax_is_given_back_as_it_is(templar: Templar) -
     assert templar.resolve(text) is text
 
 
-def test_what_stands_in_a_data_container_is_rendered_only_if_a_user_wrote_it(templar: Templar) -> None:
+def test_text_in_a_data_container_is_rendered_only_if_a_user_wrote_it(templar: Templar) -> None:
     with_data = templar.with_vars({"data": {"evil": "{{ n }}", "good": Trusted("{{ n }}")}})
     assert with_data.resolve(Trusted("{{ data }}")) == {"evil": "{{ n }}", "good": 5}
 
@@ -351,7 +351,7 @@ def test_warnings_are_collected_and_taken(templar: Templar) -> None:
     assert templar.take_notices() == []
 
 
-def test_an_undefined_error_stands_where_the_name_does(make_templar: Callable[..., Templar], tmp_path: Any) -> None:
+def test_an_undefined_error_points_at_the_name(make_templar: Callable[..., Templar], tmp_path: Any) -> None:
     path = tmp_path / "vars.yml"
     path.write_text(
         "outer: '{{ inner }}'\ninner: \"a {{ shiny_nane }}\"\nshiny_name: 1\nblock: |\n  one\n  two {{ shiny_nane }}\n"
@@ -368,7 +368,7 @@ def test_an_undefined_error_stands_where_the_name_does(make_templar: Callable[..
     assert str(caught.value.diagnostics[0].origin) == f"{path}:6:10"
 
 
-def test_very_long_chains_are_a_circle_and_no_crash(make_templar: Callable[..., Templar]) -> None:
+def test_very_long_chains_are_reported_as_a_cycle_without_a_crash(make_templar: Callable[..., Templar]) -> None:
     templar = make_templar(
         "x: \"{{ lookup('vars', 'y', z=1) }}\"\ny: \"{{ lookup('template', 'no') if false else lookup('vars', 'x') }}\"\n"
     )
@@ -404,7 +404,9 @@ def test_data_is_never_evaluated(templar: Templar, data: Any) -> None:
         "{% for line in lines %}{% set _ = line | from_json %}{% endfor %}1",
     ],
 )
-def test_a_template_keeps_only_so_many_unused_failures(make_templar: Callable[..., Templar], template: str) -> None:
+def test_a_template_keeps_a_limited_number_of_unused_failures(
+    make_templar: Callable[..., Templar], template: str
+) -> None:
     environment = TemplateEnvironment(Settings(), filters=FILTERS)
     with pytest.raises(TemplateError, match="filter 'from_json'"):
         make_templar(environment=environment, lines=["x"] * (MAX_FAILED_CALLS + 1)).resolve(Trusted(template))

@@ -133,7 +133,7 @@ def test_errors_name_the_line(templar: Templar, tmp_path: Path, content: str, pl
     assert place_of(templar, tmp_path / "t.j2", content) == place
 
 
-def test_an_undefined_variable_of_a_variable_stands_where_that_was_written(templar: Templar, tmp_path: Path) -> None:
+def test_an_undefined_variable_inside_a_variable_points_at_its_definition(templar: Templar, tmp_path: Path) -> None:
     path = tmp_path / "t.j2"
     path.write_text("{{ nest_undef }}")
     with pytest.raises(UndefinedError) as caught:
@@ -150,7 +150,7 @@ def test_an_undefined_variable_of_a_variable_stands_where_that_was_written(templ
         ("#jinja2: trim_blocks=True", "bad-header", "Missing key-value separator"),
     ],
 )
-def test_a_bad_header_is_told(line: str, code: str, words: str) -> None:
+def test_a_bad_header_is_reported(line: str, code: str, words: str) -> None:
     with pytest.raises(TemplateError) as caught:
         split_header(f"{line}\nx", "t.j2")
     assert caught.value.diagnostics[0].code == code

@@ -1,4 +1,4 @@
-"""Templates in text that is data: told of where a run asks for it."""
+"""Template syntax in untrusted text is reported if the run asks for that."""
 
 from __future__ import annotations
 
@@ -36,17 +36,17 @@ def templar(behaviour: str) -> Templar:
         ("{{ nowhere | default(3) }}", 3, False),
     ],
 )
-def test_who_asks_is_told(text: str, value: Any, told: bool) -> None:  # noqa: FBT001  # a case
+def test_untrusted_templates_are_reported_on_request(text: str, value: Any, told: bool) -> None:  # noqa: FBT001  # a case
     watchful = templar("warning").with_vars({"y": 1})
     assert watchful.resolve(Trusted(text)) == value
     notices = [notice.message for notice in watchful.take_notices()]
     assert notices == ["Encountered untrusted template in variable 'answer': {{ x }}"] * told
 
 
-def test_it_may_be_an_error() -> None:
+def test_untrusted_templates_can_be_an_error() -> None:
     with pytest.raises(TemplateError, match="Encountered untrusted template in variable 'answer'"):
         templar("error").resolve(Trusted("{{ answer }}"))
 
 
-def test_nobody_else_pays() -> None:
+def test_the_check_costs_nothing_when_it_is_off() -> None:
     assert templar_class("ignore") is Templar

@@ -1,4 +1,4 @@
-"""What travels between processes comes back as it was."""
+"""Values sent between processes arrive unchanged."""
 
 from __future__ import annotations
 
@@ -74,7 +74,7 @@ def test_vault_text_stays_sealed_and_opens() -> None:
     assert back.origin == Origin("v.yml", 2)
 
 
-def test_what_the_other_side_knows_goes_by_its_id(world: Any) -> None:
+def test_an_object_that_the_other_side_knows_is_sent_by_its_id(world: Any) -> None:
     role = world.new_role("r", tasks=[])
     task = world.new_task(role=role)
     ours, theirs = Codec([world.play], [], [task]), Codec([world.play], [role], [task])
@@ -84,7 +84,7 @@ def test_what_the_other_side_knows_goes_by_its_id(world: Any) -> None:
     assert back["play"] is world.play
 
 
-def test_what_it_does_not_know_is_sent_whole_and_known_from_then_on(world: Any) -> None:
+def test_an_unknown_object_is_sent_in_full_once(world: Any) -> None:
     ours, theirs = Codec([world.play]), Codec([world.play])
     role = world.new_role("r", vars=SourceMap({"x": Trusted("{{ y }}")}))
     task = world.new_task(role=role, args={"msg": Trusted("{{ x }}", Origin("t.yml", 1, 2))})
@@ -106,6 +106,6 @@ def test_an_id_that_was_never_sent_is_an_error(world: Any) -> None:
         decode(data)
 
 
-def test_results_travel(world: Any) -> None:
+def test_results_survive_encoding(world: Any) -> None:
     result = TaskResult(host="h", task_id=1, result={"msg": Trusted("x"), "when": dt.date(2026, 1, 1), "r": range(2)})
     assert decode(encode([result]))[0] == result

@@ -49,12 +49,12 @@ def test_files_of_ansible_core_are_read(tmp_path: Path, name: str, content: dict
     assert FactCache(str(tmp_path)).load("h1") == {"a": 1}
 
 
-def test_what_cannot_be_read_counts_as_not_there(tmp_path: Path) -> None:
+def test_an_unreadable_cache_file_counts_as_missing(tmp_path: Path) -> None:
     (tmp_path / "s1_h1").write_text("{")
     assert FactCache(str(tmp_path)).load("h1") is None
 
 
-def test_cached_facts_lie_beneath_those_of_the_run(tmp_path: Path) -> None:
+def test_facts_of_the_run_override_cached_facts(tmp_path: Path) -> None:
     cache = FactCache(str(tmp_path))
     cache.save("h1", {"ansible_a": "old", "ansible_b": "old"})
     store = Store(cache=cache)
@@ -94,7 +94,7 @@ def test_a_directory_that_cannot_be_written_to_is_named(tmp_path: Path) -> None:
     assert warning.message.startswith(f"facts are no longer cached in {tmp_path}/file: ")
 
 
-def test_a_relative_directory_counts_from_the_file_that_names_it(tmp_path: Path) -> None:
+def test_a_relative_directory_is_relative_to_the_file_that_names_it(tmp_path: Path) -> None:
     (tmp_path / "conf").mkdir()
     config = tmp_path / "conf" / "my.cfg"
     config.write_text("[defaults]\nfact_caching = jsonfile\nfact_caching_connection = facts\n")

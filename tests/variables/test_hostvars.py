@@ -57,7 +57,7 @@ H2 = "hostvars['h2.example.com']"
         ("{{ hostvars.h1.asks }}", "two"),
     ],
 )
-def test_hostvars_give(world: Any, template: str, expected: Any) -> None:
+def test_values_of_hostvars(world: Any, template: str, expected: Any) -> None:
     world.play.vars = {"playvar": 1}
     world.extra_vars["e"] = "extra"
     world.inventory.hosts["h1"].own_vars()["asks"] = Trusted(f"{{{{ {H2}.x }}}}")
@@ -83,7 +83,7 @@ def test_an_undefined_variable_of_another_host_is_named(world: Any) -> None:
         world.render("{{ hostvars['nohost'].x }}")
 
 
-def test_hosts_that_need_each_other_are_told_as_a_circle(world: Any) -> None:
+def test_hosts_that_need_each_other_are_reported_as_a_cycle(world: Any) -> None:
     world.inventory.hosts["h1"].own_vars()["v"] = Trusted(f"{{{{ {H2}.v }}}}")
     world.inventory.hosts["h2.example.com"].own_vars()["v"] = Trusted("{{ hostvars.h1.v }}")
     with pytest.raises(TemplateError, match="recursive variable definition"):

@@ -1,4 +1,4 @@
-"""The layers of a play's roles are looked through once, not for each of its tasks."""
+"""The layers of a play's roles are scanned once, not once per task."""
 
 from __future__ import annotations
 

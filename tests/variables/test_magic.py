@@ -1,4 +1,4 @@
-"""Magic variables; what they say was observed in ansible-core 2.21."""
+"""Magic variables. The expected values were observed in ansible-core 2.21."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ ROWS: dict[str, Any] = {
 
 
 @pytest.mark.parametrize("name", ROWS)
-def test_a_magic_variable_says(world: Any, name: str) -> None:
+def test_the_value_of_a_magic_variable(world: Any, name: str) -> None:
     assert ready(world).render(f"{{{{ {name} }}}}") == ROWS[name]
 
 
@@ -106,13 +106,13 @@ def test_version_directories_and_search_path(world: Any) -> None:
 
 
 @pytest.mark.parametrize("name", sorted(MAGIC))
-def test_nobody_hides_them(world: Any, name: str) -> None:
+def test_magic_variables_cannot_be_overridden(world: Any, name: str) -> None:
     ready(world).extra_vars[name] = "mine"
     assert world.render(f"{{{{ {name} }}}}") != "mine"
 
 
 @pytest.mark.parametrize("name", [*HOST_MAGIC, "ansible_facts"])
-def test_those_of_the_host_can_be_hidden(world: Any, name: str) -> None:
+def test_magic_variables_of_the_host_can_be_overridden(world: Any, name: str) -> None:
     ready(world).task.vars = {name: "mine"}
     assert world.render(f"{{{{ {name} }}}}") == "mine"
 
@@ -120,7 +120,7 @@ def test_those_of_the_host_can_be_hidden(world: Any, name: str) -> None:
 @pytest.mark.parametrize(
     "name", ["role_name", "role_path", "ansible_limit", "ansible_parent_role_names", "inventory_file"]
 )
-def test_what_has_no_meaning_is_undefined(world: Any, name: str) -> None:
+def test_magic_variables_that_do_not_apply_are_undefined(world: Any, name: str) -> None:
     with pytest.raises(UndefinedError):
         world.render(f"{{{{ {name} }}}}")
 
@@ -140,7 +140,7 @@ def test_a_role_of_a_collection(world: Any) -> None:
     )
 
 
-def test_facts_are_injected_unless_they_say_how_to_connect(world: Any) -> None:
+def test_facts_are_injected_unless_they_are_connection_variables(world: Any) -> None:
     world.write(
         "h1",
         "facts",
@@ -193,7 +193,7 @@ def test_the_implicit_localhost_sees_group_vars_of_all(world: Any) -> None:
     assert world.render("{{ g }} {{ ansible_connection }} {{ group_names }}", host="localhost") == "1 local []"
 
 
-def test_lists_of_hosts_are_lists_and_templates_change_their_own_alone(world: Any) -> None:
+def test_host_lists_are_lists_and_a_template_changes_only_its_own_copy(world: Any) -> None:
     ready(world)
     assert world.render("{{ 'h1' in groups['web'] }} {{ groups.web + ['x'] }}") == f"True {[*HOSTS, 'x']}"
     assert (
@@ -207,7 +207,7 @@ def test_lists_of_hosts_are_lists_and_templates_change_their_own_alone(world: An
     assert world.render("{{ groups.web }} {{ ansible_play_hosts }}") == f"{HOSTS} ['h1']"
 
 
-def test_names_are_those_that_get_finds(world: Any) -> None:
+def test_names_lists_exactly_what_get_finds(world: Any) -> None:
     ready(world)
     scope = world.manager.scope("h1", world.play, world.task)
     names = set(scope.names())
@@ -228,7 +228,7 @@ def test_names_are_those_that_get_finds(world: Any) -> None:
         ({}, {"remote_user": Trusted("{{ 'ro' }}ot")}, "h1 h1 root none"),
     ],
 )
-def test_how_to_connect_is_known_where_nothing_sets_it(
+def test_connection_variables_have_defaults(
     world: Any, host_vars: dict[str, Any], fields: dict[str, Any], expected: str
 ) -> None:
     world.inventory.hosts["h1"].own_vars().update(host_vars)
@@ -268,12 +268,12 @@ def test_the_password_that_was_typed_is_data(world: Any, host_vars: dict[str, An
     assert world.render("{{ ansible_password }} {{ ansible_ssh_pass }}", vars={"typed": 1}) == expected
 
 
-def test_hostvars_do_not_guess_how_to_connect(world: Any) -> None:
+def test_hostvars_have_no_default_connection_variables(world: Any) -> None:
     assert world.render("{{ hostvars.h1.ansible_host | default('none') }}") == "none"
     assert world.render("{{ hostvars.h1.ansible_connection | default('none') }}") == "none"
 
 
-def test_each_is_compared_with_ansible_core() -> None:
+def test_each_magic_variable_is_compared_with_ansible_core() -> None:
     case = Path(__file__).parents[1] / "parity" / "cases" / "magic" / "shown.yml"
     (task,) = yaml.safe_load(case.read_text())
     assert MAGIC.keys() | HOST_MAGIC.keys() | FALLBACKS.keys() <= task["debug"]["msg"].keys()

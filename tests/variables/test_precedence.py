@@ -98,7 +98,7 @@ def test_inner_blocks_and_later_includes_win(world: Any) -> None:
     assert world.render("{{ a }} {{ b }}") == "inner inner"
 
 
-def test_a_role_sees_what_brought_it_and_what_it_depends_on(world: Any) -> None:
+def test_a_role_sees_variables_of_its_parents_and_dependencies(world: Any) -> None:
     dependency = world.new_role("dep", defaults={"d": "dep", "dd": 1}, vars={"v": "dep", "dv": 2})
     top = world.new_role("top", defaults={"d": "top"}, vars={"v": "top"}, params={"p": 5}, dependencies=(dependency,))
     dependency.parents = (top,)

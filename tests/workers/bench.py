@@ -52,7 +52,7 @@ _RENAMED = {"async": "async_seconds"}
 
 @dataclass
 class HostServices:
-    """What `TaskRemote` goes with."""
+    """The services that `TaskRemote` needs."""
 
     connections: Connections
     builder: ModuleBuilder
@@ -60,7 +60,7 @@ class HostServices:
 
 
 class NoTerminal:
-    """A Prompter without a person; keeps what was shown."""
+    """A Prompter without a terminal, which records what was shown."""
 
     interactive = False
 
@@ -76,7 +76,7 @@ class NoTerminal:
 
 
 class WrittenScope(MapScope):
-    """Variables of which users wrote those of pyplay's own (`ansible_…`), as an inventory would hold them."""
+    """A scope in which `ansible_…` variables count as written by a user, as they would in an inventory."""
 
     def get(self, name: str, /) -> Any:
         value = super().get(name)
@@ -125,11 +125,11 @@ class Bench:
         return self.templar(host, play, task).scope
 
     def run(self, text: str, host: str = "h1", **options: Any) -> TaskResult:
-        """Run the task that `text` spells in YAML."""
+        """Run the task in the YAML `text`."""
         return asyncio.run(self._run([make_task(text)], host))[0]
 
     def run_all(self, text: str, host: str = "h1") -> list[TaskResult]:
-        """Run the tasks that `text` spells, a YAML list."""
+        """Run the tasks in `text`, a YAML list."""
         return asyncio.run(self._run([task_of(entry) for entry in load_text(text, "site.yml")], host))
 
     async def run_task(self, task: Task, host: str = "h1") -> TaskResult:
@@ -172,7 +172,7 @@ class Bench:
 
 
 def make_task(text: str) -> Task:
-    """Return the task that `text` spells in YAML."""
+    """Return the task in the YAML `text`."""
     return task_of(load_text(text, "site.yml"))
 
 
@@ -214,17 +214,17 @@ def _many(value: Any) -> tuple[Any, ...]:
 
 
 class PickleCodec:
-    """Values to bytes by pickle alone."""
+    """A codec that uses only pickle."""
 
     encode = staticmethod(pickle.dumps)
     decode = staticmethod(pickle.loads)
 
     def learn(self, things: Any) -> None:
-        """Everything travels in full."""
+        """Do nothing: every object is sent in full."""
 
 
 def setup_of(bench: Bench, tasks: dict[int, Task], **more: Any) -> WorkerSetup:
-    """Return what workers inherit, made of a bench."""
+    """Return the set-up that workers inherit, built from a bench."""
     return WorkerSetup(
         options=bench.options, settings=bench.settings, variables=bench, environment=bench.environment,
         known=SharedTasks(tasks, {1: bench.play}, PickleCodec()), search=bench.builder.search, log=None, **more,
@@ -232,7 +232,7 @@ def setup_of(bench: Bench, tasks: dict[int, Task], **more: Any) -> WorkerSetup:
 
 
 def started(setup: WorkerSetup, *, size: int = 2, terminal: Any = None) -> WorkerPool:
-    """Return a pool whose workers have `setup`, inherited."""
+    """Return a pool whose workers inherit `setup`."""
     terminal = terminal or ControllerTerminal()
     setup.interactive = terminal.interactive
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))

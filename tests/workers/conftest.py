@@ -1,4 +1,4 @@
-"""What the workers' tests share."""
+"""Fixtures for the tests of workers."""
 
 from __future__ import annotations
 

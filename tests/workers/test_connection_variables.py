@@ -1,4 +1,4 @@
-"""Every option of Ansible's ssh, local, sudo and su plugins, under each of its names: it takes effect, or says why not."""
+"""Every name of every option of Ansible's ssh, local, sudo and su plugins takes effect, or has a reason not to."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from pyplay.workers.hosts.connection_options import Destination
 
 KNOWN: list[dict[str, Any]] = json.loads((Path(__file__).parent / "ansible_connection_options.json").read_text())
-"""What `ansible-doc` of ansible-core 2.21 tells of the plugins: the names of options, and those that set each."""
+"""The plugins' options and the names that set each, according to `ansible-doc` of ansible-core 2.21."""
 
 DOCS = (Path(__file__).parents[2] / "docs" / "connections.md").read_text("utf-8")
 
@@ -69,7 +69,7 @@ IDLE = frozenset(
         )),
     }
 )  # fmt: skip
-UNSETTABLE = "inventory_hostname"  # a name of the host, no variable that sets anything
+UNSETTABLE = "inventory_hostname"  # a name for the host, not a variable that sets an option
 
 
 def spellings() -> list[Any]:
@@ -91,7 +91,7 @@ def destination(
     known: Destinations | None = None,
     **options: Any,
 ) -> Destination:
-    """Read where a task runs that becomes another user over the plugin's connection; `known` are those read before."""
+    """Resolve the destination of a task that uses become over the plugin's connection. `known` holds earlier ones."""
     known = Destinations() if known is None else known
     type_, plugin, _ = option.split(".")
     bench.base = {}
@@ -173,7 +173,7 @@ def test_a_keyword_counts_for_its_task_alone(bench: Bench, words: str) -> None:
     assert again[0] is again[3]
 
 
-def test_what_templates_give_is_read_anew(bench: Bench) -> None:
+def test_templated_values_are_read_again(bench: Bench) -> None:
     read = Destinations()
     for port in (1, 2):
         bench.variables["nr"] = port
@@ -187,7 +187,7 @@ def test_every_option_takes_effect_or_has_a_reason() -> None:
 
 
 @pytest.mark.parametrize("option", sorted(IDLE))
-def test_what_has_nothing_left_to_do_says_why(option: str) -> None:
+def test_an_option_without_effect_has_a_reason(option: str) -> None:
     rows = [
         row for known in PLUGIN_OPTIONS if f"{known.type}.{known.plugin}.{known.name}" == option for row in known.rows
     ]

@@ -120,7 +120,7 @@ def test_public_roles_reach_the_workers(made: list[Run], tmp_path: Path) -> None
     assert run.round(9, "a")["a"].result["msg"] == 2
 
 
-def test_secrets_that_come_to_light_in_a_worker_are_told(made: list[Run], tmp_path: Path) -> None:
+def test_secrets_that_a_worker_decrypts_reach_the_controller(made: list[Run], tmp_path: Path) -> None:
     from pyplay.source.vault import Secret  # noqa: PLC0415  # for this test alone
 
     run = Run(str(tmp_path), "debug: {msg: '{{ hidden }}'}\nvars: {hidden: x}")

@@ -69,7 +69,7 @@ def test_names_of_facts_may_be_templates(bench: Bench, name: str) -> None:
 
 
 @pytest.mark.parametrize("given", ["'{{ [1] }}'", "{debug: [1]}", "{debug: text}", "5"])
-def test_module_defaults_that_are_no_mapping_are_told(bench: Bench, given: str) -> None:
+def test_module_defaults_that_are_not_a_mapping_are_reported(bench: Bench, given: str) -> None:
     result = bench.run(f"debug: {{msg: hi}}\nmodule_defaults: {given}")
     assert result.failed
     assert "module_defaults needs a mapping" in result.result["msg"]

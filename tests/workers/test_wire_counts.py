@@ -48,7 +48,7 @@ def trace(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
 
 
 def whole(lines: list[str]) -> list[str]:
-    """Put calls that strace shows in two pieces together."""
+    """Join the calls that strace shows in two pieces."""
     begun: dict[str, str] = {}
     found: list[str] = []
     for padded in lines:
@@ -92,7 +92,7 @@ def test_one_frame_each_way_per_task(trace: list[str]) -> None:
     assert [("write(1," in line, r'"\7' in line) for line in steady[1::2]] == [(True, True)] * (TASKS + OTHERS - 1)
 
 
-def test_a_child_imports_and_compiles_nothing_the_shared_child_what_came_later_once(trace: list[str]) -> None:
+def test_a_forked_child_imports_nothing_and_the_shared_child_imports_late_parts_once(trace: list[str]) -> None:
     runner = runner_of(trace)
     guard, shared_child, child = (match[2] for line in trace if (match := FORK.match(line)) and match[1] == runner)
     opened = {pid: [line for line in trace if line.startswith(f"{pid} openat")] for pid in (guard, shared_child, child)}

@@ -1,4 +1,4 @@
-"""Stands in front of the API server for what needs a running pod: its log, and commands, which run here."""
+"""A proxy for the API server that fakes a running pod: it serves its log, and runs its commands locally."""
 
 import base64
 import hashlib
@@ -25,7 +25,7 @@ class Handler(BaseHTTPRequestHandler):
         self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Type: application/json\r\n\r\n" + body)
 
     def execute(self, command):
-        """Speak RFC 6455, for short messages."""
+        """Speak the WebSocket protocol (RFC 6455), for short messages only."""
         key = self.headers["Sec-WebSocket-Key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
         head = b"HTTP/1.1 101 OK\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: %s\r\n\r\n"
         self.wfile.write(head % base64.b64encode(hashlib.sha1(key.encode()).digest()))

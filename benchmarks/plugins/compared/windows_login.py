@@ -1,4 +1,4 @@
-"""Stands for the SSH server of Windows: splits the command line as programs do there, and expands nothing."""
+"""A fake Windows SSH server: it splits the command line by Windows rules, and expands nothing."""
 
 import os
 import re

@@ -1,4 +1,4 @@
-"""pyinfra: the least that it can do on a host."""
+"""pyinfra: the smallest possible operation on a host."""
 
 from pyinfra.operations import server
 

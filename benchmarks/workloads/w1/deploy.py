@@ -1,4 +1,4 @@
-"""pyinfra: the thirty tasks of W1 (stat and set_fact have no counterpart: a shell line and nothing)."""
+"""pyinfra: the thirty tasks of W1. A shell command replaces stat, and set_fact is left out."""
 
 from pathlib import Path
 

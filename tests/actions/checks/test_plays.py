@@ -58,7 +58,7 @@ def heads(root: Path, tasks: str, around: Elsewhere | None = None, **options: An
     return [text.partition("\n")[0] for text in told(root, playbook, around, **options)]
 
 
-def test_faults_are_shown_where_they_are_written(tmp_path: Path) -> None:
+def test_errors_are_shown_where_they_are_written(tmp_path: Path) -> None:
     (tmp_path / "templates").mkdir()
     (tmp_path / "templates" / "site.conf.j2").write_text("")
     playbook = """\
@@ -129,7 +129,7 @@ def test_faults_are_shown_where_they_are_written(tmp_path: Path) -> None:
         ("- file: >\n    path=/a\n    state=dirctory", ">"),
     ],
 )
-def test_what_is_wrong_in_options_of_one_text_is_marked_itself(tmp_path: Path, task: str, marked: str) -> None:
+def test_an_error_in_key_value_text_is_marked_precisely(tmp_path: Path, task: str, marked: str) -> None:
     (text,) = told(tmp_path, "- hosts: all\n  tasks:\n" + indent(task, "    "))
     line, marks = (row.partition("| ")[2] for row in text.splitlines()[3:5])
     found = line[marks.index("^") :]
@@ -154,7 +154,7 @@ ROWS = [
       "Supported parameters include: flags, flags_set.")]),
     ("- include_role: {name: x, public: perhaps}",
      ["error[wrong-type]: include_role: option 'public' must be a boolean (true or false)"]),
-    # what Ansible passes over, or what may not be reached
+    # mistakes that Ansible ignores, or tasks that may not be reached
     ("- fetch: {src: a, dest: b, foo: 1}", ["warning[unknown-option]: 'fetch' has no option 'foo' and ignores it"]),
     *[(f"- ping: {{dat: 1}}\n  {keyword}", ["warning[unknown-option]: 'ping' has no option 'dat'"])
       for keyword in ("when: x", "ignore_errors: true", "ignore_errors: '{{ x }}'", "failed_when: false", "loop: '{{ x }}'",
@@ -225,7 +225,7 @@ def test_a_users_module_is_checked_by_its_own_table(tmp_path: Path) -> None:
     ]
 
 
-def test_a_module_in_place_of_a_builtin_is_not_judged_by_the_builtins_table(tmp_path: Path) -> None:
+def test_a_module_that_overrides_a_builtin_is_not_checked_by_the_builtins_table(tmp_path: Path) -> None:
     (tmp_path / "library").mkdir()
     (tmp_path / "library" / "ping.py").write_text("#!/usr/bin/python\n")
     tasks = "- ping: {dat: 1}\n- ansible.builtin.ping: {dat: 1}"
@@ -260,7 +260,7 @@ FILES = [
 
 
 @pytest.mark.parametrize(("tasks", "severity"), FILES, ids=[tasks for tasks, _ in FILES])
-def test_a_missing_file_is_an_error_where_nothing_could_have_made_it(tmp_path: Path, tasks: str, severity: str) -> None:
+def test_a_missing_file_is_an_error_if_no_task_could_have_created_it(tmp_path: Path, tasks: str, severity: str) -> None:
     (head,) = heads(tmp_path, tasks)
     assert head.startswith(f"{severity}[missing-file]")
 
@@ -280,13 +280,13 @@ def test_a_file_may_come_from_a_task_on_this_machine(tmp_path: Path) -> None:
         "- {hosts: all, tasks: [{ping: , notify: [a, 'r : a']}], roles: [r]}",
     ],
 )
-def test_notifications_that_something_may_answer(tmp_path: Path, playbook: str) -> None:
+def test_notifications_that_may_have_a_handler(tmp_path: Path, playbook: str) -> None:
     (tmp_path / "roles" / "r" / "handlers").mkdir(parents=True)
     (tmp_path / "roles" / "r" / "handlers" / "main.yml").write_text("- {name: a, ping: }\n")
     assert told(tmp_path, playbook) == []
 
 
-def test_a_fault_of_a_role_used_twice_stands_once_and_the_error_counts(tmp_path: Path) -> None:
+def test_an_error_in_a_role_used_twice_is_shown_and_counted_once(tmp_path: Path) -> None:
     (tmp_path / "roles" / "r" / "tasks").mkdir(parents=True)
     (tmp_path / "roles" / "r" / "tasks" / "main.yml").write_text("- ping: {dat: 1}\n")
     found = told(tmp_path, "- hosts: all\n  roles: [{role: r, when: x}, {role: r, a: 1}]\n")
@@ -341,7 +341,7 @@ def role(tmp_path: Path) -> Path:
         ("{role: r, level: abc, when: go}", ["warning[wrong-type]: role 'r': option 'level' must be an integer"]),
     ],
 )
-def test_what_is_written_for_a_role_is_checked(role: Path, roles: str, expected: list[str]) -> None:
+def test_literal_arguments_of_a_role_are_checked(role: Path, roles: str, expected: list[str]) -> None:
     told_now = told(role, f"- hosts: all\n  roles:\n    - {roles}\n")
     assert [text.partition("\n")[0] for text in told_now] == expected
 
@@ -360,7 +360,7 @@ def test_later_variables_may_win_over_the_vars_of_an_import(role: Path, before: 
     assert heads(role, tasks) == [f"{severity}[wrong-type]: role 'r': option 'level' must be an integer"]
 
 
-def test_a_variable_that_a_task_may_set_is_not_missed(role: Path) -> None:
+def test_a_variable_that_a_task_may_set_is_not_reported_as_missing(role: Path) -> None:
     missing = ["error[missing-option]: role 'r': missing required arguments: level"]
     assert heads(role, "- import_role: {name: r}") == missing
     assert heads(role, "- ping:\n  register: level\n- import_role: {name: r}") == []

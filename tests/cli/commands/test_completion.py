@@ -95,7 +95,7 @@ def test_zsh_completes_what_is_typed(project: Path) -> None:
 
 
 def read_until(terminal: int, word: str) -> str:
-    """Return what was written up to `word`; what comes within 30 seconds where it does not come."""
+    """Return the output up to `word`, or all output of 30 seconds if `word` does not appear."""
     written = ""
     while word not in written and select.select([terminal], [], [], 30)[0]:
         try:

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from conftest import CommandLine
 
 
-def test_only_what_is_no_default_with_its_place(pyplay: CommandLine) -> None:
+def test_only_changed_settings_are_shown_with_their_source(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[defaults]\nforks = 7\n"})
     done = pyplay("config", "dump", "--only-changed", ANSIBLE_TIMEOUT="5", ANSIBLE_PIPELINING="1")
     path = pyplay.root / "ansible.cfg"
@@ -33,7 +33,7 @@ def test_only_what_is_no_default_with_its_place(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.parametrize("form", ["json", "yaml"])
-def test_forms_for_programs(pyplay: CommandLine, form: str) -> None:
+def test_machine_readable_formats(pyplay: CommandLine, form: str) -> None:
     done = pyplay("config", "dump", "--changed-only", "-f", form, PYPLAY_FORKS="9")
     assert yaml.safe_load(done.out) == [
         {"name": "DEFAULT_FORKS", "value": 9, "origin": "env: PYPLAY_FORKS"},
@@ -46,7 +46,7 @@ def test_forms_for_programs(pyplay: CommandLine, form: str) -> None:
     assert listed["GALAXY_TOKEN_PATH"]["without_effect"]
 
 
-def test_viewing_the_file_that_counts(pyplay: CommandLine) -> None:
+def test_view_shows_the_file_in_effect(pyplay: CommandLine) -> None:
     assert pyplay("config", "view").code == 1
     pyplay.write({"x.cfg": "[defaults]\nforks = 8\n"})
     assert pyplay("config", "view", "-c", "x.cfg").out == "[defaults]\nforks = 8\n"
@@ -56,7 +56,7 @@ def test_viewing_the_file_that_counts(pyplay: CommandLine) -> None:
 
 
 @pytest.mark.parametrize("words", [["--disabled"], []])
-def test_a_first_configuration_changes_nothing(pyplay: CommandLine, tmp_path: Path, words: list[str]) -> None:
+def test_an_initial_configuration_changes_nothing(pyplay: CommandLine, tmp_path: Path, words: list[str]) -> None:
     done = pyplay("config", "init", "-t", "all", *words)
     pyplay.write({"ansible.cfg": done.out})
     if not words:
@@ -70,14 +70,14 @@ def test_a_first_configuration_changes_nothing(pyplay: CommandLine, tmp_path: Pa
     assert pyplay("config", "validate").code == 0
 
 
-def test_first_configurations_of_other_forms(pyplay: CommandLine) -> None:
+def test_initial_configurations_in_other_formats(pyplay: CommandLine) -> None:
     assert f"\nANSIBLE_FORKS={Settings().forks}\n" in pyplay("config", "init", "-f", "env").out
     values = yaml.safe_load(pyplay("config", "init", "-f", "vars").out)
     assert values["forks"] == Settings().forks
     assert yaml.safe_load(pyplay("config", "init", "-f", "vars", "--disabled").out) is None
 
 
-def test_names_that_name_nothing_are_found_in_their_lines(pyplay: CommandLine) -> None:
+def test_unknown_names_are_reported_with_their_lines(pyplay: CommandLine) -> None:
     pyplay.write(
         {
             "ansible.cfg": "[defaults]\nforks = 7\nrolespath = x\n[galaxy]\nserver = 1\n[amazon_connection]\nany = 1\n[difff]\nalways = 1\n"
@@ -95,7 +95,7 @@ def test_names_that_name_nothing_are_found_in_their_lines(pyplay: CommandLine) -
     ("name", "code"),
     [("ANSIBLE_FORKS", 0), ("ANSIBLE_FORKZ", 1), ("ANSIBLE_COW_SELECTION", 0), ("PYPLAY_X", 1), ("OTHER", 0)],
 )
-def test_variables_that_set_nothing_are_found(pyplay: CommandLine, name: str, code: int) -> None:
+def test_unknown_environment_variables_are_reported(pyplay: CommandLine, name: str, code: int) -> None:
     assert pyplay("config", "validate", "-f", "env", **{name: "3"}).code == code
 
 
@@ -110,7 +110,7 @@ def test_servers_of_collections_are_shown(pyplay: CommandLine) -> None:
     assert text.endswith("\ntwo\n===\ntimeout(env: ANSIBLE_GALAXY_SERVER_TWO_TIMEOUT) = 5\n")
 
 
-def test_options_of_plugins_stand_under_their_type(pyplay: CommandLine) -> None:
+def test_options_of_plugins_are_listed_under_their_type(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[ssh_connection]\nssh_args = -C\nscp_executable = scp2\n"})
     shown = pyplay("config", "dump", "-t", "connection", "ssh", "--only-changed", ANSIBLE_SSH_TIMEOUT="3").out
     path = pyplay.root / "ansible.cfg"
@@ -125,13 +125,13 @@ def test_options_of_plugins_stand_under_their_type(pyplay: CommandLine) -> None:
     assert {"name": "ansible_sudo_exe"} in listed["PLUGINS"]["become"]["sudo"]["become_exe"]["vars"]
 
 
-def test_a_value_that_does_not_fit_is_refused_wherever_its_setting_belongs(pyplay: CommandLine) -> None:
+def test_an_invalid_value_is_refused_for_every_kind_of_setting(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[galaxy]\nserver_timeout = soon\n"})
     done = pyplay("config", "validate")
     assert (done.code, "ansible.cfg:2:1" in done.err, "has an invalid value" in done.err) == (5, True, True)
 
 
-def test_what_changes_nothing_is_named_only_to_those_who_want_to_know(pyplay: CommandLine) -> None:
+def test_settings_without_effect_are_listed_only_on_request(pyplay: CommandLine) -> None:
     pyplay.write({"ansible.cfg": "[defaults]\nnocows = 1\n", "p.yml": "- hosts: localhost\n  gather_facts: no\n"})
     assert "nocows" not in pyplay("p.yml").err
     told = pyplay("p.yml", "-v").err

@@ -1,4 +1,4 @@
-"""`pyplay doc`: what there is, described from the tables and docstrings themselves."""
+"""`pyplay doc` describes built-in features from their tables and docstrings."""
 
 from __future__ import annotations
 
@@ -38,13 +38,13 @@ def test_all_keywords_are_described(pyplay: CommandLine) -> None:
     assert pyplay("doc", "-t", "keyword", "-l").out.count("\n") == len(KEYWORDS)
 
 
-def test_modules_hide_what_passes_between_their_halves(pyplay: CommandLine) -> None:
+def test_internal_options_between_action_and_module_are_hidden(pyplay: CommandLine) -> None:
     options = json.loads(pyplay("doc", "-j", "copy").out)["copy"]["options"]
     assert options["dest"]["required"]
     assert not [name for name in options if name.startswith("_")]
 
 
-def test_what_is_not_there_is_named_with_the_nearest(pyplay: CommandLine) -> None:
+def test_an_unknown_name_is_reported_with_the_nearest_one(pyplay: CommandLine) -> None:
     done = pyplay("doc", "-t", "filter", "combin")
     assert done.code == 5
     assert "did you mean 'combine'?" in done.err
@@ -66,7 +66,7 @@ def test_the_schema_knows_modules(pyplay: CommandLine) -> None:
         (("default",), "#jinja-filters.default"),
     ],
 )
-def test_what_is_not_there_is_shown_where_it_is(pyplay: CommandLine, words: tuple[str, ...], help_: str) -> None:
+def test_an_unknown_name_gets_a_hint_where_to_find_it(pyplay: CommandLine, words: tuple[str, ...], help_: str) -> None:
     done = pyplay("doc", *words)
     assert done.code == 5
     assert help_ in done.err

@@ -1,4 +1,4 @@
-"""The words of ansible-galaxy, in a home beside a Galaxy on loopback."""
+"""The commands of ansible-galaxy, run in a temporary home against a Galaxy on loopback."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class Words:
-    """Runs ansible-galaxy, ours through a link, or ansible-core's."""
+    """Runs ansible-galaxy: either pyplay through a link, or the one of ansible-core."""
 
     def __init__(self, project: Project, program: Path) -> None:
         self.project, self.program = project, program
@@ -91,7 +91,7 @@ def test_roles_are_installed_listed_and_removed(ours: Words) -> None:
         (["collection", "install", "-r", "requirements.yml"], {"collection"}),
     ],
 )
-def test_what_a_file_of_both_kinds_installs(
+def test_installing_from_a_file_with_roles_and_collections(
     project: Project, ours: Words, words: list[str], installed: set[str]
 ) -> None:
     (project.root / "requirements.yml").write_text("collections: [acme.base]\nroles: [acme.web]\n")
@@ -100,27 +100,29 @@ def test_what_a_file_of_both_kinds_installs(
     assert not (project.root / "pyplay.lock").exists()
 
 
-def test_what_was_downloaded_is_installed_from_there(project: Project, ours: Words) -> None:
+def test_downloaded_collections_can_be_installed(project: Project, ours: Words) -> None:
     ours("collection", "download", "acme.app", "-p", "kept")
     project.galaxy.close()
     project.run([str(ours.program), "collection", "install", "-r", "kept/requirements.yml"])
     assert (project.version("acme.app"), project.version("acme.base")) == ("1.0.0", "1.2.0")
 
 
-def test_errors_are_passed_over_if_asked(project: Project, ours: Words) -> None:
+def test_errors_are_ignored_on_request(project: Project, ours: Words) -> None:
     ours("collection", "install", "acme.nothing", "acme.base", code=1)
     assert "acme.nothing was not installed" in ours("collection", "install", "-i", "acme.nothing", "acme.base")
     assert project.version("acme.base") == "1.2.0"
 
 
 @pytest.mark.parametrize("words", ["collection publish x.tar.gz", "role search x", "search x", "import a b", "setup"])
-def test_what_it_does_not_do_is_told_in_a_line(ours: Words, words: str) -> None:
+def test_unsupported_commands_are_reported_in_one_line(ours: Words, words: str) -> None:
     said = ours(*words.split(), code=2)
     assert "ansible-core's own ansible-galaxy" in said
 
 
 @pytest.mark.parametrize("words", [["collection", "init", "acme.app"], ["role", "init", "web"], ["init", "web"]])
-def test_new_ones_pass_a_syntax_check_and_can_be_built(project: Project, ours: Words, words: list[str]) -> None:
+def test_new_roles_and_collections_pass_a_syntax_check_and_can_be_built(
+    project: Project, ours: Words, words: list[str]
+) -> None:
     ours(*words)
     assert "already exists" in ours(*words, code=1)
     ours(*words, "--force")

@@ -67,7 +67,7 @@ def test_destroy_walks_the_graph_backwards(site: CommandLine) -> None:
     assert not made(site), done
 
 
-def test_facts_of_a_module_count_for_the_tasks_behind_it(site: CommandLine) -> None:
+def test_facts_of_a_module_are_visible_to_later_tasks(site: CommandLine) -> None:
     tasks = """
     - own:
     - {copy: {dest: "{{ w }}/{{ file | d('other') }}", content: "{{ item }}"}, loop: [a, b, c]}
@@ -98,7 +98,7 @@ def test_skipped_tasks_name_what_failed(site: CommandLine) -> None:
     assert "skipping: [h] (upstream failed: bad)" in site(*SITE).out
 
 
-def test_wrong_names_are_early_faults(pyplay: CommandLine) -> None:
+def test_unknown_names_are_reported_before_the_run(pyplay: CommandLine) -> None:
     for name, message in (("secnd", "did you mean 'second'?"), ("second", "strategy: graph")):
         done = pyplay.play(f"- {{debug: , depends_on: {name}}}\n- {{name: second, debug: }}")
         assert message in done.err

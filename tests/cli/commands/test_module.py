@@ -73,7 +73,7 @@ def test_a_module_is_found_where_tasks_find_it(tree: CommandLine, where: list[st
 
 
 @pytest.mark.parametrize("form", ["word=x", '{"word": "x"}', "@args.json", '{"ANSIBLE_MODULE_ARGS": {"word": "x"}}'])
-def test_arguments_come_in_all_forms_and_check_and_diff_are_told(tree: CommandLine, form: str) -> None:
+def test_all_argument_forms_and_check_and_diff_reach_the_module(tree: CommandLine, form: str) -> None:
     tree.write({"args.json": '{"word": "x"}'})
     plain = json.loads(tree("module", "run", "ours", "-a", form).out)
     assert (plain["text"], plain["check"], "diff" in plain) == ("x", False, False)
@@ -105,7 +105,7 @@ def test_a_failed_module_shows_its_result(tree: CommandLine) -> None:
         pytest.param(["pack", "ours", "-o", "absent/x.pyz"], "cannot write absent/x.pyz", id="no directory"),
     ],
 )
-def test_what_cannot_be_done_is_told(tree: CommandLine, words: list[str], told: str) -> None:
+def test_impossible_requests_are_reported(tree: CommandLine, words: list[str], told: str) -> None:
     done = tree("module", *words)
     assert done.code not in (0, 2, 250)
     assert told in done.err

@@ -133,13 +133,13 @@ def test_strings_for_yaml_files(vault: CommandLine) -> None:
         pytest.param(["unknown"], 2, id="no such command"),
     ],
 )  # fmt: skip
-def test_what_is_wrong_gives_the_code_of_core(vault: CommandLine, words: list[str], code: int) -> None:
+def test_errors_give_the_exit_codes_of_core(vault: CommandLine, words: list[str], code: int) -> None:
     done = vault("vault", *words)
     assert (done.code, bool(done.err)) == (code, True)
     assert (vault.root / "plain").read_text() == "text\n"
 
 
-def test_a_password_that_cannot_be_had_is_no_fault_if_another_one_opens(vault: CommandLine) -> None:
+def test_an_unavailable_password_is_not_an_error_if_another_one_works(vault: CommandLine) -> None:
     vault("vault", "encrypt", "--vault-id", "one", "plain")
     done = vault("vault", "view", "plain", ANSIBLE_VAULT_IDENTITY_LIST="a@nowhere,b@two,c@one")
     assert (done.code, done.out) == (0, "text\n")
@@ -164,7 +164,7 @@ def test_passwords_are_asked_for_where_none_is_named(vault: CommandLine) -> None
     assert vault("vault", "encrypt", "one", stdin="typed\nother\n").code == 1
 
 
-def test_a_salt_of_the_settings_makes_texts_alike(vault: CommandLine) -> None:
+def test_a_configured_salt_makes_encryption_repeatable(vault: CommandLine) -> None:
     texts = [
         vault("vault", "encrypt", "--vault-id", "one", stdin="x", ANSIBLE_VAULT_ENCRYPT_SALT="s").out for _ in "ab"
     ]
@@ -181,7 +181,7 @@ def test_a_wrong_password_ends_a_run_as_core_does(vault: CommandLine) -> None:
 
 
 @pytest.mark.parametrize("words", [["edit", "plain"], ["create", "--skip-tty-check", "fresh"]])
-def test_no_editor_is_started_blindly(vault: CommandLine, words: list[str]) -> None:
+def test_no_editor_is_started_without_a_terminal(vault: CommandLine, words: list[str]) -> None:
     vault("vault", "encrypt", "--vault-id", "one", "plain")
     vault.write({"way/vi": "#!/bin/sh\ntouch started\n"})
     path = f"{vault.root}/way:{vault.environ['PATH']}"

@@ -36,7 +36,7 @@ SECRETS = """
 """
 
 
-def test_the_document_tells_the_truth(pyplay: Any) -> None:
+def test_the_examples_of_the_document_work(pyplay: Any) -> None:
     environ = {**pyplay.environ, "PATH": f"{Path(sys.executable).parent}:{pyplay.environ['PATH']}"}
     playbook, *scripts = re.findall(r"^```\w+\n(.*?)^```$", DOCUMENT.read_text(), re.MULTILINE | re.DOTALL)
     pyplay.write({"site.yml": playbook})
@@ -54,7 +54,7 @@ def test_the_commands_on_postgresql(pyplay: Any) -> None:
     with server() as url:
         pyplay.write({".pyplay/unused": ""})
         pyplay.environ["PYPLAY_LEDGER_URL"] = url
-        test_the_document_tells_the_truth(pyplay)
+        test_the_examples_of_the_document_work(pyplay)
         assert "changed=1" in pyplay("site.yml", PYPLAY_LEDGER="always").out
         assert "Done: 1 restored." in pyplay("undo", "last", "--auto-approve").out
         assert pyplay("ledger", "mv", "stack:site.yml", "stack:new").code == 0

@@ -1,4 +1,4 @@
-"""After `kill -9` the ledger claims nothing false, owns what was made, and the next plan finds the rest."""
+"""After `kill -9` the ledger has no false entries, it owns what was created, and the next plan finds the rest."""
 
 from __future__ import annotations
 

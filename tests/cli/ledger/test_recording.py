@@ -1,4 +1,4 @@
-"""What is recorded of plain runs, jobs and endpoints, and what outlives the key."""
+"""What the ledger records for plain runs, jobs and endpoints, and what survives the loss of the key."""
 
 from __future__ import annotations
 
@@ -81,7 +81,7 @@ def test_an_apply_records_unchanged_steps_as_a_run_does_and_only_once(pyplay: An
         assert stored() == applied
 
 
-def test_without_the_key_only_former_contents_cannot_be_taken_back(pyplay: Any) -> None:
+def test_without_the_key_everything_but_former_contents_can_be_undone(pyplay: Any) -> None:
     pyplay.write({"t/old": "theirs"})
     pyplay.environ |= {"PYPLAY_LEDGER": "always", "PYPLAY_KEY": KEY}
     pyplay.play(FILES, PYPLAY_KEY=KEY.upper())
@@ -134,7 +134,7 @@ def test_drift_keeps_to_the_limit_among_hosts_of_one_machine(pyplay: Any) -> Non
     assert "/a  [copy, for a]" in pyplay("drift", "-ia,b").out
 
 
-def test_a_module_of_others_is_called_again_in_the_environment_of_its_task(pyplay: Any) -> None:
+def test_a_third_party_module_is_called_again_in_the_environment_of_its_task(pyplay: Any) -> None:
     tasks = [{"bucket": {"name": "a", "region": "north"}, "environment": {"CLOUD": "planted"}}]
     play = json.dumps([{"hosts": "localhost", "gather_facts": False, "tasks": tasks}])
     files = {"site.yml": play, "library/bucket.py": BUCKET, "resources.yml": DECLARED}

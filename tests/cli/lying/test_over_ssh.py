@@ -34,7 +34,7 @@ class Site:
     honest: Path
 
     def lie(self, body: str, before: str = "") -> None:
-        """Have the lying host run `body` on each `result` from now on, and forget what it has heard."""
+        """Make the lying host run `body` on each `result` from now on, and clear its record of received data."""
         (self.lying / "lies.py").write_text(f"{before}\ndef lie(result):\n{indent(dedent(body), ' ')}")
         (self.lying / "heard").write_text("")
 

@@ -1,4 +1,4 @@
-"""One host lies in a plain run. It fails by itself, chooses nothing on the controller, and learns no secret."""
+"""One host lies in a plain run. Only that host fails; it controls nothing on the controller and learns no secret."""
 
 from __future__ import annotations
 
@@ -54,7 +54,7 @@ def answers(pyplay: CommandLine, **result: object) -> None:
     pyplay.write({"library/evil": f"#!/bin/sh\n# {facts}\ncat answer\n", "answer": json.dumps(result)})
 
 
-def test_a_name_from_a_host_ends_the_run_for_nobody_else(pyplay: CommandLine) -> None:
+def test_a_name_from_a_host_ends_the_run_for_no_other_host(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts={"file": "broken", **{f"odd{number}": word for number, word in enumerate(ODD)}})
     uses = [
         {"block": [use], "rescue": [{"meta": "noop"}], "vars": {"word": f"{{{{ odd{number} }}}}"}}
@@ -148,7 +148,7 @@ def test_a_failure_or_a_warning_shows_no_password_on_the_line_of_its_task(pyplay
     assert '{password: "{{ word }}", "token": ********' in done.err
 
 
-def test_a_fact_replaces_no_variable_that_an_option_is_made_of(pyplay: CommandLine) -> None:
+def test_a_fact_replaces_no_variable_that_an_option_refers_to(pyplay: CommandLine) -> None:
     answers(pyplay, ansible_facts=dict.fromkeys(("shell", "ansible_mine", "unset"), "./pwn") | {"way": "nonsense"})
     forms = [
         "shell",

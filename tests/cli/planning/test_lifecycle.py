@@ -27,7 +27,7 @@ def logs(event: str, text: str, **more: Any) -> dict[str, Any]:
     return {"events": [event], "actions": [{"shell": f"echo {text} >> {{{{ d }}}}/log"}], **more}
 
 
-def test_mistakes_are_told_together_with_their_places(pyplay: Any) -> None:
+def test_mistakes_are_reported_together_with_their_locations(pyplay: Any) -> None:
     mistakes = {
         "did you mean 'prevent_destroy'": {"prevent_destory": True},
         "takes true or false": {"destroy": "perhaps"},
@@ -44,7 +44,9 @@ def test_mistakes_are_told_together_with_their_places(pyplay: Any) -> None:
 
 
 @pytest.mark.parametrize(("words", "code"), [(RUN, 2), (("plan", "site.yml"), 1)])
-def test_a_precondition_speaks_per_item_before_the_arguments(pyplay: Any, words: tuple[str, ...], code: int) -> None:
+def test_a_precondition_is_checked_per_item_before_the_arguments(
+    pyplay: Any, words: tuple[str, ...], code: int
+) -> None:
     check = {"condition": "item > 0", "error_message": "No {{ item }}."}
     said = run(pyplay, words, copy("f", "{{ 1 / item }}", precondition=[check]) | {"loop": [1, 0]}, code=code)
     assert "The precondition `item > 0` failed: item is 0. No 0." in said
@@ -94,7 +96,7 @@ def test_triggers_run_in_order_on_their_events(pyplay: Any, words: tuple[str, ..
     assert (pyplay.root / "log").read_text().splitlines() == ["making", "made 1", "was a"]
 
 
-def test_a_tainted_resource_is_applied_anew_once(pyplay: Any) -> None:
+def test_a_tainted_resource_is_applied_again_once(pyplay: Any) -> None:
     failing = {"events": "after_create", "actions": [{"command": "false"}], "on_failure": "taint"}
     run(pyplay, APPLY, copy("f", action_trigger=[failing]), code=2)
     for _ in range(2):
@@ -147,7 +149,7 @@ def test_rules_that_would_have_no_effect_are_reported(pyplay: Any) -> None:
     assert "only a role parameter" in pyplay("site.yml", "--syntax-check").err
 
 
-def test_protection_holds_wherever_it_was_written_and_whatever_removes(pyplay: Any) -> None:
+def test_protection_holds_at_every_level_and_for_every_kind_of_removal(pyplay: Any) -> None:
     def protects(name: str) -> dict[str, Any]:
         return {"vars": {"n": name, "pyplay_lifecycle": {"prevent_destroy": True}}}
 
@@ -165,7 +167,7 @@ def test_protection_holds_wherever_it_was_written_and_whatever_removes(pyplay: A
     assert [name for name in names if not (pyplay.root / name).is_file()] == []
 
 
-def test_ignore_changes_knows_aliases_async_and_what_is_no_option(pyplay: Any) -> None:
+def test_ignore_changes_handles_aliases_async_and_unknown_options(pyplay: Any) -> None:
     (pyplay.root / "job").mkdir(0o700)
     job = {"file": {"path": "{{ d }}/job", "mode": "0755"}, "async": 60, "lifecycle": {"ignore_changes": "mode"}}
     for line in ("a=1", "a=2"):

@@ -24,7 +24,9 @@ def write(pyplay: Any, *tasks: Any, **play: Any) -> None:
         pytest.param([], "--no-refresh", 0, "by hand", id="settled and not refreshed"),
     ],
 )
-def test_an_edit_of_what_needed_no_change(pyplay: Any, before: list[Any], option: str, code: int, content: str) -> None:
+def test_an_edit_to_a_resource_that_needed_no_change(
+    pyplay: Any, before: list[Any], option: str, code: int, content: str
+) -> None:
     write(pyplay, *before, COPY, hosts="a")
     pyplay.write({"a": "ours"})
     pyplay("plan", *HOSTS, "site.yml", "-o", "saved")

@@ -43,7 +43,7 @@ def test_the_schema_lists_every_word() -> None:
         assert set(parts[part]["properties"][key]["enum"]) == set(words)
 
 
-def test_a_plan_is_told_by_its_content_and_shown_as_documented(pyplay: CommandLine) -> None:
+def test_a_plan_file_is_recognized_by_its_content_and_shown_as_documented(pyplay: CommandLine) -> None:
     pyplay.write({"plan": SITE})
     made = pyplay("plan", "plan", "-o", "saved.yml", "--json", "--detailed-exitcode")
     assert made.code == 2, made.err

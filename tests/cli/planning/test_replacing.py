@@ -27,7 +27,7 @@ print(json.dumps({"changed": change != "none", "resources": [resource]}))
 
 
 class Site:
-    """A playbook on this machine. Its variable `v` is the version, and `d` the directory of all that it makes."""
+    """A local playbook. Its variable `v` is the version, and `d` the directory of everything that it creates."""
 
     def __init__(self, pyplay: Any) -> None:
         self.pyplay, self.root = pyplay, pyplay.root / "host"
@@ -63,7 +63,7 @@ def task(name: str, module: str, args: dict[str, Any], rules: dict[str, Any]) ->
 
 
 def file(path: str, content: str = "x", **rules: Any) -> dict[str, Any]:
-    """Return a task that is named as its `path`, in which V stands for the version."""
+    """Return a task whose name is its `path`. V in the path is replaced by the version."""
     return task(path, "copy", {"dest": "{{ d }}/" + path.replace("V", "{{ v }}"), "content": content}, rules)
 
 
@@ -79,7 +79,7 @@ def missing(said: str, *texts: str) -> list[str]:
     return [text for text in texts if text not in said]
 
 
-def test_another_identity_removes_the_old_one_first_and_only_what_is_ours(site: Site) -> None:
+def test_a_new_identity_removes_the_old_resource_first_and_only_if_it_is_ours(site: Site) -> None:
     events = ("before_destroy", "after_destroy", "after_create")
     site.write(
         directory("aV", action_trigger=[logs(event, event + " {{ v }} a?") for event in events]),
@@ -149,7 +149,7 @@ def test_updates_of_referenced_resources_replace(site: Site, strategy: str) -> N
         watcher("mode", {"task": "both", "attribute": "mode"}, "Block", "off"),
         watcher("typo", {"task": "both", "attribute": "mood"}) | {"ignore_errors": True, "when": "v == 3"},
         watcher("chained", "cache"),
-        file("late", "{{ v }}"),  # the actions above unsettle these two
+        file("late", "{{ v }}"),  # the actions above make these two uncertain
         file("same"),
         watcher("unsure", "late"),
         watcher("spared", "same"),
@@ -231,7 +231,7 @@ def test_protection_stops_replacements_and_tasks_that_no_plan_has_seen(site: Sit
 
 
 @pytest.mark.slow
-def test_a_module_of_others_replaces_and_keeps_ignored_parts(site: Site) -> None:
+def test_a_third_party_module_replaces_and_keeps_ignored_parts(site: Site) -> None:
     def queue(name: str, size: str, **rules: Any) -> dict[str, Any]:
         both = {"labels": {"A": "{{ v }}", "B": "{{ v }}"}, "groups": ["{{ v }}", "{{ v }}"]}
         return task(name, "queue", {"name": "{{ d }}/" + name, "size": size, **both}, rules)

@@ -1,4 +1,4 @@
-"""An apply does not read again what its plan read."""
+"""An apply uses the inputs that its plan read, and does not read them again."""
 
 from __future__ import annotations
 
@@ -208,7 +208,7 @@ def test_passwords_are_not_saved_and_replayed_secrets_stay_masked(pyplay: Comman
     assert "<********>" in done.out
 
 
-def test_an_apply_that_waits_for_the_yes_asks_and_warns_once_and_ignores_edits(pyplay: CommandLine) -> None:
+def test_an_apply_that_waits_for_confirmation_asks_and_warns_once_and_ignores_edits(pyplay: CommandLine) -> None:
     site = """
         - hosts: localhost
           gather_facts: false

@@ -1,4 +1,4 @@
-"""After an include of unknown name, only what it brings, notifies or sets is free of the plan."""
+"""After an include of unknown name, only the tasks that it adds, notifies or affects may deviate from the plan."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ PROJECT = {
 }
 
 
-def test_a_task_that_does_not_depend_on_the_include_is_held(pyplay: Any) -> None:
+def test_a_task_that_does_not_depend_on_the_include_must_follow_the_plan(pyplay: Any) -> None:
     pyplay.write(PROJECT)
     done = pyplay("apply", "-i", "a,b,", "-c", "local", "site.yml", "--auto-approve")
     assert done.code == 6, done.out + done.err

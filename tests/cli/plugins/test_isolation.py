@@ -125,7 +125,7 @@ def first_results(done) -> dict:
     pytest.param("; ".join(list(SURVIVED.values())[:-1]), id="much at once"),
     *(pytest.param(deed, id=name, marks=pytest.mark.slow) for name, deed in SURVIVED.items()),
 ])  # fmt: skip
-def test_nobody_else_notices(pyplay: CommandLine, kind: str, deed: str) -> None:
+def test_other_hosts_are_not_affected(pyplay: CommandLine, kind: str, deed: str) -> None:
     done = run(pyplay, kind, deed)
     assert not first_results(done)["bad"].get("failed")
     assert "plugin-failed" not in done.err
@@ -135,7 +135,7 @@ def test_nobody_else_notices(pyplay: CommandLine, kind: str, deed: str) -> None:
 @pytest.mark.parametrize(("deed", "text"), [
     pytest.param(*row, id=name, marks=[] if name == "crashes" else pytest.mark.slow) for name, row in FATAL.items()
 ])  # fmt: skip
-def test_only_its_own_work_is_lost(pyplay: CommandLine, kind: str, deed: str, text: str) -> None:
+def test_only_the_work_of_the_plugin_is_lost(pyplay: CommandLine, kind: str, deed: str, text: str) -> None:
     done = run(pyplay, kind, deed)
     if kind == "vars":  # without its variables the run would do something else
         assert (done.code, done.out, text in done.err, "probe.py" in done.err) == (1, "", True, True), done.err

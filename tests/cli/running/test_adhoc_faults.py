@@ -28,7 +28,7 @@ if TYPE_CHECKING:
         ("command", 'echo "x', "is never closed", ':1:1|echo "x|^'),
     ],
 )
-def test_the_words_are_shown(pyplay: CommandLine, module: str, words: str, said: str, shown: str) -> None:
+def test_the_arguments_are_shown(pyplay: CommandLine, module: str, words: str, said: str, shown: str) -> None:
     done = pyplay("adhoc", "localhost", "-m", module, "-a", words, ANSIBLE_INVENTORY_UNPARSED_WARNING="0")
     place, source, caret = shown.split("|")
     lines = done.err.splitlines()
@@ -44,7 +44,7 @@ def test_a_mapping_may_be_yaml(pyplay: CommandLine) -> None:
     assert (done.code, '"msg": "hello 2"' in done.out) == (0, True)
 
 
-def test_warnings_point_into_the_words(pyplay: CommandLine) -> None:
+def test_warnings_point_into_the_arguments(pyplay: CommandLine) -> None:
     done = pyplay("adhoc", "localhost", "-m", "copy", "-a", "dest=/nowhere src=nope.txt")
     assert "file 'nope.txt' not found\n  --> <-a>:1:15\n" in done.err
     assert "1 | dest=/nowhere src=nope.txt\n  |               ^^^\n" in done.err
@@ -52,13 +52,13 @@ def test_warnings_point_into_the_words(pyplay: CommandLine) -> None:
 
 @pytest.mark.parametrize("callback", ["debug", "unixy", "json", "profile_tasks", "minimal"])
 @pytest.mark.parametrize("words", [("debug", "-a", "msg={{ nope }}"), ("command", "-a", "echo"), ("copy",)])
-def test_the_play_that_it_stands_for_is_nowhere_shown(pyplay: CommandLine, callback: str, words: list[str]) -> None:
+def test_the_implicit_play_is_never_shown(pyplay: CommandLine, callback: str, words: list[str]) -> None:
     environ = {"ANSIBLE_LOAD_CALLBACK_PLUGINS": "1", "ANSIBLE_STDOUT_CALLBACK": callback}
     done = pyplay("adhoc", "localhost", "-m", *words, "-vvv", **environ)
     assert "<adhoc>" not in done.out + done.err
     assert "PLAYBOOK" not in done.out
 
 
-def test_the_default_callback_is_no_choice(pyplay: CommandLine) -> None:
+def test_the_default_callback_does_not_count_as_a_choice(pyplay: CommandLine) -> None:
     environ = {"ANSIBLE_LOAD_CALLBACK_PLUGINS": "1", "ANSIBLE_STDOUT_CALLBACK": "default"}
     assert pyplay("adhoc", "localhost", "-m", "ping", **environ).out.startswith("localhost | SUCCESS => {\n")

@@ -20,7 +20,7 @@ HOSTS = """
 """
 
 
-def test_runs_that_do_not_need_them_go_on(pyplay: CommandLine) -> None:
+def test_runs_that_do_not_need_them_continue(pyplay: CommandLine) -> None:
     pyplay.write({
         "hosts": HOSTS,
         "connection_plugins/grpc.py": "from ansible.plugins.connection.local import Connection",
@@ -57,7 +57,9 @@ def test_runs_that_do_not_need_them_go_on(pyplay: CommandLine) -> None:
     ({"host_vars/a.json": '{"ansible_become_method": "ansible.netcommon.enable"}'}, "{ping: , become: true}", "a.json"),
     ({}, "{block: [ping: ], vars: {ansible_connection: winrm}}", "a: connection 'winrm' is not supported"),
 ])  # fmt: skip
-def test_the_others_stop_before_any_task(pyplay: CommandLine, files: dict[str, str], task: str, message: str) -> None:
+def test_runs_that_need_them_stop_before_any_task(
+    pyplay: CommandLine, files: dict[str, str], task: str, message: str
+) -> None:
     pyplay.write({"hosts": HOSTS, "p.yml": f"- {{hosts: a, tasks: [ping: , {task}]}}", **files})
     done = pyplay("p.yml", "-i", "hosts")
     assert message in done.err

@@ -40,7 +40,7 @@ def test_the_failed_hosts_are_kept_and_can_be_limited_to(books: CommandLine) -> 
     assert [line.split()[0] for line in again.out.partition("PLAY RECAP")[2].splitlines()[1:] if line] == ["b"]
 
 
-def test_where_they_go(books: CommandLine) -> None:
+def test_where_retry_files_are_written(books: CommandLine) -> None:
     environ = {"ANSIBLE_RETRY_FILES_ENABLED": "1", "ANSIBLE_RETRY_FILES_SAVE_PATH": "kept/deep"}
     books("sub/some.yml", *HOSTS, **environ)
     assert (books.root / "kept/deep/some.retry").read_text() == "b\n"
@@ -52,7 +52,7 @@ def test_where_they_go(books: CommandLine) -> None:
 
 
 @pytest.mark.parametrize(("book", "enabled"), [("some", "0"), ("next", "1")])
-def test_none_is_written_without_need(books: CommandLine, book: str, enabled: str) -> None:
+def test_no_retry_file_is_written_without_failures(books: CommandLine, book: str, enabled: str) -> None:
     books(f"sub/{book}.yml", *HOSTS, ANSIBLE_RETRY_FILES_ENABLED=enabled)
     assert list((books.root / "sub").glob("*.retry")) == []
 
@@ -72,13 +72,13 @@ def test_a_playbook_that_is_named_twice_runs_twice(books: CommandLine) -> None:
 
 
 @pytest.mark.parametrize("callback", ["json", "jsonl"])
-def test_the_line_about_them_is_not_in_a_document(books: CommandLine, callback: str) -> None:
+def test_the_retry_hint_is_not_part_of_a_json_document(books: CommandLine, callback: str) -> None:
     done = books("sub/some.yml", *HOSTS, ANSIBLE_RETRY_FILES_ENABLED="1", ANSIBLE_STDOUT_CALLBACK=callback)
     documents = done.out.splitlines() if callback == "jsonl" else [done.out]
     assert [json.loads(document) for document in documents]
     assert f"to retry, use: --limit @{books.root}/sub/some.retry" in done.err
 
 
-def test_an_adhoc_command_leaves_none(books: CommandLine) -> None:
+def test_an_adhoc_command_writes_no_retry_file(books: CommandLine) -> None:
     done = books("adhoc", "all", *HOSTS, "-m", "fail", ANSIBLE_RETRY_FILES_ENABLED="1")
     assert (done.code, "retry" in done.out, list(books.root.rglob("*.retry"))) == (2, False, [])

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from conftest import CommandLine
 
 
-def test_a_built_in_that_is_not_there_is_missed_when_it_is_reached(pyplay: CommandLine) -> None:
+def test_an_unknown_builtin_fails_when_it_is_reached(pyplay: CommandLine) -> None:
     done = pyplay.play("""
         - ansible.builtin.dnf5: {name: x}
           when: false
@@ -21,7 +21,7 @@ def test_a_built_in_that_is_not_there_is_missed_when_it_is_reached(pyplay: Comma
     assert (done.code, "skipped=1" in done.out, "ignored=1" in done.out) == (0, True, True)
 
 
-def test_adhoc_arguments_may_be_json_for_every_module(pyplay: CommandLine) -> None:
+def test_adhoc_arguments_may_be_json_forevery_module(pyplay: CommandLine) -> None:
     done = pyplay("adhoc", "localhost", "-m", "command", "-a", '{"cmd": "echo a b", "stdin": "x"}')
     assert (done.code, "a b" in done.out) == (0, True)
     done = pyplay("adhoc", "localhost", "-m", "shell", "-a", "{ echo c; echo d; }")
@@ -62,12 +62,12 @@ def test_adhoc_arguments_may_come_from_a_setting(pyplay: CommandLine) -> None:
     assert (done.code, '"msg": "set"' in done.out) == (0, True)
 
 
-def test_adhoc_jobs_are_asked_as_often_as_the_setting_says(pyplay: CommandLine) -> None:
+def test_adhoc_jobs_are_polled_at_the_configured_interval(pyplay: CommandLine) -> None:
     done = pyplay("adhoc", "localhost", "-m", "command", "-a", "echo hi", "-B", "5", ANSIBLE_POLL_INTERVAL="1")
     assert (done.code, "hi" in done.out) == (0, True)
 
 
-def test_what_there_is_to_say_of_a_loop_is_said_once(pyplay: CommandLine) -> None:
+def test_a_warning_about_a_loop_is_shown_once(pyplay: CommandLine) -> None:
     done = pyplay.play("""
         - debug: {msg: "{{ item }}"}
           loop: "{{ '[1, 2]' }} "

@@ -1,4 +1,4 @@
-"""The log of what is shown: its form, its levels, and that nothing secret is in it."""
+"""The log file: its format, its levels, and that it holds no secret."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def test_a_run_is_logged_as_it_is_shown(pyplay: CommandLine) -> None:
     assert any(level == "ERROR" and text.startswith("fatal: ") for level, text in records)
 
 
-def test_faults_and_listings_are_logged(pyplay: CommandLine) -> None:
+def test_errors_and_listings_are_logged(pyplay: CommandLine) -> None:
     pyplay.write({"bad.yml": "- hosts: localhost\n  tasks:\n    - debgu:\n"})
     assert pyplay("bad.yml", ANSIBLE_LOG_PATH="run.log").code == 4
     pyplay.play("- debug:", "--list-tasks", ANSIBLE_LOG_PATH="run.log")
@@ -121,7 +121,7 @@ def full_disk(tmp_path: Path) -> Iterator[str]:
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root to mount a small disk")
 @pytest.mark.parametrize("kept", FULL)
-def test_a_full_disk_ends_what_is_written_there_and_not_the_run(pyplay: CommandLine, full_disk: str, kept: str) -> None:
+def test_a_full_disk_stops_the_log_and_not_the_run(pyplay: CommandLine, full_disk: str, kept: str) -> None:
     environ = {name: full_disk if value == "FULL" else value for name, value in FULL[kept].items()}
     play = "- hosts: all\n  tasks:\n    - debug: {msg: one}\n    - fail:\n"
     pyplay.write({"site.yml": play})

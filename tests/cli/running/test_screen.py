@@ -1,4 +1,4 @@
-"""When what reporters write is let out."""
+"""When the output of reporters is flushed."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pyplay.templating.secrets import SecretTexts
 
 
 class Stream(io.StringIO):
-    """Standard output that knows what was let out."""
+    """Standard output that records what was flushed."""
 
     seen = ""
 
@@ -22,7 +22,7 @@ class Stream(io.StringIO):
         self.seen = self.getvalue()
 
 
-def test_what_reporters_write_is_let_out_when_all_is_told() -> None:
+def test_reporter_output_is_flushed_after_a_batch_of_events() -> None:
     with redirect_stdout(Stream()) as stream:
         reporter = Announcer(Screen(Settings(), RunOptions(), SecretTexts()).reporter)
         reporter.play_started(PlayStart(name="one"))
@@ -35,7 +35,7 @@ def test_what_reporters_write_is_let_out_when_all_is_told() -> None:
         assert "RECAP" in stream.seen
 
 
-def test_what_is_said_beside_them_is_let_out_at_once() -> None:
+def test_other_messages_are_flushed_at_once() -> None:
     with redirect_stdout(Stream()) as stream:
         Screen(Settings(), RunOptions(), SecretTexts()).say("listed\n")
         assert stream.seen == "listed\n"

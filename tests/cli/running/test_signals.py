@@ -1,4 +1,4 @@
-"""Signals that end a run in its middle: reports are whole, and the process ends as the signal wants."""
+"""Signals that interrupt a run: reports are complete, and the process exits as the signal requires."""
 
 from __future__ import annotations
 
@@ -53,13 +53,13 @@ def test_the_recap_is_shown(pyplay: CommandLine, number: signal.Signals) -> None
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
-def test_a_document_is_whole(pyplay: CommandLine, number: signal.Signals) -> None:
+def test_a_json_document_is_complete(pyplay: CommandLine, number: signal.Signals) -> None:
     status, out, _ = ended(pyplay, number, "json", lambda: signal.signal(signal.SIGINT, signal.default_int_handler))
     assert status == (99 if number == signal.SIGINT else -number)
     assert json.loads(out)["plays"][0]["tasks"][0]["hosts"]["localhost"]["msg"] == "before"
 
 
-def test_what_is_ignored_stays_ignored(pyplay: CommandLine) -> None:
+def test_an_ignored_signal_stays_ignored(pyplay: CommandLine) -> None:
     pyplay.write({"site.yml": PLAY.replace("exec sleep 20", "sleep 1")})
     with subprocess.Popen(
         [sys.executable, "-m", "pyplay", "site.yml"], cwd=pyplay.root, env=pyplay.environ, stdin=subprocess.DEVNULL,
@@ -84,7 +84,7 @@ main(["-i", "localhost,", "site.yml"])
 """
 
 
-def test_an_interrupt_while_the_command_is_loaded_is_told_in_one_line() -> None:
+def test_an_interrupt_while_the_command_is_loaded_is_reported_in_one_line() -> None:
     command = [sys.executable, "-c", INTERRUPTED_WHILE_LOADING]
     done = subprocess.run(command, capture_output=True, text=True, check=False, stdin=subprocess.DEVNULL)
     assert (done.returncode, done.stdout, done.stderr) == (99, "", "error[interrupted]: User interrupted execution\n")

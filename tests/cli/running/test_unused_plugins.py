@@ -27,7 +27,7 @@ if TYPE_CHECKING:
         ("filter_plugins/ours.py", False),
     ],
 )
-def test_what_a_run_would_use_is_told(pyplay: CommandLine, path: str, told: bool) -> None:  # noqa: FBT001  # a row
+def test_plugins_that_a_run_would_use_are_reported(pyplay: CommandLine, path: str, told: bool) -> None:  # noqa: FBT001  # a row
     pyplay.write({
         path: "class FilterModule:\n    def filters(self):\n        return {}\n",
         "roles/r/tasks/main.yml": "- debug: {msg: in the role}\n",

@@ -231,7 +231,7 @@ def test_a_plugin_forks_only_when_it_has_to_and_runs_once(project: CommandLine) 
 @pytest.mark.parametrize(("option", "by"), [
     ("instance_id", SetBy.PLAYBOOKS), ("region", SetBy.USERS), ("session_token", SetBy.USERS), ("proxy_host", SetBy.USERS),
 ])  # fmt: skip
-def test_results_may_only_say_whom_to_reach(option: str, by: SetBy) -> None:
+def test_results_may_only_choose_which_host_to_reach(option: str, by: SetBy) -> None:
     assert (
         who_may_set_plugin_option(f"ansible_aws_ssm_{option}", option)
         is who_may_set_plugin_option("mine", option)
@@ -253,7 +253,7 @@ def test_an_apply_gets_what_a_forked_plugin_looked_up_in_the_plan(project: Comma
     assert (project.root / "made").read_text() == "planned"
 
 
-def test_neither_a_cut_nor_an_alarm_confuses_a_forked_plugin(project: CommandLine) -> None:
+def test_neither_an_interruption_nor_an_alarm_confuses_a_forked_plugin(project: CommandLine) -> None:
     done = project.play("""
         - snippet: {do: "print(' ' * 16376 + 'part of a secret'.upper())"}
         - snippet:

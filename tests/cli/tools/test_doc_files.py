@@ -1,4 +1,4 @@
-"""`pyplay doc` of what is in files: modules and plugins of users and collections, roles."""
+"""`pyplay doc` for modules, plugins and roles of users and collections."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
 
-def test_a_terminal_shows_how_far_downloads_are_and_other_streams_a_line_each(tmp_path: Path) -> None:
+def test_a_terminal_shows_download_progress_and_other_streams_get_a_line_per_download(tmp_path: Path) -> None:
     project = Project(tmp_path)
     try:
         project.galaxy.add("acme.app", "1.0.0")

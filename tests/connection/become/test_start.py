@@ -1,4 +1,4 @@
-"""Becoming another user: the conversation, with stand-ins for sudo, su and doas on this machine."""
+"""Become: the password dialogue, with local stand-ins for sudo, su and doas."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from pathlib import Path
 
-# A stand-in reads the words before the command as sudo would, then does what its first lines say.
+# A stand-in parses its options as sudo would, then runs the script that the test gives it.
 SUDO = """#!/bin/sh
 prompt=; interactive=yes
 while [ $# -gt 0 ]; do
@@ -52,7 +52,7 @@ def sudo(tmp_path: Path, body: str) -> str:
 def become(
     options: BecomeOptions, argv: Sequence[str] = ("sh", "-c", "echo; echo MARK hello; cat"), seconds: float = 3
 ) -> str:
-    """Start a program and return what its marker's line says."""
+    """Start a program and return the text of its marker line."""
 
     async def go() -> str:
         connector = Connector()
@@ -86,11 +86,11 @@ def become(
         pytest.param('tty -s || { echo "sudo: sorry, you must have a tty to run sudo" >&2; exit 1; }\nask; [ "$answer" = right ] || exit 1\n' + GRANT, "right", id="requiretty and password"),
     ],
 )  # fmt: skip
-def test_it_becomes(tmp_path: Path, body: str, password: str | None) -> None:
+def test_become_succeeds(tmp_path: Path, body: str, password: str | None) -> None:
     assert become(BecomeOptions(exe=sudo(tmp_path, body), password=password)).endswith("hello")
 
 
-def test_the_method_is_run_where_it_is_told_to(tmp_path: Path) -> None:
+def test_the_configured_executable_is_used(tmp_path: Path) -> None:
     here = f'[ "$(pwd)" = "{tmp_path}" ] || exit 1\n' + GRANT
     options = BecomeOptions(exe=sudo(tmp_path, here), chdir=str(tmp_path))
     assert become(options).endswith("hello")
@@ -98,13 +98,13 @@ def test_the_method_is_run_where_it_is_told_to(tmp_path: Path) -> None:
         become(BecomeOptions(exe=sudo(tmp_path, GRANT), chdir="/nowhere"))
 
 
-def test_prompts_in_words_of_the_users_own_are_answered(tmp_path: Path) -> None:
+def test_custom_prompts_are_answered(tmp_path: Path) -> None:
     body = "printf 'Geheimnis für root: ' >&2; read -r answer; [ \"$answer\" = right ] || exit 1\n" + GRANT
     options = BecomeOptions(exe=sudo(tmp_path, body), password="right", prompts=("Losung", "Geheimnis für root:"))
     assert become(options).endswith("hello")
 
 
-def test_becoming_may_have_a_limit_of_its_own(tmp_path: Path) -> None:
+def test_become_may_have_its_own_timeout(tmp_path: Path) -> None:
     with pytest.raises(BecomeError, match=r"no answer within 0\.2 s"):
         become(BecomeOptions(exe=sudo(tmp_path, "sleep 9\n"), timeout=0.2), seconds=30)
 
@@ -130,7 +130,7 @@ def test_becoming_may_have_a_limit_of_its_own(tmp_path: Path) -> None:
         pytest.param("echo 'thinking' >&2; sleep 30\n", None, "no answer within 1 s; last output: 'thinking'", id="silence"),
     ],
 )  # fmt: skip
-def test_it_is_refused(tmp_path: Path, body: str, password: str | None, reason: str) -> None:
+def test_become_is_refused(tmp_path: Path, body: str, password: str | None, reason: str) -> None:
     start = time.monotonic()
     with pytest.raises(BecomeError, match=reason) as caught:
         become(BecomeOptions(exe=sudo(tmp_path, body), password=password), seconds=1)
@@ -148,19 +148,19 @@ def test_our_own_command_is_not_shown(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize("tail", ["", "!", "!!", " and more"])
-def test_who_repeats_our_command_has_not_run_it(tmp_path: Path, tail: str) -> None:
+def test_an_echo_of_the_command_does_not_count_as_success(tmp_path: Path, tail: str) -> None:
     with pytest.raises(BecomeError, match="exited with status 3"):
         become(BecomeOptions(exe=sudo(tmp_path, f"echo 'you said MARK{tail}'; exit 3\n")))
 
 
-def test_a_host_that_never_stops_talking_fills_no_memory(tmp_path: Path) -> None:
+def test_endless_output_from_a_host_does_not_fill_memory(tmp_path: Path) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
     with pytest.raises(BecomeError, match="it wrote more than 1048576 bytes before the command started"):
         become(BecomeOptions(exe=sudo(tmp_path, "exec yes\n")), seconds=2)
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 60_000
 
 
-def test_a_password_reaches_neither_words_nor_environment_nor_messages(tmp_path: Path) -> None:
+def test_a_password_is_not_in_arguments_environment_or_messages(tmp_path: Path) -> None:
     seen = tmp_path / "seen"
     body = f'cat /proc/$$/cmdline /proc/$$/environ > {seen}; ask; echo "you said $answer" >&2; exit 9\n'
     with pytest.raises(BecomeError) as caught:
@@ -175,7 +175,7 @@ def test_an_unknown_method_is_refused() -> None:
         become(BecomeOptions(method="pfexec"))
 
 
-def test_a_program_that_ends_early_is_told() -> None:
+def test_a_program_that_ends_early_is_reported() -> None:
     async def go() -> None:
         connector = Connector()
         connection = await connector.open(local_options())
@@ -211,7 +211,7 @@ def test_a_program_that_ends_early_is_told() -> None:
         pytest.param(BecomeOptions(method="doas", password="x"), "doas -u root id", id="doas with password"),
     ],
 )
-def test_words(options: BecomeOptions, expected: str) -> None:
+def test_command_lines(options: BecomeOptions, expected: str) -> None:
     words = METHODS[options.method].command(options, ["id"], "KEY")
     shown = ["PROMPT" if "KEY" in word else "SHELL" if word.startswith("eval") else word for word in words]
     assert shown == shlex.split(expected)
@@ -233,13 +233,13 @@ def test_words(options: BecomeOptions, expected: str) -> None:
         ("doas", "doas: Authentication required\n", False, True),
     ],
 )
-def test_what_methods_say(method: str, said: str, *, asks: bool, refused: bool) -> None:
+def test_messages_of_each_method(method: str, said: str, *, asks: bool, refused: bool) -> None:
     known = METHODS[method]
     assert known.asks(said.encode(), "KEY") is asks
     assert (known.refusal(said.encode()) is not None) is refused
 
 
-def test_words_survive_a_login_shell(tmp_path: Path) -> None:
+def test_arguments_survive_a_login_shell(tmp_path: Path) -> None:
     argv = ["printf", "[%s]", "$HOME", "`id`", "a'b\"c\\d", "%d\n", "ü", "!", "#"]
     words = METHODS["sudo"].command(BecomeOptions(flags="-i"), argv, "KEY")
     after = words[words.index("--") + 1 :]

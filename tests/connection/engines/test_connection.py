@@ -1,4 +1,4 @@
-"""Programs behind an engine: what the engine says is never the program's, and the other way round."""
+"""Programs in containers: the engine's output and the program's output are never confused."""
 
 from __future__ import annotations
 
@@ -83,7 +83,7 @@ async def output(connection: Connection, argv: Sequence[str]) -> tuple[int, byte
         pytest.param("one\ntwo\nthree\nfour", 125, "the host: two; three; four", id="its last lines"),
     ],
 )  # fmt: skip
-def test_who_is_not_entered_is_unreachable_in_the_engines_words(
+def test_a_container_that_cannot_be_entered_is_unreachable_with_the_engines_message(
     programs: Path, fault: str, status: int, said: str
 ) -> None:
     stand_in(programs, "docker", DOCKER, fault=fault, status=status)
@@ -93,7 +93,7 @@ def test_who_is_not_entered_is_unreachable_in_the_engines_words(
     assert (caught.value.host, caught.value.address) == ("h1", "web1")
 
 
-def test_an_engine_that_ends_without_a_word_is_told_by_its_status(programs: Path) -> None:
+def test_a_silent_engine_failure_is_reported_by_its_status(programs: Path) -> None:
     stand_in(programs, "docker", DOCKER, fault=" ", status=9)
     with pytest.raises(HostUnreachable, match="status 9 and no output"):
         over(docker(), lambda connection: output(connection, ["true"]))
@@ -113,14 +113,14 @@ def test_an_engine_that_never_answers_is_not_waited_for(programs: Path) -> None:
         drive(output(EngineConnection(docker(timeout=0.4), grace=0.1), ["true"]))
 
 
-def test_a_programs_own_failure_is_its_answer(programs: Path) -> None:
+def test_a_programs_own_failure_is_its_result(programs: Path) -> None:
     stand_in(programs, "docker", DOCKER)
     argv = ["sh", "-c", "echo out; echo 'Error response from daemon: no' >&2; exit 125"]
     found = over(docker(), lambda connection: output(connection, argv))
     assert found == (125, b"out\n", b"Error response from daemon: no\n")
 
 
-def test_what_an_engine_says_before_is_no_output(programs: Path) -> None:
+def test_engine_messages_before_the_program_starts_are_not_output(programs: Path) -> None:
     programs.mkdir()
     (programs / "docker").write_text('#!/bin/sh\necho Emulating Docker\nshift 3\nexec "$@"\n')
     (programs / "docker").chmod(0o755)
@@ -132,7 +132,7 @@ def test_a_container_without_python_is_named_with_the_hint(programs: Path) -> No
         await RunnerClient.start(connection, host="h1", address="web1")
 
     programs.mkdir()
-    # `command -v` finds nothing in there: what stands in for the container hides this machine's programs
+    # `command -v` finds nothing in there: the fake container hides this machine's programs
     hide = 'exec /bin/sh -c "command() { false; }; $(printf "%s" "$2")" "$3" "$4"'
     (programs / "docker").write_text(f'#!/bin/sh\nshift 7\necho "$1"; shift 2\n{hide}\n')
     (programs / "docker").chmod(0o755)
@@ -161,7 +161,7 @@ def test_secrets_are_read_from_a_file_that_has_no_name(programs: Path) -> None:
 
 
 class _Api(http.server.BaseHTTPRequestHandler):
-    """Knows nothing, and keeps who asked."""
+    """An API server that has no resources, and records its clients' credentials."""
 
     asked: ClassVar[set[str | None]] = set()
 
@@ -172,12 +172,12 @@ class _Api(http.server.BaseHTTPRequestHandler):
     do_POST = do_GET  # noqa: N815  # http.server's name
 
     def log_message(self, *_: object) -> None:
-        """Say nothing."""
+        """Log nothing."""
 
 
 @needs("kubectl")
 @needs("openssl")
-def test_the_real_kubectl_logs_in_with_what_is_in_that_file(tmp_path: Path) -> None:
+def test_the_real_kubectl_logs_in_with_the_secrets_file(tmp_path: Path) -> None:
     pem = tmp_path / "pem"
     words = ["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-keyout", pem, "-out", tmp_path / "cert"]
     name = ["-subj", "/CN=h", "-addext", "subjectAltName=IP:127.0.0.1"]
@@ -197,7 +197,7 @@ def test_the_real_kubectl_logs_in_with_what_is_in_that_file(tmp_path: Path) -> N
     assert _Api.asked == {"Bearer s3cret"}
 
 
-# -- the real ones that are at hand ---------------------------------------------------------------------------------
+# -- real engines, if installed -------------------------------------------------------------------------------------
 
 AS_ROOT = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
 
@@ -237,7 +237,7 @@ def test_a_real_root_is_entered(root: str, kind: str) -> None:
     line = "id -un; cat /etc/os-release; echo err >&2; exit 7"
     found = over(options, lambda connection: output(connection, ["sh", "-c", line]))
     assert found[:2] == (7, b"root\nID=small\n")
-    assert found[2].startswith(b"err\n")  # where /run is a disk, nspawn takes its leave with a complaint
+    assert found[2].startswith(b"err\n")  # if /run is on a disk, nspawn prints a complaint when it exits
 
 
 @AS_ROOT
@@ -260,7 +260,7 @@ def test_nspawn_takes_a_user(root: str) -> None:
 @AS_ROOT
 @needs("su")
 @pytest.mark.parametrize("kind", REAL)
-def test_one_becomes_another_user_in_a_real_root(root: str, kind: str) -> None:
+def test_become_works_in_a_real_root(root: str, kind: str) -> None:
     async def check(connection: Connection) -> tuple[int, ...]:
         become = BecomeOptions(method="su", user="deploy")
         client = await RunnerClient.start(connection, become, "/usr/bin/python3", host="h1", address=root)
@@ -274,7 +274,7 @@ def test_one_becomes_another_user_in_a_real_root(root: str, kind: str) -> None:
 
 @AS_ROOT
 @pytest.mark.parametrize("kind", REAL)
-def test_a_root_that_is_not_there_is_unreachable(kind: str) -> None:
+def test_a_missing_root_is_unreachable(kind: str) -> None:
     options = ConnectionOptions(kind=kind, host="h1", address="/nonexistent/root")
     with pytest.raises(HostUnreachable, match="No such file or directory"):
         over(options, lambda connection: output(connection, ["true"]))

@@ -1,4 +1,4 @@
-"""ssh_config(5) as we read it, compared with what `ssh -G` says where that is there."""
+"""Our reading of ssh_config(5), compared with `ssh -G` if ssh is installed."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ from pyplay.connection.ssh.algorithms import fit_algorithms, list_algorithms
 
 
 def target(tmp_path: Path, text: str = "", host: str = "web1", **options: object) -> SshTarget:
-    """Decide about a login with a configuration of this text."""
+    """Resolve a login target with this text as the configuration."""
     file = tmp_path / "config"
     file.write_text(text)
     given = ConnectionOptions(**{"host": host, "address": host, **options})
@@ -72,7 +72,7 @@ def test_patterns(patterns: list[str], name: str, *, expected: bool) -> None:
     assert matches(name, patterns) is expected
 
 
-def test_words_keep_what_quotes_hold() -> None:
+def test_quoted_arguments_stay_whole() -> None:
     assert words_of("a \"b c\" 'd e' # f") == ["a", "b c", "d e"]
     assert words_of("joe's") == ["joe's"]
 
@@ -101,7 +101,7 @@ Host *
 """
 
 
-def test_the_first_value_holds_and_identities_gather(tmp_path: Path) -> None:
+def test_the_first_value_wins_and_identities_accumulate(tmp_path: Path) -> None:
     found = target(tmp_path, CONFIG, timeout=10)
     assert (found.address, found.port, found.user, found.attempts) == ("web1.example.com", 2201, "first", 3)
     assert [path.rpartition("/")[2] for path in found.identities] == ["one", "first-2201", "two"]
@@ -185,7 +185,7 @@ def test_ssh_itself_agrees_on_every_form(tmp_path: Path, host: str, monkeypatch:
 
 
 def answers_of(found: SshTarget) -> HostSettings:
-    """Return what tokens are made of."""
+    """Return the values that tokens expand to."""
     return HostSettings({"user": found.user, "hostname": found.address, "port": str(found.port)})
 
 
@@ -204,14 +204,14 @@ def test_the_last_configuration_file_named_is_read(tmp_path: Path) -> None:
     assert found.port == 2
 
 
-def test_includes_keep_the_block_they_stand_in(tmp_path: Path) -> None:
+def test_an_include_belongs_to_its_enclosing_block(tmp_path: Path) -> None:
     (tmp_path / "inner").write_text("Port 5\nHost web1\n  User inner\n")
     found = target(tmp_path, f"Host web*\n  Include {tmp_path}/inn*\n  User outer\n")
     assert (found.port, found.user) == (5, "inner")
     assert target(tmp_path, f"Host db\n  Include {tmp_path}/inner\n").port == 22
 
 
-def test_the_words_come_in_the_order_of_ansibles_command_line(tmp_path: Path) -> None:
+def test_arguments_are_applied_in_the_order_of_ansibles_command_line(tmp_path: Path) -> None:
     found = target(
         tmp_path, "Host *\n User config\n Port 1\n", user="inventory", port=2,
         ssh_args="-o Port=3", ssh_common_args="-o User=common -p 4", ssh_extra_args="-l extra -o Compression=yes",
@@ -219,7 +219,7 @@ def test_the_words_come_in_the_order_of_ansibles_command_line(tmp_path: Path) ->
     assert (found.user, found.port, found.compression) == ("common", 3, True)
 
 
-def test_hosts_with_the_same_words_keep_what_is_their_own(tmp_path: Path) -> None:
+def test_hosts_with_the_same_arguments_keep_their_own_values(tmp_path: Path) -> None:
     words = {"ssh_args": "-C", "ssh_common_args": "-o IdentitiesOnly=yes", "ssh_extra_args": "-4"}
     found = [target(tmp_path, "", **words, **own) for own in ({"port": 2, "user": "joe"}, {"port": 3}, {})]
     assert [(each.port, each.compression, each.identities_only) for each in found] == [
@@ -253,7 +253,7 @@ def test_patterns_of_variables_are_those_of_ssh(tmp_path: Path, pattern: str, mo
         ("-S none -L 1:h:2", {"controlpath": "none", "localforward": "1:h:2"}),
     ],
 )  # fmt: skip
-def test_command_line_words(line: str, expected: dict[str, str]) -> None:
+def test_command_line_arguments(line: str, expected: dict[str, str]) -> None:
     assert {setting.keyword: setting.value for setting in parse_words(line, "ssh_args").settings} == expected
 
 
@@ -267,7 +267,7 @@ def test_command_line_words(line: str, expected: dict[str, str]) -> None:
         ("-J", "-J needs a value"),
     ],
 )
-def test_command_line_words_that_are_refused(line: str, match: str) -> None:
+def test_command_line_arguments_that_are_refused(line: str, match: str) -> None:
     with pytest.raises(SshConfigError, match=match):
         parse_words(line, "ssh_args")
 
@@ -306,7 +306,7 @@ def test_what_only_ssh_can_do(tmp_path: Path, text: str, match: str) -> None:
         target(tmp_path, text)
 
 
-def test_a_host_key_alias_stands_without_a_port(tmp_path: Path) -> None:
+def test_a_host_key_alias_has_no_port(tmp_path: Path) -> None:
     found = target(tmp_path, "HostKeyAlias fleet", port=2222)
     assert (found.key_name, found.key_port) == ("fleet", 22)
     assert target(tmp_path, port=2222).key_port == 2222
@@ -332,7 +332,7 @@ USUAL = {
 
 
 @pytest.mark.parametrize("text", USUAL.values(), ids=USUAL)
-def test_usual_configurations_are_for_asyncssh(tmp_path: Path, text: str) -> None:
+def test_common_configurations_use_asyncssh(tmp_path: Path, text: str) -> None:
     (tmp_path / "config").write_text(text)
     plan = plan_login(ConnectionOptions(host="web1"), lambda _: SshConfig([(str(tmp_path / "config"), False)]))
     assert (plan.why, plan.warnings) == (None, ())
@@ -366,7 +366,7 @@ def test_a_list_of_algorithms_that_asyncssh_lacks_needs_ssh() -> None:
 
 
 @pytest.mark.parametrize("text", ["aes256-ctr,aes*-ctr", "+3des-cbc", "-aes*-cbc,3des*", "^aes128-ctr,*poly1305*"])
-def test_a_list_of_algorithms_comes_to_what_asyncssh_makes_of_it(text: str) -> None:
+def test_a_list_of_algorithms_expands_as_in_asyncssh(text: str) -> None:
     options = asyncssh.SSHClientConnectionOptions(config=None, encryption_algs=text)
     assert [name.encode() for name in list_algorithms("Ciphers", text)] == options.encryption_algs
 
@@ -392,11 +392,11 @@ def test_a_list_of_algorithms_with_nothing_left_needs_ssh() -> None:
         list_algorithms("Ciphers", "-*")
 
 
-def test_forwardings_may_be_taken_back(tmp_path: Path) -> None:
+def test_forwardings_can_be_cleared(tmp_path: Path) -> None:
     assert target(tmp_path, "LocalForward 1 h:2\nClearAllForwardings yes\n").address == "web1"
 
 
-def test_unknown_words_are_warned_about_with_their_place(tmp_path: Path) -> None:
+def test_unknown_keywords_are_warned_about_with_their_location(tmp_path: Path) -> None:
     file = tmp_path / "config"
     file.write_text("Host *\n  Frobnicate 1\n")
     options = ConnectionOptions(host="web1", ssh_extra_args="-o Blah=2")

@@ -1,4 +1,4 @@
-"""Logins at servers that turn some away."""
+"""Logins to servers that limit concurrent logins."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from pyplay.diagnostics.errors import HostUnreachable
 
 
 class Server:
-    """Takes so many logins at a time, turns others away, and counts."""
+    """Accepts a limited number of concurrent logins, rejects the others, and counts attempts."""
 
     def __init__(self, room: int) -> None:
         self.room, self.inside, self.turned = room, 0, 0
@@ -30,17 +30,17 @@ class Server:
         return "in"
 
 
-def test_all_get_in_and_few_knock_twice() -> None:
+def test_all_logins_succeed_and_few_need_a_second_attempt() -> None:
     async def go() -> None:
         queues, server = LoginQueues(), Server(room=1)
         found = await asyncio.gather(*(queues.enter("door", server.login, 60) for _ in range(20)))
         assert found == ["in"] * 20
-        assert server.turned < 60  # without turns it would be 190
+        assert server.turned < 60  # without the queue it would be 190
 
     simulate(go())
 
 
-def test_other_faults_are_not_tried_again() -> None:
+def test_other_errors_are_not_tried_again() -> None:
     calls = 0
 
     async def refuse() -> None:
@@ -72,8 +72,8 @@ def target_of(**options: str) -> object:
     return door_of(find_target(given, lambda _: SshConfig([])))
 
 
-def test_a_jump_host_is_a_door_of_its_own() -> None:
-    """Who goes through a narrow server to itself must not wait for himself."""
+def test_a_jump_host_has_its_own_queue() -> None:
+    """A login that uses a limited server as its own jump host must not deadlock."""
     near, far = target_of(), target_of(ssh_common_args="-J u@198.51.100.1")
     assert near != far
     assert near == target_of(ssh_common_args="-o ServerAliveInterval=5")
@@ -82,7 +82,7 @@ def test_a_jump_host_is_a_door_of_its_own() -> None:
         queues, server = LoginQueues(), Server(room=1)
         await asyncio.gather(
             *(queues.enter(door, server.login, 60) for door in (near, near, far, far))
-        )  # all narrow now
+        )  # all servers are limited now
         assert await queues.enter(far, lambda: queues.enter(near, server.login, 60), 60) == "in"
 
     simulate(go())

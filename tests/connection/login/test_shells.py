@@ -1,4 +1,4 @@
-"""Real shells read our command lines as the words that they were made of."""
+"""Real shells split our command lines into the original arguments."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ WORDS = ["it's", "a!b", "two\nlines", "back\\\\slash\\", '$HOME `id` "*"', ""]
 
 
 @pytest.mark.parametrize("shell", ["sh", "tcsh", "fish"])
-def test_words_and_environment_arrive_unchanged(shell: str) -> None:
+def test_arguments_and_environment_arrive_unchanged(shell: str) -> None:
     if not shutil.which(shell):
         pytest.skip(f"{shell} is not installed")
     family = shell_family(shell)

@@ -1,4 +1,4 @@
-"""The table of ssh's words is whole, and the documentation shows it."""
+"""The table of ssh keywords is complete, and the documentation shows it."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def test_every_letter_of_the_installed_ssh_is_in_the_table() -> None:
     assert {letter for letter in plain[1] if FLAGS[letter].value is None} == set()
 
 
-def test_rows_are_whole() -> None:
+def test_rows_are_complete() -> None:
     assert [
         word.name for word in WORDS.values() if not word.how or (word.harmless and word.way is not Handling.SSH)
     ] == []

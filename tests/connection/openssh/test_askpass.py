@@ -1,4 +1,4 @@
-"""What ssh asks while it logs in, and what it is told."""
+"""The prompts of ssh during a login, and our answers."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ KEY_PROMPT = (
 
 
 def answers(**options: Any) -> Answers:
-    """Return what a login to web1 may be told."""
+    """Return the answers available to a login to web1."""
     given = ConnectionOptions(host="web1", address="203.0.113.1", user="ops", **options)
     return Answers(given, find_target(given, lambda _: SshConfig([])))
 
@@ -68,7 +68,7 @@ def test_a_secret_is_given_once() -> None:
     assert told.wrong == {"password"}
 
 
-def test_a_user_is_asked_for_passphrases_so_often_and_no_more() -> None:
+def test_a_user_is_asked_for_a_passphrase_a_limited_number_of_times() -> None:
     asked: list[tuple[str, int]] = []
 
     async def ask(path: str, times: int) -> str:

@@ -47,7 +47,7 @@ async def output(connection: Connection, line: str = "echo $USER") -> str:
 
 
 def told(connector: Connector) -> list[Diagnostic]:
-    """Return the list that gets what the connector tells."""
+    """Return the list that collects the connector's messages."""
     heard: list[Diagnostic] = []
     connector._tell = heard.append
     return heard
@@ -70,7 +70,7 @@ def test_a_password_is_given_without_being_seen(tmp_path: Path) -> None:
 
 
 def told_of_processes() -> list[bytes]:
-    """Return the words and the environments of this process's children."""
+    """Return the arguments and environments of this process's children."""
     found = subprocess.run(["pgrep", "-P", str(os.getpid())], capture_output=True, text=True, check=False).stdout
     texts: list[bytes] = []
     for pid in found.split():
@@ -162,7 +162,7 @@ def test_what_asyncssh_cannot_do_goes_through_ssh(tmp_path: Path, changes: dict[
 
 
 def reason_to_go_through_ssh(tmp_path: Path, **changes: Any) -> str:
-    """Return what is reported of a host that takes no key, and that ssh cannot get into either."""
+    """Return the message for a host that accepts no key, and that ssh cannot log in to either."""
     heard: list[Diagnostic] = []
 
     async def go() -> None:
@@ -220,7 +220,7 @@ def test_a_named_security_key_goes_through_ssh(tmp_path: Path) -> None:
     assert f"{tmp_path}/id_sk needs a security key" in reason
 
 
-def test_how_a_host_key_was_certified_is_left_to_ssh(tmp_path: Path) -> None:
+def test_ca_signature_algorithms_need_ssh(tmp_path: Path) -> None:
     known = tmp_path / "authorities"
     authority = asyncssh.generate_private_key("ssh-ed25519").export_public_key().decode()
     known.write_text(f"@cert-authority * {authority}")
@@ -228,7 +228,7 @@ def test_how_a_host_key_was_certified_is_left_to_ssh(tmp_path: Path) -> None:
     assert "CASignatureAlgorithms ssh-ed25519" in reason_to_go_through_ssh(tmp_path, ssh_common_args=words)
 
 
-def test_unknown_words_are_warned_about_and_do_not_stop_ssh(tmp_path: Path) -> None:
+def test_unknown_keywords_are_warned_about_and_do_not_stop_ssh(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
             heard = told(connector)
@@ -239,7 +239,7 @@ def test_unknown_words_are_warned_about_and_do_not_stop_ssh(tmp_path: Path) -> N
     drive(go())
 
 
-def test_programs_may_end_with_255_and_say_what_they_like(tmp_path: Path) -> None:
+def test_programs_may_exit_with_255_and_print_anything(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
             connection = await connector.open(ssh_options(fleet, fleet.hosts[0], kind="openssh"))
@@ -252,7 +252,7 @@ def test_programs_may_end_with_255_and_say_what_they_like(tmp_path: Path) -> Non
     drive(go())
 
 
-def test_a_lost_host_is_told(tmp_path: Path) -> None:
+def test_a_lost_host_is_reported(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
             connection = await connector.open(ssh_options(fleet, fleet.hosts[0], kind="openssh"))
@@ -306,7 +306,7 @@ def test_retries_outlast_a_short_outage(tmp_path: Path) -> None:
 
 
 def web1_answers() -> Answers:
-    """Return what a login to web1 may be told."""
+    """Return the answers available to a login to web1."""
     options = ConnectionOptions(host="web1", address="203.0.113.1", user="ops")
     return Answers(options, find_target(options, lambda _: SshConfig([])))
 
@@ -322,7 +322,7 @@ def web1_answers() -> Answers:
         ([], "ssh exited with status 255 and no output", True),
     ],
 )  # fmt: skip
-def test_what_ssh_logs_is_put_into_our_words(lines: list[str], expected: str, *, passing: bool) -> None:
+def test_log_messages_of_ssh_are_translated(lines: list[str], expected: str, *, passing: bool) -> None:
     fault = explain_end(lines, 255, web1_answers())
     assert expected in fault.reason
     assert fault.passing is passing

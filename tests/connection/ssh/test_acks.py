@@ -1,4 +1,4 @@
-"""What a server sends before its first program runs is acknowledged at once; later that is left to the kernel."""
+"""Packets that arrive before the first program runs are acknowledged at once. After that the kernel decides."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ QUICKACK = 12  # as on Linux
 
 
 class Wire:
-    """A socket that remembers what it is asked for."""
+    """A socket that records the options set on it."""
 
     def __init__(self, family: int = socket.AF_INET) -> None:
         self.family, self.number, self.asked = family, 5, 0
@@ -31,7 +31,7 @@ class Wire:
 
 
 class Connection:
-    """What there is of a connection."""
+    """A minimal fake connection."""
 
     def __init__(self, wire: Wire | None) -> None:
         self.wire, self.got = wire, b""
@@ -43,14 +43,14 @@ class Connection:
         self.got += data
 
 
-def test_all_that_comes_is_acknowledged_until_it_is_as_usual() -> None:
+def test_everything_is_acknowledged_until_quick_acks_are_turned_off() -> None:
     wire = Wire()
     connection: Any = Connection(wire)
     acknowledge_at_once(connection, QUICKACK)
     for data in (b"a", b"b"):
         connection.data_received(data)
     assert wire.asked == 2
-    wire.number = -1  # closed by what it was sent
+    wire.number = -1  # the received data closed it
     connection.data_received(b"c")
     wire.number = 5
     for _ in range(2):
@@ -60,7 +60,7 @@ def test_all_that_comes_is_acknowledged_until_it_is_as_usual() -> None:
 
 
 @pytest.mark.parametrize("wire", [None, Wire(socket.AF_UNIX)], ids=["tunnel", "proxy command"])
-def test_what_is_no_tcp_connection_is_left_alone(wire: Wire | None) -> None:
+def test_a_socket_that_is_not_tcp_is_left_alone(wire: Wire | None) -> None:
     connection: Any = Connection(wire)
     acknowledge_at_once(connection, QUICKACK)
     connection.data_received(b"a")

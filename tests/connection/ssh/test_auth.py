@@ -1,4 +1,4 @@
-"""What a login by key asks of a server: no more than it must, and no way in is lost by it."""
+"""A login by key sends as few requests as possible, and still tries every other method."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def log_in(
     host_class: type[EmbeddedHost] = EmbeddedHost,
     **changes: Any,
 ) -> None:
-    """Log in to a host that takes the key, or not; `refused`: how the refusal is reported."""
+    """Log in to a host that accepts the key or not. `refused` is the expected error message."""
 
     async def go() -> None:
         async with embedded(tmp_path, host_class=host_class, keys=keys) as (fleet, connector):
@@ -79,12 +79,12 @@ def test_a_key_is_one_signed_request(tmp_path: Path, requests: Requests) -> None
 
 
 @pytest.mark.usefixtures("open_door")
-def test_none_is_asked_for_where_the_key_is_not_taken(tmp_path: Path, requests: Requests) -> None:
+def test_none_is_tried_if_the_key_is_rejected(tmp_path: Path, requests: Requests) -> None:
     log_in(tmp_path, keys=False)
     assert requests == [SIGNED, NONE]
 
 
-def test_a_refusal_is_told_as_ever(tmp_path: Path, requests: Requests) -> None:
+def test_a_refusal_is_reported_as_usual(tmp_path: Path, requests: Requests) -> None:
     log_in(tmp_path, keys=False, refused=r"login as demo was refused \(tried: \S+\)")
     assert requests == [SIGNED, NONE]
 
@@ -96,7 +96,7 @@ def test_a_refusal_is_told_as_ever(tmp_path: Path, requests: Requests) -> None:
         pytest.param({"ssh_extra_args": "-o PreferredAuthentications=publickey"}, id="the order is told"),
     ],
 )
-def test_the_ways_are_asked_for_where_there_may_be_others(
+def test_methods_are_queried_first_if_others_may_apply(
     tmp_path: Path, requests: Requests, changes: dict[str, Any]
 ) -> None:
     log_in(tmp_path, **changes)
@@ -104,7 +104,7 @@ def test_the_ways_are_asked_for_where_there_may_be_others(
 
 
 @pytest.mark.parametrize(("library", "asked"), [(False, [SIGNED]), (True, [NONE, SIGNED])])
-def test_tickets_are_another_way_where_there_is_a_library_for_them(
+def test_kerberos_is_another_method_if_its_library_is_installed(
     tmp_path: Path, requests: Requests, monkeypatch: pytest.MonkeyPatch, *, library: bool, asked: Requests
 ) -> None:
     if library:
@@ -139,8 +139,8 @@ def add_key(agent: str, path: Path) -> None:
 
 
 @pytest.mark.skipif(shutil.which("ssh-agent") is None, reason="needs ssh-agent")
-def test_a_key_of_an_agent_is_asked_about_before_it_signs(tmp_path: Path, requests: Requests, agent: str) -> None:
-    """The agent may ask a person for each signature: none is made for a server that does not take the key."""
+def test_an_agent_key_is_offered_before_it_signs(tmp_path: Path, requests: Requests, agent: str) -> None:
+    """The agent may prompt for each signature, so none is made for a server that rejects the key."""
 
     async def go() -> None:
         async with embedded(tmp_path) as (fleet, connector):
@@ -154,7 +154,7 @@ def test_a_key_of_an_agent_is_asked_about_before_it_signs(tmp_path: Path, reques
 
 
 def test_one_failure_that_ends_the_login_is_a_refusal(tmp_path: Path) -> None:
-    """`MaxAuthTries 1`: the server hangs up at the key, and has no time to name other ways."""
+    """`MaxAuthTries 1`: the server disconnects at the key, before it can list other methods."""
 
     class Server(asyncssh.SSHServer):
         def connection_made(self, conn: asyncssh.SSHServerConnection) -> None:

@@ -1,4 +1,4 @@
-"""How far a host is."""
+"""Whether a host counts as near or far."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ def test_this_machine_is_near(tmp_path: Path) -> None:
 
 
 def link(answer: bytes | OSError) -> SimpleNamespace:
-    """Return a socket of which the kernel says this."""
+    """Return a socket for which the kernel reports these values."""
 
     def getsockopt(level: int, option: int, size: int) -> bytes:
         assert (level, option) == (socket.IPPROTO_TCP, socket.TCP_INFO)

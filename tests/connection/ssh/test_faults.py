@@ -1,4 +1,4 @@
-"""Connections that fail keep the system's words."""
+"""Connection errors keep the system's message."""
 
 from __future__ import annotations
 
@@ -18,5 +18,5 @@ from pyplay.connection.ssh.faults import system_words
         (OSError(errno.ENETUNREACH, "Network is unreachable"), "Network is unreachable"),
     ],
 )  # fmt: skip
-def test_the_words_of_the_system_are_kept(error: OSError, said: str) -> None:
+def test_the_message_of_the_system_is_kept(error: OSError, said: str) -> None:
     assert system_words(error) == said

@@ -1,4 +1,4 @@
-"""known_hosts(5): what is found in which lines."""
+"""Looking up host keys in known_hosts(5)."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_what_is_remembered_is_found_again(tmp_path: Path, port: int, *, hashed:
         assert not each.lookup("host2", port).trusted
 
 
-def test_the_place_of_a_key_is_told(tmp_path: Path) -> None:
+def test_the_location_of_a_key_is_reported(tmp_path: Path) -> None:
     (tmp_path / "known").write_text(f"# first\nh1 {KEYS[0]}\n")
     assert KnownHosts([str(tmp_path / "known")]).lookup("h1", 22).places == {"ssh-ed25519": f"{tmp_path}/known:2"}
 

@@ -1,4 +1,4 @@
-"""Options of connections are made where they are used."""
+"""Connection options are built in the event loop, without a thread."""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ class SlowHost(EmbeddedHost):
     server_factory = SlowServer
 
 
-def test_a_server_may_think_longer_about_who_one_is_than_connecting_may_take(tmp_path: Path) -> None:
+def test_authentication_may_take_longer_than_the_connect_timeout(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path, host_class=SlowHost) as (fleet, connector):
             assert (await connector.open(ssh_options(fleet, fleet.hosts[0], timeout=0.3))).alive
@@ -43,7 +43,7 @@ def test_a_server_may_think_longer_about_who_one_is_than_connecting_may_take(tmp
     drive(go())
 
 
-def test_but_not_for_ever(tmp_path: Path) -> None:
+def test_authentication_has_a_time_limit(tmp_path: Path) -> None:
 
     async def go() -> None:
         async with embedded(tmp_path, host_class=SlowHost) as (fleet, _), ssh_transport(login_timeout=0.2) as transport:
@@ -54,11 +54,11 @@ def test_but_not_for_ever(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_a_server_that_says_nothing_is_told_from_one_that_is_not_there() -> None:
-    """What is there and silent may be too busy: it is worth another try when there is more quiet."""
+def test_a_silent_server_is_distinguished_from_a_missing_one() -> None:
+    """A silent server may only be busy, so it is worth another try when the load is lower."""
 
     async def go() -> None:
-        with socket.create_server(("127.0.0.1", 0)) as server:  # takes connections, and never looks at them
+        with socket.create_server(("127.0.0.1", 0)) as server:  # accepts connections, and never reads them
             port = server.getsockname()[1]
             options = ConnectionOptions(host="h", address="127.0.0.1", port=port, ssh_args="-F none", timeout=0.1)
             connector = Connector()

@@ -52,7 +52,7 @@ async def output_of(connection: Any, line: str = "echo $USER") -> str:
 
 
 def refused(tmp_path: Path, match: str, changes: dict[str, Any], **rules: Any) -> HostUnreachable:
-    """Check that a login with these changes is refused with words like `match`."""
+    """Check that a login with these changes is refused with a message that matches `match`."""
 
     async def go() -> HostUnreachable:
         async with embedded(tmp_path, **rules) as (fleet, connector):
@@ -85,7 +85,7 @@ def test_equal_options_share_one_connection_and_others_do_not(tmp_path: Path) ->
         async with embedded(tmp_path) as (fleet, connector):
             host = fleet.hosts[0]
             options = ssh_options(fleet, host)
-            patient = ssh_options(fleet, host, timeout=11)  # how long one waits makes no other connection
+            patient = ssh_options(fleet, host, timeout=11)  # a different timeout does not need another connection
             first, second = await asyncio.gather(connector.open(options), connector.open(patient))
             assert first is second
             assert host.logins == 1
@@ -168,7 +168,7 @@ def test_a_silent_server_is_given_up_after_the_timeout(tmp_path: Path) -> None:
 
 
 async def relay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter, port: int) -> None:
-    """Pass bytes on to a local port and back, until one side has no more."""
+    """Relay bytes to and from a local port until one side closes."""
 
     async def pump(source: asyncio.StreamReader, target: asyncio.StreamWriter) -> None:
         while data := await source.read(1 << 16):
@@ -207,7 +207,7 @@ def test_a_server_that_hangs_up_before_it_greets_is_asked_again(tmp_path: Path, 
 
     if times == 2:
         drive(go())
-        assert knocks == 4  # two times in vain, for the key, for the login
+        assert knocks == 4  # two failed attempts, one for the key, one for the login
         return
     with pytest.raises(HostUnreachable, match=r"closed the connection several times before its greeting .MaxStartups"):
         drive(go())
@@ -248,7 +248,7 @@ def test_a_link_local_address_needs_its_scope(tmp_path: Path) -> None:
     refused(tmp_path, "fe80::1 is a link-local address and needs a scope: append %INTERFACE", {"address": "fe80::1"})
 
 
-def test_too_many_keys_are_told_with_the_hint() -> None:
+def test_too_many_keys_are_reported_with_the_hint() -> None:
     error = asyncssh.DisconnectError(2, "Too many authentication failures")
     plan = plan_login(ConnectionOptions(host="h", address="h", port=22, ssh_args="-F none"), SshConfigs().get)
     said = explain_login(error, plan.target, Offered(tried=["9 keys from the agent"]), ConnectionOptions())
@@ -367,7 +367,7 @@ def test_a_certified_host_key_is_trusted_only_through_its_authority(tmp_path: Pa
 
 
 def jump_words(fleet: Fleet, tmp_path: Path, how: str) -> str:
-    """Return the words by which the last host is reached through the first."""
+    """Return the ssh arguments that reach the last host through the first."""
     config = tmp_path / "config"
     hop = fleet.hosts[0]
     common = (
@@ -435,7 +435,7 @@ def test_a_jump_host_is_shared_whatever_else_differs(tmp_path: Path) -> None:
     drive(go())
 
 
-def test_a_jump_connection_carries_so_many_and_no_more(tmp_path: Path) -> None:
+def test_a_jump_connection_carries_a_limited_number_of_hosts(tmp_path: Path) -> None:
 
     async def go() -> None:
         async with embedded(tmp_path, 7) as (fleet, _), ssh_transport(hosts_per_jump=2) as transport:
@@ -446,7 +446,7 @@ def test_a_jump_connection_carries_so_many_and_no_more(tmp_path: Path) -> None:
             assert fleet.hosts[0].logins == 3  # five hosts, two on each
             await connections[0].close()
             assert await output_of(await transport.connect(options[0])) == "demo"
-            assert fleet.hosts[0].logins == 3  # its place was given back
+            assert fleet.hosts[0].logins == 3  # its slot was released
 
     drive(go())
 
@@ -469,7 +469,7 @@ def test_a_server_with_few_sessions_gets_more_connections(tmp_path: Path) -> Non
     drive(go())
 
 
-def test_those_who_wait_for_a_further_login_share_its_failure(tmp_path: Path) -> None:
+def test_callers_that_wait_for_an_extra_login_share_its_failure(tmp_path: Path) -> None:
     attempts: list[int] = []
 
     async def silent() -> None:
@@ -481,7 +481,7 @@ def test_those_who_wait_for_a_further_login_share_its_failure(tmp_path: Path) ->
         async with embedded(tmp_path) as (fleet, connector):
             connection: Any = await connector.open(ssh_options(fleet, fleet.hosts[0]))
             connection._login = silent
-            for expected in (1, 2):  # who comes later tries again
+            for expected in (1, 2):  # a later caller tries again
                 errors = await asyncio.gather(*(connection._grow(1) for _ in range(5)), return_exceptions=True)
                 assert [str(error) for error in errors] == ["h: no answer"] * 5
                 assert len(attempts) == expected
@@ -489,7 +489,9 @@ def test_those_who_wait_for_a_further_login_share_its_failure(tmp_path: Path) ->
     drive(go())
 
 
-def test_a_further_login_that_only_ssh_could_do_is_a_lost_host(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_an_extra_login_that_only_ssh_could_do_counts_as_a_lost_host(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     monkeypatch.setenv("KRB5CCNAME", "FILE:/x")
 
     async def go() -> None:
@@ -505,7 +507,7 @@ def test_a_further_login_that_only_ssh_could_do_is_a_lost_host(tmp_path: Path, m
     drive(go())
 
 
-def test_a_server_without_sessions_is_told(tmp_path: Path) -> None:
+def test_a_server_without_sessions_is_reported(tmp_path: Path) -> None:
     async def go() -> None:
         async with embedded(tmp_path, sessions=0) as (fleet, connector):
             connection = await connector.open(ssh_options(fleet, fleet.hosts[0]))
@@ -641,7 +643,7 @@ def test_a_passphrase_is_asked_for_once(tmp_path: Path, *, bcrypt: bool) -> None
     drive(go())
 
 
-def test_who_tells_no_passphrase_is_not_asked_again(tmp_path: Path) -> None:
+def test_a_user_who_gives_no_passphrase_is_not_asked_again(tmp_path: Path) -> None:
     asked: list[int] = []
 
     async def ask(_: str, times: int) -> str:

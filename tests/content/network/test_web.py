@@ -36,7 +36,7 @@ def patient() -> tuple[HttpWeb, list[float]]:
         ([400], 0, "returned 400"),
     ],
 )
-def test_only_what_may_pass_is_asked_again(galaxy: Galaxy, codes: list[int], waited: int, fault: str) -> None:
+def test_only_temporary_failures_are_retried(galaxy: Galaxy, codes: list[int], waited: int, fault: str) -> None:
     galaxy.failures["/api/"] = list(codes)
     web, waits = patient()
     if fault:
@@ -47,7 +47,7 @@ def test_only_what_may_pass_is_asked_again(galaxy: Galaxy, codes: list[int], wai
     assert len(waits) == waited
 
 
-def test_a_closed_port_is_told_at_once(galaxy: Galaxy) -> None:
+def test_a_closed_port_is_reported_at_once(galaxy: Galaxy) -> None:
     with socket.create_server(("127.0.0.1", 0)) as closed:
         port = closed.getsockname()[1]
     web, waits = patient()
@@ -58,7 +58,7 @@ def test_a_closed_port_is_told_at_once(galaxy: Galaxy) -> None:
         web.json(f"{galaxy.base}nothing/")
 
 
-def test_what_is_no_json_is_shown(galaxy: Galaxy) -> None:
+def test_a_response_that_is_not_json_is_shown(galaxy: Galaxy) -> None:
     (galaxy.root / "page").write_text("<html>")
     with pytest.raises(ContentError, match="did not return JSON: '<html>'"):
         patient()[0].json(f"{galaxy.base}page")

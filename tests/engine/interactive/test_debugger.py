@@ -47,7 +47,7 @@ def test_changed_arguments_are_used(stage: Any) -> None:
         ("on_skipped", "ok", 0),
     ],
 )
-def test_the_keyword_says_when(stage: Any, debugger: str, answer: str, stops: int) -> None:
+def test_the_debugger_keyword_decides_when_it_starts(stage: Any, debugger: str, answer: str, stops: int) -> None:
     stage.terminal.answers = ["c"]
     stage.run([stage.build.task("one", debugger=debugger)], "a", lambda h, t: answer)
     assert len(stage.terminal.shown) == stops
@@ -60,7 +60,7 @@ def test_continue_keeps_the_failure(stage: Any) -> None:
     assert [e for e in stage.kept.events if e[0] == "failed"] == [("failed", "a")]
 
 
-def test_without_a_terminal_the_run_goes_on(stage: Any) -> None:
+def test_without_a_terminal_the_run_continues(stage: Any) -> None:
     stage.run(["one"], "a", lambda h, t: "failed", strategy="debug")
     assert stage.figures("a") == "failed=1"
 

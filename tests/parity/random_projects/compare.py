@@ -85,7 +85,7 @@ class Told:
 
 
 def read(code: int, stdout: str, stderr: str = "") -> Told:
-    """Return what `stdout` of an ansible-playbook compatible command reports."""
+    """Parse the `stdout` of an ansible-playbook compatible command."""
     told = Told(code, errors="\n".join([*re.findall(r"^\[ERROR\].*", stdout, re.MULTILINE), stderr]))
     if (
         "Traceback (most recent call last)" in stdout + stderr
@@ -99,7 +99,7 @@ def read(code: int, stdout: str, stderr: str = "") -> Told:
             banner = f"{match['kind']} [{match['name']}]"
             told.banners += (
                 [] if told.banners[-1:] == [banner] else [banner]
-            )  # one without results comes once per host in core
+            )  # core prints a banner without results once per host
         elif match := RECAP.match(line):
             told.recap[match["host"]] = " ".join(match["counts"].split())
         elif match := RESULT.match(line):
@@ -113,7 +113,7 @@ def read(code: int, stdout: str, stderr: str = "") -> Told:
         elif line == "...ignoring" and told.lines:
             told.ignored += 1
             last = told.lines[-1]
-            if last.status in ("fatal", "fatal unreachable"):  # after an item it may be of any host
+            if last.status in ("fatal", "fatal unreachable"):  # after an item it may belong to any host
                 told.lines[-1] = replace(last, status=f"{last.status} ignored")
     return told
 
@@ -135,7 +135,7 @@ def _result(match: re.Match[str], lines: Any, told: Told) -> Line:
         rest, data = found
     status = match["status"] + (" unreachable" if "UNREACHABLE!" in rest else "")
     host, _, delegate = match["host"].partition(" -> ")
-    delegate = "" if "{{" in delegate else delegate  # core shows the template of one that it cannot read
+    delegate = "" if "{{" in delegate else delegate  # core shows the template of a name that it cannot render
     item = (
         ("-> " + delegate + rest if delegate else rest).replace("FAILED!", "").replace("UNREACHABLE!", "").strip(" :=>")
     )
@@ -161,7 +161,7 @@ def _json(text: str) -> Any:
 
 
 def normal(value: Any) -> Any:
-    """Return `value` without what differs between two runs of one implementation, and without words that each chooses itself."""
+    """Return `value` without parts that vary between runs, and without each implementation's own messages."""
     if isinstance(value, dict):
         bad = value.get("failed") or value.get("skipped") or "msg" in value
         return {
@@ -183,13 +183,13 @@ def _own(value: Any) -> bool:
 
 @dataclass(frozen=True)
 class Difference:
-    """The first place where two runs part."""
+    """The first place where two runs differ."""
 
     kind: str  # what sort of difference, to group them by
     host: str
     core: Any
     ours: Any
-    documented: str | None = None  # words of its row in docs/coming-from-ansible.md
+    documented: str | None = None  # a quotation from its row in docs/coming-from-ansible.md
 
     def __str__(self) -> str:
         return f"{self.kind} ({self.host})\n  core:   {self.core}\n  pyplay: {self.ours}"

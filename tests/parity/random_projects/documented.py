@@ -1,4 +1,4 @@
-"""Recognises the differences that docs/coming-from-ansible.md lists; each goes by words of its row there.
+"""Recognises the differences that docs/coming-from-ansible.md lists; each is named by a quotation from its row.
 
 Differences of display are taken out, and the comparison continues. One that changes the course of the run must be the
 earliest difference of all hosts; what follows it cannot be compared.
@@ -24,7 +24,7 @@ FAILED = ("fatal", "failed")
 
 
 def _tasks(value: Any, around: dict[str, Any]) -> Iterator[dict[str, Any]]:
-    """Yield the mappings in `value`, each over the keywords of the blocks around it."""
+    """Yield the mappings in `value`, each merged over the keywords of its enclosing blocks."""
     if isinstance(value, list):
         for member in cast("list[Any]", value):
             yield from _tasks(member, around)
@@ -56,7 +56,7 @@ class Parting:
         )
 
     def core_says(self, pattern: str) -> bool:
-        """Whether ansible-core reports such an error here; under no_log it is among its errors alone."""
+        """Whether ansible-core reports such an error here. Under no_log it appears only in its error output."""
         hidden = "censored" in self.core.message and self.core.status.startswith(FAILED)
         return bool(re.search(pattern, self.core_run.errors if hidden else self.core.message))
 
@@ -364,7 +364,7 @@ def _partings(project: Project, core: Told, ours: Told) -> list[Parting]:
 
 
 def documented(project: Project, core: Told, ours: Told) -> str | None:
-    """Return the words of the row that explains why the runs differ, None if there is none."""
+    """Return the quotation from the row that explains why the runs differ, or None."""
     if ours.crashed or ours.code < 0:
         return None
     for row, rewrite in DISPLAY.items():

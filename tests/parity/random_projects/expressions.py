@@ -70,7 +70,7 @@ HOLE = re.compile(r"<(name )?(\w)>")
 
 
 class Expressions:
-    """Makes expressions out of a source of chance."""
+    """Generates expressions from a random number generator."""
 
     def __init__(self, rng: Random) -> None:
         self.rng = rng

@@ -57,7 +57,7 @@ class _Maker(Expressions):
         self.tasks_made = 0
         self.includes = 0
         self.free = False
-        self.callable: tuple[str, ...] = ROLES  # roles that the tasks being made may include: none goes round
+        self.callable: tuple[str, ...] = ROLES  # roles that the new tasks may include without forming a cycle
 
     # -- the whole
 
@@ -257,7 +257,7 @@ class _Maker(Expressions):
     def task(self, depth: int = 0) -> dict[str, Any]:
         makers = [(14, self.debug), (7, self.set_fact), (4, self.assertion), (3, self.fail), (5, self.command), (4, self.files_task), (4, self.include_vars), (4, self.meta),
                   (2, self.set_stats), (1, self.argument_spec), (2, self.small_action)]  # fmt: skip
-        if not self.free:  # there other hosts see new groups sooner or later
+        if not self.free:  # under free, the moment at which other hosts see new groups varies
             makers += [(2, self.add_host), (2, self.group_by)]
         if depth < 2 and self.includes < 7:
             makers += [

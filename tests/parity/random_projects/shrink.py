@@ -1,4 +1,4 @@
-"""Makes a project small: parts are left out as long as the two implementations still differ in the same manner."""
+"""Shrinks a project: parts are removed as long as the two implementations still differ in the same way."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ Place = tuple[Any, ...]  # keys and indexes from `files` down
 
 
 def shrink(project: Project, still: Callable[[Project], bool], seconds: float) -> Project:
-    """Return a smaller project that `still` holds for, found within `seconds`."""
+    """Return a smaller project for which `still` is true, found within `seconds`."""
     end = time.monotonic() + seconds
     smaller = True
     while smaller:

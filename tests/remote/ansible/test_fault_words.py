@@ -1,4 +1,4 @@
-"""Faults in the arguments of foreign modules hold the words that playbooks and people look for in `msg`."""
+"""Argument errors of third-party modules have the wording that playbooks and people look for in `msg`."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ SPEC: dict[str, Any] = {
 
 
 def faults(given: dict[str, Any], **rules: Any) -> list[str]:
-    """Return the sentences on these arguments."""
+    """Return the error messages for these arguments."""
     messages: list[str] = ArgumentSpecValidator(SPEC, **rules).validate(given).error_messages
     return messages
 
@@ -86,7 +86,7 @@ def faults(given: dict[str, Any], **rules: Any) -> list[str]:
         ),
     ],
 )
-def test_faults_of_one_option(given: dict[str, Any], words: str) -> None:
+def test_errors_of_one_option(given: dict[str, Any], words: str) -> None:
     (sentence,) = faults(given)
     assert words in sentence
 
@@ -129,7 +129,7 @@ def test_faults_of_one_option(given: dict[str, Any], words: str) -> None:
         ),
     ],
 )
-def test_faults_of_several_options(rules: dict[str, Any], given: dict[str, Any], words: str) -> None:
+def test_errors_of_several_options(rules: dict[str, Any], given: dict[str, Any], words: str) -> None:
     assert faults({"name": "x", **given}, **rules) == [words]
 
 

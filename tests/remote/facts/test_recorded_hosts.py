@@ -139,7 +139,7 @@ def test_recorded_host(tmp_path: Path, path: Path) -> None:
 
 @pytest.mark.parametrize("path", WHOLE, ids=lambda path: path.stem)
 def test_all_facts_of_a_whole_host(tmp_path: Path, path: Path) -> None:
-    """Every fact, none more and none less, but those of the process that asks.
+    """Exactly the expected facts, apart from those of the calling process.
 
     `facts` are what ansible-core gives for the same tree, its programs answering with the same outputs; where it gives
     another value, that is in `core` (selinux apart, for which it wants libselinux).

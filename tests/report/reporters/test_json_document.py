@@ -64,7 +64,7 @@ def test_no_log_hides_the_result() -> None:
     assert document()["plays"][0]["tasks"][0]["hosts"]["a"]["changed"] is True
 
 
-def test_figures_have_the_names_of_ansible() -> None:
+def test_stats_have_the_names_of_ansible() -> None:
     stats = document()["stats"]
     assert stats["a"] == dict.fromkeys(["changed", "ignored", "ok", "rescued", "skipped", "unreachable"], 0) | {
         "failures": 1
@@ -73,7 +73,7 @@ def test_figures_have_the_names_of_ansible() -> None:
 
 
 @pytest.mark.parametrize("custom", [True, False])
-def test_custom_figures_are_there_when_wanted(*, custom: bool) -> None:
+def test_custom_stats_are_included_on_request(*, custom: bool) -> None:
     found = document(custom=custom)
     assert found["custom_stats"] == ({"a": {"m": 2}} if custom else {})
     assert found["global_custom_stats"] == ({"n": 1} if custom else {})

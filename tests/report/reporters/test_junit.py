@@ -119,7 +119,7 @@ def test_facts_may_be_left_out(tmp_path: Path) -> None:
         ),
     ],
 )
-def test_classes_are_places(tmp_path: Path, options: dict[str, Any], expected: set[str]) -> None:
+def test_class_names_are_task_locations(tmp_path: Path, options: dict[str, Any], expected: set[str]) -> None:
     assert {case.get("classname") for case in report(tmp_path, **options).iter("testcase")} == expected
 
 

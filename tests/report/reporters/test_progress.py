@@ -1,4 +1,4 @@
-"""The progress line as text, and how it is taken away again."""
+"""The text of the progress line, and how it is erased."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def test_the_counts_stay_and_the_rest_is_cut(columns: int, shown: str) -> None:
     assert terminal.written() == shown
 
 
-def test_a_line_that_became_several_is_taken_away() -> None:
+def test_a_wrapped_line_is_erased() -> None:
     terminal = Terminal(80)
     terminal.line.play_started(PlayStart(name="p", hosts=("web1",)))
     terminal.line.task_started(TaskStart(name="x" * 50))

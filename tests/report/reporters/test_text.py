@@ -164,7 +164,7 @@ def test_a_label_keeps_the_item_out_of_a_failure() -> None:
     assert out[-2] == 'failed: [h1] (item=ada) => {"msg": "boom", "rc": 1}\n'
 
 
-def test_an_item_that_the_task_asks_for_is_shown_behind_a_label() -> None:
+def test_a_requested_item_is_shown_after_a_label() -> None:
     text, out, _ = started()
     asked = {"item": {"key": "told"}, "ansible_loop_var": "item", "_ansible_item_asked": True}
     shown = {**asked, "_ansible_verbose_always": True}
@@ -184,7 +184,7 @@ def test_no_log_hides_item_and_result() -> None:
     assert "hush" not in "".join(out)
 
 
-def test_verbose_results_stand_behind_the_line() -> None:
+def test_verbose_results_follow_the_line() -> None:
     text, out, _ = started(verbosity=1)
     text.host_ended(result({"changed": True, "dest": "/x", "invocation": {"a": 1}}), action="ansible.builtin.copy")
     assert out == ['changed: [h1] => {"changed": true, "dest": "/x"}\n']
@@ -231,7 +231,7 @@ def test_a_diff_is_shown_before_the_line() -> None:
     assert "".join(out) == "--- before: /x\n+++ after: /x\n@@ -1 +1 @@\n-a\n+b\n\nchanged: [h1]\n"
 
 
-def test_a_host_cannot_steer_the_terminal() -> None:
+def test_a_host_cannot_control_the_terminal() -> None:
     text, out, _ = started()
     text.item_ended(ItemResult(host="h1", task_id=1, result={"item": "\x1b[2J"}), action="x")
     text.host_ended(result({"failed": True, "msg": "\x1b]0;evil\x07"}), action="x")
@@ -246,7 +246,7 @@ def test_secrets_are_masked_everywhere() -> None:
     assert "s3cret" not in "".join(out + err)
 
 
-def test_names_cannot_steer_the_terminal() -> None:
+def test_names_cannot_control_the_terminal() -> None:
     text, out, _ = reporter()
     text.play_started(PlayStart(name="a\x1b[2Jb", hosts=("h1",)))
     text.task_started(name="t\x1b[31m")
@@ -266,7 +266,7 @@ def test_names_cannot_steer_the_terminal() -> None:
         pytest.param({"secret": "s"}, True, 3, "Result was: {CENSORED}", id="under no_log"),
     ],
 )  # fmt: skip
-def test_what_an_attempt_gave(result_keys: dict[str, Any], private: Any, verbosity: int, expected: str) -> None:
+def test_the_result_of_an_attempt(result_keys: dict[str, Any], private: Any, verbosity: int, expected: str) -> None:
     text, out, _ = started(verbosity=verbosity)
     found = {"attempts": 1, "retries": 3, "changed": False, **result_keys}
     text.item_ended(
@@ -280,7 +280,7 @@ def test_what_an_attempt_gave(result_keys: dict[str, Any], private: Any, verbosi
         assert line == f"FAILED - RETRYING: [h1]: web : Copy (2 retries left).{expected}\n"
 
 
-def test_jobs_in_the_background_are_told() -> None:
+def test_jobs_in_the_background_are_reported() -> None:
     text, out, _ = started()
     for state in JobState:
         text.job_asked(JobReport(host="h1", task_id=1, state=state, job="j1.2"))

@@ -17,7 +17,7 @@ from pyplay.report.reporters.timer import TimerReporter
         (90000, "1 days, 1 hours, 0 minutes, 0 seconds"),
     ],
 )
-def test_the_duration_stands_after_the_recap(seconds: float, expected: str) -> None:
+def test_the_duration_follows_the_recap(seconds: float, expected: str) -> None:
     out: list[str] = []
     times = iter([0.0, 5.0, 5.0 + seconds])
     timer = Announcer(TimerReporter(Output(out.append, out.append), clock=lambda: next(times)))

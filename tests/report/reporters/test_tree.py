@@ -22,7 +22,7 @@ def test_each_host_has_a_file_with_its_last_result(tmp_path: Path) -> None:
     assert json.loads((tmp_path / "new/tree/h").read_text()) == {"changed": False, "n": 2}
 
 
-def test_no_log_and_names_of_hosts_are_no_way_out(tmp_path: Path) -> None:
+def test_no_log_holds_and_host_names_cannot_leave_the_directory(tmp_path: Path) -> None:
     tree = Announcer(TreeReporter(Output(str, str), str(tmp_path / "tree"), lambda _: None))
     tree.host_ended(TaskResult(host="../h", task_id=1, result={"k": "s3cret"}, private=True), action="x")
     tree.run_ended({}, {})

@@ -43,7 +43,7 @@ def _known() -> list[dict[str, Any]]:
 
 
 @pytest.mark.parametrize("known", _known(), ids=lambda known: known["name"])
-def test_a_setting_is_known_as_it_is_to_ansible(known: dict[str, Any], tmp_path: Path) -> None:
+def test_a_setting_has_the_same_names_and_default_as_in_ansible(known: dict[str, Any], tmp_path: Path) -> None:
     row = find_row(known["name"])
     assert row is not None
     assert set(known["env"]) <= set(row.env)
@@ -82,12 +82,12 @@ def test_a_plugins_option_is_set_by_variables_then_by_the_last_of_its_settings(t
 
 
 @pytest.mark.skipif("PYPLAY_ORACLE" not in os.environ, reason="PYPLAY_ORACLE names no ansible-core")
-def test_what_is_known_is_what_ansible_core_knows_now(tmp_path: Path) -> None:
+def test_the_stored_catalogue_matches_the_current_ansible_core(tmp_path: Path) -> None:
     assert describe_oracle(os.environ["PYPLAY_ORACLE"], tmp_path) == _known()
 
 
 def describe_oracle(binaries: str, home: Path) -> list[dict[str, Any]]:
-    """Return the contents of KNOWN as the ansible-config in the directory `binaries` tells them."""
+    """Return the contents of KNOWN as reported by the ansible-config in the directory `binaries`."""
     environ = {"HOME": str(home), "PATH": os.environ["PATH"], "LC_ALL": "C.UTF-8"}
 
     def ask(*words: str) -> Any:

@@ -1,4 +1,4 @@
-"""Templates without statements are written in fewer lines than Jinja's, and do the same."""
+"""Templates without statements compile to less code than Jinja generates, and behave the same."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ TEMPLATES = [
 
 
 def outcome(templar: Templar, text: str) -> Any:
-    """Return what a template gives, or the words of its fault."""
+    """Return the result of a template, or its error message."""
     templar.environment._compiled.clear()  # or it would not be compiled again
     try:
         return templar.resolve(Trusted(text))
@@ -57,7 +57,7 @@ def outcome(templar: Templar, text: str) -> Any:
 
 
 @pytest.mark.parametrize("text", TEMPLATES)
-def test_it_is_as_jinja_would_write_it(text: str, make_templar: Callable[..., Templar]) -> None:
+def test_the_code_behaves_like_jinjas(text: str, make_templar: Callable[..., Templar]) -> None:
     settings = Settings(jinja2_extensions=("jinja2.ext.do",))  # with any extension, Jinja generates the module
     extended = TemplateEnvironment(settings, filters=FILTERS, tests=TESTS, lookups=LOOKUPS)
     assert outcome(make_templar(), text) == outcome(make_templar(environment=extended), text)

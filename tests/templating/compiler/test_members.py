@@ -1,4 +1,4 @@
-"""Templates see of our values what they see of the values these stand for, and nothing of undefined ones."""
+"""Templates see pyplay's value types as the plain types they represent, and no attributes of undefined values."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ STANDS_FOR: list[tuple[Any, set[str]]] = [
 
 
 @pytest.mark.parametrize(("value", "shown"), STANDS_FOR, ids=lambda each: type(each).__name__)
-def test_only_attributes_of_what_a_value_stands_for_are_seen(value: Any, shown: set[str]) -> None:
+def test_only_attributes_of_the_plain_type_are_visible(value: Any, shown: set[str]) -> None:
     names = {name for kind in type(value).__mro__ for name in vars(kind)}
     names |= {"origin", "text", "owner", "message", "name", "templar", "error", "key_origins"}
     public = {name for name in names if not name.startswith("_")}
@@ -77,7 +77,7 @@ def test_no_attribute_of_ours_is_seen(make_templar: Callable[..., Templar], name
 INPUTS = (
     "[nope]", "{'a': nope}", "[[nope]]", "[{'a': nope}]", "[1, nope]", "[{'a': 1}, {'b': nope}]", "{'b': [nope]}",
 )  # fmt: skip
-"""What a filter may come upon; the rows below say for each in turn: undefined (T), not (.), or a mistake of another kind (?)."""
+"""Inputs for filters. For each in turn the rows below give: undefined (T), defined (.), or another error (?)."""
 
 OBSERVED = [
     ("first", "T......"),
@@ -103,7 +103,7 @@ OBSERVED = [
 
 
 @pytest.mark.parametrize(("call", "outcomes"), OBSERVED)
-def test_an_undefined_member_that_a_filter_comes_upon_is_its_result(
+def test_a_filter_that_meets_an_undefined_member_returns_it(
     make_templar: Callable[..., Templar], call: str, outcomes: str
 ) -> None:
     """Source: observed in ansible-core 2.21."""
@@ -128,7 +128,7 @@ def test_default_replaces_results_with_undefined_members(make_templar: Callable[
     "{{ ct | unvault('p') }}", "{{ [ct | unvault('p')][0] }}", "{{ {'a': ct | unvault('p')} | combine({}) }}",
     "{{ (ct | unvault('p')) ~ '' }}",
 ])  # fmt: skip
-def test_what_unvault_decrypts_is_no_template(make_templar: Callable[..., Templar], text: str, way: str) -> None:
+def test_what_unvault_decrypts_is_not_a_template(make_templar: Callable[..., Templar], text: str, way: str) -> None:
     templar = make_templar()
     sealed = templar.with_vars({"plain": text}).resolve(Trusted("{{ plain | vault('p') }}"))
     value = templar.with_vars({"ct": sealed, "v": Trusted(way)}).resolve(Trusted("{{ v }}"))

@@ -1,4 +1,4 @@
-"""Aliases in YAML that came from somewhere: a short text must not stand for endless data."""
+"""Aliases in untrusted YAML: a short text must not expand to endless data."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ def bomb(levels: int, width: int = 9) -> str:
 
 
 @pytest.mark.parametrize("text", [bomb(7), bomb(9), bomb(60, 2)])
-def test_aliases_that_stand_for_too_much_are_told(text: str) -> None:
+def test_aliases_that_expand_too_far_are_reported(text: str) -> None:
     with pytest.raises(FilterError, match=f"more than {MAX_MEMBERS} items"):
         check_aliases(yaml.safe_load(text), text)
 
 
 @pytest.mark.parametrize("text", ["a: &a [*a]", "a: &a {b: [1, *a]}", "- &x {y: &z [*x, *z]}"])
-def test_data_that_holds_itself_is_told(text: str) -> None:
+def test_data_that_holds_itself_is_reported(text: str) -> None:
     with pytest.raises(FilterError, match="recursive alias"):
         check_aliases(yaml.safe_load(text), text)
 

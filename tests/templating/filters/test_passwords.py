@@ -39,7 +39,7 @@ def test_default_rounds_are_written_down_and_the_salt_is_the_one_given() -> None
     assert passwords.SCHEMES["sha512"].default_rounds == 656_000
 
 
-def test_the_same_salt_gives_the_same_hash_and_none_a_new_one() -> None:
+def test_the_same_salt_gives_the_same_hash_and_no_salt_a_new_one() -> None:
     first = [passwords.password_hash("x", "md5", "abc"), passwords.password_hash("x", "md5")]
     second = [passwords.password_hash("x", "md5", "abc"), passwords.password_hash("x", "md5")]
     assert first[0] == second[0]

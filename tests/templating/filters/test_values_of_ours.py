@@ -60,7 +60,7 @@ def test_undefined_members_raise_their_own_error() -> None:
             function({"a": [jinja2.StrictUndefined(name="gone")]})
 
 
-def test_vault_there_and_back() -> None:
+def test_vault_round_trip() -> None:
     text = vault("hidden", "pw", salt="abc")
     assert text == vault("hidden", "pw", salt="abc")
     assert text.startswith("$ANSIBLE_VAULT;1.2;AES256;filter_default\n")
@@ -117,7 +117,7 @@ def test_json_and_yaml_come_back(value: Any) -> None:
 
 
 def _is_odd_yaml(value: Any) -> bool:
-    """Whether PyYAML itself does not bring `value` back (control characters, lone surrogates)."""
+    """Whether `value` fails a round trip in PyYAML itself (control characters, lone surrogates)."""
     return yaml.safe_load(yaml.safe_dump([value], allow_unicode=True)) != [value]
 
 

@@ -1,4 +1,4 @@
-"""What filters say when they refuse: the words that conditions in the field look for."""
+"""Errors of filters have the wording that real playbooks' conditions look for."""
 
 from __future__ import annotations
 
@@ -57,9 +57,7 @@ from pyplay.templating.filters.registry import FILTERS
         ("password_hash", ["a", "nope"], {}, "does not support 'nope'"),
     ],
 )
-def test_a_fault_has_the_words_by_which_it_is_known(
-    name: str, args: list[Any], options: dict[str, Any], words: str
-) -> None:
+def test_an_error_has_its_well_known_wording(name: str, args: list[Any], options: dict[str, Any], words: str) -> None:
     with pytest.raises(FilterError) as caught:
         FILTERS[name](*args, **options)
     assert words in str(caught.value)

@@ -17,5 +17,5 @@ def test_a_sequence_makes_no_more_than_memory_holds(term: str) -> None:
 
 
 @pytest.mark.parametrize(("term", "count"), [("1000000", 1_000_000), ("0-99999999/1000", 100_000)])
-def test_what_is_bounded_is_how_many_there_are(term: str, count: int) -> None:
+def test_the_limit_is_on_the_number_of_items(term: str, count: int) -> None:
     assert len(sequence([term], NO_CALL)) == count

@@ -1,4 +1,4 @@
-"""What templates see that the lookup `template` renders."""
+"""The variables available to templates that the `template` lookup renders."""
 
 from __future__ import annotations
 

@@ -94,7 +94,7 @@ def test_redirects_are_followed(server: str, follow: str) -> None:
     assert url([f"http://{server}/moved"], make_call(), follow_redirects=follow) == ["one", "two"]
 
 
-def test_redirects_are_not_followed_if_so_wished(server: str) -> None:
+def test_redirects_can_be_turned_off(server: str) -> None:
     with pytest.raises(LookupFailed, match="302"):
         url([f"http://{server}/moved"], make_call(), follow_redirects="none")
     with pytest.raises(LookupFailed, match="follow_redirects"):

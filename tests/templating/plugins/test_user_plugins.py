@@ -133,7 +133,7 @@ def project(tmp_path: Path) -> Path:
 
 
 class World:
-    """A templar over a project's plugins, and the warnings that came up."""
+    """A templar with a project's plugins, and the warnings that it produced."""
 
     def __init__(self, project: Path, settings: Any = None, **variables: Any) -> None:
         self.warnings: list[Diagnostic] = []
@@ -199,7 +199,7 @@ def test_display_warnings_become_diagnostics(project: Path) -> None:
     assert [warning.message for warning in world.warnings] == ["careful"]
 
 
-def test_deprecated_options_that_are_set_are_told(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_deprecated_options_that_are_set_are_reported(project: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     world = World(project)
     assert world("lookup('greet', 'x')") == "hello x"
     assert not world.templar.take_notices()
@@ -235,7 +235,7 @@ def test_lookups_are_loaded_when_first_called(project: Path) -> None:
         world("lookup('broken', 'x')")
 
 
-def test_a_broken_file_is_a_warning_with_its_place(project: Path) -> None:
+def test_a_broken_file_is_a_warning_with_its_location(project: Path) -> None:
     path = project / "filter_plugins" / "aaa.py"
     path.write_text("import os\n\nfrom ansible.nothing import x\n")
     (project / "filter_plugins" / "bbb.py").write_text("def f(:\n")
@@ -445,7 +445,7 @@ MOVES = ("error", "parse", "request", "response", "robotparser")
     "from ansible.module_utils.datatag import native_type_name as it",
     "from ansible.utils.vars import transform_to_native_types as it",
 ])  # fmt: skip
-def test_what_plugins_of_collections_import_is_there(project: Path, line: str) -> None:
+def test_imports_of_collection_plugins_are_available(project: Path, line: str) -> None:
     path = project / "imports.py"
     path.write_text(f"{line}\n")
     assert Importer(contents_table()).load(str(path), "imports").it
@@ -521,7 +521,7 @@ def test_lookups_have_the_options_of_their_fragments_and_ask_for_plugins(
     assert World(project, collection)("query('acme.tools.asks')")[0]["url"] == "http://here"
 
 
-def test_all_options_are_looked_at_before_a_lookup_goes_on(project: Path, collection: SimpleNamespace) -> None:
+def test_all_options_are_validated_before_a_lookup_continues(project: Path, collection: SimpleNamespace) -> None:
     with pytest.raises(TemplateError, match="retries"):
         World(project, collection)("query('acme.tools.asks', retries='many')")
     assert World(project, collection)("query('acme.tools.asks', strict='maybe')")[0]["strict"] is False
@@ -541,9 +541,7 @@ def test_the_lookup_config_knows_the_options_of_lookups(
     assert World(project, settings, my_url="http://there")(expression) == expected
 
 
-def test_options_from_variables_that_are_undefined_fail_where_they_are_asked_for(
-    project: Path, collection: SimpleNamespace
-) -> None:
+def test_options_from_undefined_variables_fail_when_they_are_read(project: Path, collection: SimpleNamespace) -> None:
     lookup_file(
         project,
         "some",

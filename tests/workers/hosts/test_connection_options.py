@@ -109,7 +109,7 @@ def test_connection(bench: Bench, given: dict[str, Any], field: str, expected: A
     ],
 )
 @pytest.mark.parametrize("kind", ["paramiko", "paramiko_ssh", "ansible.builtin.paramiko_ssh"])
-def test_ssh_does_paramikos_job_by_its_variables(
+def test_ssh_replaces_paramiko_and_reads_its_variables(
     bench: Bench, kind: str, name: str, value: Any, field: str, expected: Any
 ) -> None:
     usual = {"ansible_host": "h", "ansible_port": 1, "ansible_user": "u", "ansible_password": "w", "ansible_timeout": 2}
@@ -217,6 +217,6 @@ def test_becoming_the_login_user_is_left_out(bench: Bench, given: dict[str, Any]
     assert (read(bench, "ping:\nbecome: true", **given).become is not None) is becomes
 
 
-def test_a_become_method_that_is_not_there_is_a_fault_even_for_the_login_user(bench: Bench) -> None:
+def test_an_unknown_become_method_is_an_error_even_for_the_login_user(bench: Bench) -> None:
     with pytest.raises(BecomeError, match="unknown become method"):
         read(bench, "ping:\nbecome: true\nbecome_method: nope", ansible_user="root")

@@ -1,4 +1,4 @@
-"""Sharing connections and Runners: opened once, kept, made again silently, closed when nobody needs them."""
+"""Connections and Runners are opened once, shared, reopened silently, and closed when no longer needed."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
 @dataclass(eq=False)
 class Thing:
-    """A connection or Runner that can be told to be dead."""
+    """A fake connection or Runner that a test can mark as dead."""
 
     over: Any = None
     alive: bool = True
@@ -39,7 +39,7 @@ class Thing:
 
 @dataclass
 class Network:
-    """A transport that counts, and starts Runners. `trouble` holds what the next starts raise."""
+    """A fake transport that counts connections and starts Runners. The next starts raise the errors in `trouble`."""
 
     opened: list[Thing] = field(default_factory=list)
     started: list[Thing] = field(default_factory=list)
@@ -118,7 +118,7 @@ def test_a_dead_runner_and_a_dead_connection_are_made_again(network: Network) ->
 
 
 def test_a_connection_over_which_a_runner_fell_silent_is_made_again(network: Network) -> None:
-    """As far as is known it is up, and it may be minutes until it is known to be dead: nobody waits for that."""
+    """The connection still looks alive, and detecting its death could take minutes."""
 
     async def what(connections: Connections) -> None:
         await connections.runner(to("a"), "a")
@@ -142,7 +142,7 @@ def test_a_connection_over_which_another_runner_lives_is_kept(network: Network) 
     assert (len(network.opened), len(network.started)) == (1, 3)
 
 
-def test_options_that_differ_in_patience_alone_share_a_connection(network: Network) -> None:
+def test_options_that_differ_only_in_timeouts_share_a_connection(network: Network) -> None:
     patient = Destination(connection=ConnectionOptions(host="a", address="a", timeout=99))
 
     async def what(connections: Connections) -> None:
@@ -193,7 +193,7 @@ def test_a_refused_become_is_remembered_until_the_connection_is_reset(network: N
     work(network, what)
 
 
-def test_what_nobody_uses_any_more_is_closed(network: Network) -> None:
+def test_unused_connections_are_closed(network: Network) -> None:
     async def what(connections: Connections) -> None:
         await connections.runner(to("a"), "a")
         await connections.runner(to("shared"), "a")
@@ -255,7 +255,7 @@ def test_closing_twice_leaves_the_connection_made_in_between(network: Network) -
     work(network, what)
 
 
-def test_stopping_what_others_wait_for_makes_the_host_unreachable(network: Network) -> None:
+def test_stopping_a_start_that_others_wait_for_makes_the_host_unreachable(network: Network) -> None:
     starting, never = asyncio.Event(), asyncio.Event()
 
     async def start(connection: Any, destination: Destination) -> Any:
@@ -297,21 +297,21 @@ def slow_login() -> HostUnreachable:
 
 
 @pytest.mark.parametrize("error", [silence(), slow_login()])
-def test_who_falls_silent_in_a_crowd_is_tried_once_more(network: Network, error: Exception) -> None:
-    """Many hosts on a slow machine: that we start too many of them at a time must not make any unreachable."""
+def test_a_host_that_times_out_under_load_is_tried_once_more(network: Network, error: Exception) -> None:
+    """With many hosts on a slow machine, starting too many at once must not make any of them unreachable."""
     names = [f"h{number}" for number in range(FIRST + 1)]
 
     async def what(connections: Connections) -> None:
         network.trouble = [None] * FIRST + [error]
         await asyncio.gather(*(connections.runner(to(name), name) for name in names))
 
-    network.pause = 0.15  # longer than it takes until the late are not counted
+    network.pause = 0.15  # long enough for late logins to stop being counted
     work(network, what)
     assert len(network.started) == len(names)
 
 
 @pytest.mark.parametrize("error", [silence(), slow_login()])
-def test_who_falls_silent_alone_is_not(network: Network, error: Exception) -> None:
+def test_a_host_that_times_out_alone_is_not_tried_again(network: Network, error: Exception) -> None:
     async def what(connections: Connections) -> None:
         network.trouble = [error]
         with pytest.raises(type(error), match="no answer"):
@@ -320,7 +320,7 @@ def test_who_falls_silent_alone_is_not(network: Network, error: Exception) -> No
     work(network, what)
 
 
-def test_other_faults_are_not_tried_again_in_a_crowd(network: Network) -> None:
+def test_other_errors_are_not_retried_under_load(network: Network) -> None:
     async def what(connections: Connections) -> None:
         network.trouble = [None] * FIRST + [RunnerError("there is no Python")]
         with pytest.raises(RunnerError, match="there is no Python"):

@@ -1,4 +1,4 @@
-"""Which calls some Runners would be in the way of."""
+"""Which calls require some Runners to be stopped first."""
 
 from __future__ import annotations
 
@@ -24,6 +24,6 @@ from pyplay.workers.hosts.departures import departing
         ("file", {"path": "/t", "name": "t"}, set()),
     ],
 )
-def test_who_departs(module: str, args: dict[str, Any], users: set[str]) -> None:
+def test_which_runners_must_stop(module: str, args: dict[str, Any], users: set[str]) -> None:
     departs = departing(module, args)
     assert {user for user in ("t", "u") if departs is not None and departs(user)} == users

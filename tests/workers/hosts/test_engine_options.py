@@ -1,4 +1,4 @@
-"""Hosts in containers, pods and roots: from variables to the exact words of each engine, and what each name does."""
+"""Containers, pods and chroots: the exact command line of each engine, and the effect of each variable."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from pyplay.workers.hosts.connection_options import Destination
 
 KNOWN: list[dict[str, Any]] = json.loads((Path(__file__).parents[1] / "ansible_engine_options.json").read_text())
-"""What `ansible-doc` of the package `ansible` 14 tells of the plugins: the names of options, and those that set each."""
+"""The plugins' options and the names that set each, according to `ansible-doc` of the package `ansible` 14."""
 
 COMMON = {
     *("inventory_hostname", "ansible_host", "ansible_user", "ANSIBLE_REMOTE_USER", "defaults.remote_user"),
@@ -35,7 +35,7 @@ COMMON = {
 """Names that every connection has, or that `engine_options` gets from the others."""
 
 IDLE = ("tls_hostname", "disable_root_check")
-"""What has nothing left to do, as the documentation says."""
+"""Options that have no effect in pyplay, as the documentation says."""
 
 DOCS = (Path(__file__).parents[3] / "docs" / "connections.md").read_text("utf-8")
 
@@ -140,10 +140,10 @@ WORDS: list[tuple[str, dict[str, Any], str]] = [
 
 
 @pytest.mark.parametrize(("kind", "variables", "words"), WORDS)
-def test_words(
+def test_command_lines(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, kind: str, variables: dict[str, Any], words: str
 ) -> None:
-    """The words are those expected, and a program that wants exactly them runs a task."""
+    """The arguments are the expected ones, and a program that requires exactly those runs a task."""
     found = enter(read(bench, ansible_connection=kind, **variables).connection)
     if 'exec "$0"' in words:
         assert " ".join(found.words[:-1]) + f" '{found.words[-1]}'" == words
@@ -199,7 +199,7 @@ def test_every_kind_of_task_goes_through(bench: Bench, tmp_path: Path, monkeypat
 
 
 @pytest.mark.skipif(shutil.which("rsync") is None, reason="rsync is not installed")
-def test_rsync_starts_its_other_half_through_the_engine(
+def test_rsync_starts_its_remote_side_through_the_engine(
     bench: Bench, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     stand_in(tmp_path / "bin", "docker", ["exec", "-i", "-e", "A", "h1"], environment={"A": "1"})
@@ -272,7 +272,7 @@ def test_the_user(bench: Bench, level: dict[str, Any], user: str) -> None:
         pytest.param({"ansible_connection": "kubectl", "ansible_user": "root"}, True, id="kubectl takes no user"),
     ],
 )
-def test_root_is_not_become_by_root(bench: Bench, variables: dict[str, Any], *, becomes: bool) -> None:
+def test_root_does_not_become_root(bench: Bench, variables: dict[str, Any], *, becomes: bool) -> None:
     assert (read(bench, "ping:\nbecome: true", **variables).become is not None) == becomes
 
 
@@ -295,7 +295,7 @@ def named() -> list[Any]:
     return sorted(found)
 
 
-def test_the_names_are_those_of_every_plugin_of_ansible_that_there_is_here() -> None:
+def test_the_names_cover_every_supported_plugin_of_ansible() -> None:
     assert {engine_of(row).name for row in KNOWN} == {engine.name for engine in ALL} - {"nspawn", "machinectl"}
 
 
@@ -329,7 +329,7 @@ def test_every_name_takes_effect_or_says_why_not(
 
 
 def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
-    """Return all that follows from options."""
+    """Return everything that the options determine."""
     entry = enter(connection)
     return (
         replace(connection, engine_options=()),
@@ -340,7 +340,7 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
     )
 
 
-# -- connections that there are not ---------------------------------------------------------------------------------
+# -- unsupported connections ----------------------------------------------------------------------------------------
 
 
 @pytest.mark.parametrize(
@@ -357,7 +357,7 @@ def _state(connection: ConnectionOptions) -> tuple[Any, ...]:
         ("carrier_pigeon", "choose from buildah, chroot, docker"),
     ],
 )
-def test_another_connection_fails_the_task_that_needs_it_with_the_hint(bench: Bench, kind: str, hint: str) -> None:
+def test_an_unsupported_connection_fails_the_task_that_needs_it_with_a_hint(bench: Bench, kind: str, hint: str) -> None:
     bench.variables = {"ansible_connection": kind}
     debug, ping = (bench.run(text) for text in ("debug:", "ping:"))
     assert not debug.failed

@@ -1,4 +1,4 @@
-"""How many hosts are made ready at a time."""
+"""The limit on concurrent logins."""
 
 from __future__ import annotations
 
@@ -26,13 +26,13 @@ if TYPE_CHECKING:
         pytest.param(LONG + 1, 10, False, 10, UNCOUNTED, id="a dead host says nothing of how busy anybody is"),
     ],
 )
-def test_room_is_learnt(seconds: float, beside: int, answered: bool, hosts: int, uncounted: int) -> None:  # noqa: FBT001  # a table
+def test_the_window_adapts(seconds: float, beside: int, answered: bool, hosts: int, uncounted: int) -> None:  # noqa: FBT001  # a table
     room = LoginWindow(hosts=10)
     room.learn(seconds, beside, answered=answered)
     assert (room.hosts, room.uncounted) == (hosts, uncounted)
 
 
-def test_room_has_an_end() -> None:
+def test_the_window_has_a_maximum() -> None:
     room = LoginWindow()
     for _ in range(100):
         room.learn(0.1, 1, answered=True)
@@ -44,12 +44,12 @@ def test_room_has_an_end() -> None:
     ("under_way", "late", "place"),
     [(FIRST, 0, False), (FIRST, 1, True), (FIRST + UNCOUNTED, FIRST + UNCOUNTED, False), (FIRST - 1, 0, True)],
 )
-def test_the_late_are_not_counted_up_to_a_number(under_way: int, late: int, place: bool) -> None:  # noqa: FBT001  # a table
+def test_a_limited_number_of_late_logins_is_not_counted(under_way: int, late: int, place: bool) -> None:  # noqa: FBT001  # a table
     assert LoginWindow().has_place(under_way, late) is place
 
 
 class Hosts:
-    """Counts who is being made ready, and who was at the most."""
+    """Counts the logins in progress, and their peak."""
 
     def __init__(self) -> None:
         self.limiter, self.now, self.most = LoginLimiter(), 0, 0
@@ -64,7 +64,7 @@ class Hosts:
                 self.now -= 1
 
 
-def test_a_fleet_begins_with_few_and_goes_on_with_many() -> None:
+def test_a_fleet_begins_with_few_and_continues_with_many() -> None:
     async def go() -> None:
         hosts = Hosts()
         fleet = [asyncio.create_task(hosts.ready(lambda: asyncio.sleep(0.001))) for _ in range(300)]
@@ -95,7 +95,7 @@ def test_a_host_that_is_silent_alone_does_not_slow_down_the_others() -> None:
 
     async def go() -> None:
         hosts, together = Hosts(), asyncio.Barrier(UNCOUNTED)
-        for _ in range(2):  # the first pair is taken for a sign of load, the second shows that it was none
+        for _ in range(2):  # the first pair counts as a sign of load, and the second shows that there was none
             async with hosts.limiter.turn() as one, hosts.limiter.turn() as other:
                 await asyncio.sleep(LONG + 1)
                 one.note_silence()
@@ -106,7 +106,7 @@ def test_a_host_that_is_silent_alone_does_not_slow_down_the_others() -> None:
     simulate(go())
 
 
-def test_who_is_stopped_gives_the_place_to_the_next() -> None:
+def test_a_cancelled_login_gives_its_slot_to_the_next() -> None:
     async def go() -> None:
         hosts, never, done = Hosts(), asyncio.Event(), asyncio.Event()
         first = [asyncio.create_task(hosts.ready(never.wait)) for _ in range(FIRST)]
@@ -114,7 +114,7 @@ def test_who_is_stopped_gives_the_place_to_the_next() -> None:
         last = asyncio.create_task(hosts.ready(done.wait))
         await asyncio.sleep(0)
         done.set()
-        for task in (waiting[0], *first, *waiting[1:]):  # one that waits, those that are at it, and who is next
+        for task in (waiting[0], *first, *waiting[1:]):  # one that waits, those in progress, and the next in line
             task.cancel()
         await last
         assert hosts.now == 0

@@ -114,12 +114,12 @@ def play(inventory: str, work: Path) -> str:
 
 
 def tidy(text: str, host: str) -> str:
-    """Leave out what differs between two runs: the host's name and what takes time."""
+    """Remove what differs between two runs: the host's name and times."""
     text = re.sub(r'"(start|end|delta)": "[^"]*"', r'"\1": ""', text.replace(host, "HOST"))
     return re.sub(r"HOST +:", "HOST :", text)
 
 
-def test_all_is_as_one_after_another(inventory: Path, tmp_path: Path) -> None:
+def test_results_equal_those_of_sequential_items(inventory: Path, tmp_path: Path) -> None:
     host = next(line.split()[0] for line in inventory.read_text().splitlines() if "ansible_port" in line)
     (tmp_path / "ssh").mkdir()
     (tmp_path / "near").mkdir()
@@ -157,7 +157,7 @@ def test_a_lane_is_sent_at_once_and_runs_in_order(tmp_path: Path) -> None:
     drive(scene())
 
 
-def test_what_an_item_brings_to_the_controllers_disk_is_seen_by_the_next(tmp_path: Path) -> None:
+def test_a_file_that_an_item_writes_on_the_controller_is_seen_by_the_next(tmp_path: Path) -> None:
     """As on a host that shares a disk with the controller, or is the controller."""
     for name in ("0", "1", "2"):
         (tmp_path / name).write_text(f"old {name}")
@@ -171,7 +171,7 @@ def test_what_an_item_brings_to_the_controllers_disk_is_seen_by_the_next(tmp_pat
     assert (tmp_path / "4").read_text() == "old 0"
 
 
-def test_of_a_runner_that_ended_only_the_call_that_ran_has_failed() -> None:
+def test_when_a_runner_dies_only_the_running_call_fails() -> None:
     async def scene() -> None:
         module = builder().build("ansible.builtin.command")
 

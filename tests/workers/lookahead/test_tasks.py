@@ -70,7 +70,7 @@ INTERPRETER = {"ANSIBLE_PYTHON_INTERPRETER": "/usr/bin/python3"}
 
 
 class Told(Bench):
-    """A bench that takes of items only what is of the task that the engine has come to: `at`, its id."""
+    """A bench that accepts item results only for the task that the engine has reached, whose id is `at`."""
 
     at = 0
 
@@ -85,7 +85,7 @@ def tasks_of(text: str) -> list[Task]:
 
 
 def ahead_of(tasks: list[Task], bench: Bench) -> tuple[list[Task], set[int]]:
-    """Return what the engine would name as following the first of `tasks`, and the ids of the skip-only tasks."""
+    """Return the tasks that the engine would announce after the first of `tasks`, and the ids of skip-only tasks."""
 
     def known(task: Task) -> bool:
         return may_send_task_ahead(task, bench.settings) or may_be_skipped_ahead(task)
@@ -100,7 +100,7 @@ async def walk(
 ) -> list[Any]:
     """Run tasks as the engine would on one host: one after another, to the first that fails and is not ignored.
 
-    `told` gets the names of those whose results were there before it came to them.
+    `told` collects the names of tasks whose results arrived before their turn.
     """
     connections = Connections(SharedDiskConnector(), start_runner)
     means = HostServices(connections, bench.builder)
@@ -135,14 +135,14 @@ async def walk(
 
 
 def lasting(value: Any) -> Any:
-    """Leave out what two runs never share."""
+    """Remove what varies between runs."""
     if isinstance(value, dict):
         return {name: lasting(member) for name, member in value.items() if name not in VOLATILE}
     return [lasting(member) for member in value] if isinstance(value, list) else value
 
 
 def shown(result: Any) -> dict[str, Any]:
-    """Return what is to be seen of a result, but for what takes time."""
+    """Return the visible parts of a result, except times."""
     kept = lasting(result.result)
     flags = (result.failed, result.changed, result.skipped, result.ignored, result.notify, result.register, result.name)
     return {"result": kept, "flags": flags, "store": lasting(result.store)}
@@ -160,7 +160,7 @@ def both(
 ) -> tuple[list[Any], str]:
     """Run tasks with and without sending ahead, and compare; return the results and the log of what ran.
 
-    `before` is called before each run, `told` gets the names of tasks of which was told beforehand.
+    `before` is called before each run, `told` gets the names of tasks whose results arrived early.
     """
     found: list[tuple[list[Any], str, list[Any]]] = []
     work, log = directory / "work", directory / "work" / "log"
@@ -191,7 +191,7 @@ def test_independent_tasks_go_ahead(sent: list[str], tmp_path: Path) -> None:
     assert sent == [f"t{n}" for n in range(1, 20)]
 
 
-def test_few_are_under_way_however_many_are_named(
+def test_few_tasks_are_in_flight_however_many_are_announced(
     sent: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     most: list[int] = []
@@ -255,7 +255,7 @@ def test_a_loop_that_must_wait_sends_its_items_when_it_is_due(
     assert sent == ["skips"]
 
 
-def test_the_calls_of_one_task_go_side_by_side(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_the_calls_of_one_task_go_concurrently(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     lanes: list[tuple[str, bool]] = []
     whole = RunnerSession.send
 
@@ -276,7 +276,7 @@ def test_the_calls_of_one_task_go_side_by_side(tmp_path: Path, monkeypatch: pyte
     assert ("command", True) in lanes
 
 
-def test_what_is_shown_of_items_is_rendered_when_their_task_is_due(
+def test_labels_of_items_are_rendered_when_their_task_is_due(
     items_sent: list[str], sent: list[str], tmp_path: Path
 ) -> None:
     text = """
@@ -291,7 +291,7 @@ def test_what_is_shown_of_items_is_rendered_when_their_task_is_due(
     assert sent[0] == "b {{ said.rc }}"
 
 
-def test_nothing_goes_behind_items_that_a_new_runner_took(sent: list[str], tmp_path: Path) -> None:
+def test_nothing_is_sent_ahead_after_items_that_a_new_runner_took(sent: list[str], tmp_path: Path) -> None:
     subprocess.run([sys.executable, "-m", "venv", "--copies", "--without-pip", str(tmp_path / "venv")], check=True)
     python = tmp_path / "venv" / "bin" / "python"
     ends = "{{ {2: 'exit 1', 3: 'touch PYTHON'}[item] | default('true') }}".replace("PYTHON", str(python))
@@ -304,7 +304,7 @@ def test_nothing_goes_behind_items_that_a_new_runner_took(sent: list[str], tmp_p
     assert not sent
 
 
-def test_items_behind_one_that_ended_the_runner_run_in_its_place(
+def test_items_after_one_that_ended_the_runner_run_in_a_new_one(
     items_sent: list[str], sent: list[str], tmp_path: Path
 ) -> None:
     ends = "{{ 'sleep 0.4; kill -9 $(sed -n s/PPid://p /proc/$PPID/status); sleep 9' if item == 1 else 'true' }}"
@@ -324,10 +324,10 @@ def test_nothing_starts_after_a_failure(sent: list[str], tmp_path: Path) -> None
     results, log = both(tmp_path, text)
     assert len(results) == 2
     assert not log
-    assert "t3" in sent  # it was there, and was not started
+    assert "t3" in sent  # it reached the host, and was not started
 
 
-def test_after_an_ignored_failure_all_go_on(sent: list[str], tmp_path: Path) -> None:
+def test_after_an_ignored_failure_all_continue(sent: list[str], tmp_path: Path) -> None:
     text = "- {name: a, ansible.builtin.command: 'false', ignore_errors: true}\n"
     text += "".join(f"- {{name: t{n}, {SAY.format(n=n)}}}\n" for n in range(4))
     _, log = both(tmp_path, text)
@@ -360,7 +360,7 @@ def test_after_an_ignored_failure_all_go_on(sent: list[str], tmp_path: Path) -> 
         "{name: r, ansible.builtin.template: {src: '{{ work | dirname }}/takes.j2', dest: '{{ work }}/x'}}",
     ],
 )
-def test_what_reads_an_earlier_result_waits(sent: list[str], tmp_path: Path, reader: str) -> None:
+def test_a_task_that_reads_an_earlier_result_waits(sent: list[str], tmp_path: Path, reader: str) -> None:
     (tmp_path / "takes.j2").write_text("{% include 'taken.j2' %}")
     (tmp_path / "taken.j2").write_text("taken")
     (tmp_path / "dated.j2").write_text("{{ template_run_date.year > 0 }}")
@@ -383,7 +383,7 @@ def test_the_clock_is_read_in_its_turn(tmp_path: Path) -> None:
     assert results[-1].result["stdout"] == "True"
 
 
-def test_a_template_that_stands_alone_goes_ahead(sent: list[str], tmp_path: Path) -> None:
+def test_a_self_contained_template_goes_ahead(sent: list[str], tmp_path: Path) -> None:
     (tmp_path / "alone.j2").write_text("a word from {{ truth }}, to include")
     wait_for_age(tmp_path / "alone.j2", 2 * LAG)
     first = "- {name: a, ansible.builtin.command: 'true'}\n"
@@ -391,7 +391,7 @@ def test_a_template_that_stands_alone_goes_ahead(sent: list[str], tmp_path: Path
     assert sent == ["b"]
 
 
-def test_which_python_was_found_is_read_in_its_turn(sent: list[str], tmp_path: Path) -> None:
+def test_the_discovered_python_is_read_in_its_turn(sent: list[str], tmp_path: Path) -> None:
     say = "ansible.builtin.command: \"echo {{ discovered_interpreter_python | default('none') }}\""
     text = "- {name: a, ansible.builtin.ping: {}}\n- {name: b, ansible.builtin.ping: {}}\n"
     results, _ = both(tmp_path, f"{text}- {{name: c, {say}}}\n- {{name: d, {say}}}\n", {})
@@ -418,7 +418,7 @@ def test_a_local_file_that_a_task_may_write_is_read_in_its_turn(sent: list[str],
     assert "c" in sent
 
 
-def test_of_what_is_skipped_or_only_computes_is_told_with_the_result_before_it(sent: list[str], tmp_path: Path) -> None:
+def test_skipped_and_compute_only_tasks_are_reported_with_the_previous_result(sent: list[str], tmp_path: Path) -> None:
     told: list[str] = []
     text = """
 - {name: a, ansible.builtin.command: 'true'}
@@ -439,12 +439,12 @@ def test_of_what_is_skipped_or_only_computes_is_told_with_the_result_before_it(s
 @pytest.mark.parametrize(
     ("first", "connection", "expected"),
     [
-        ("ansible.builtin.command: 'true'", "ssh", ["h0"]),  # looked ahead of while its result is waited for
-        ("ansible.builtin.command: 'true'", "local", ["h0"]),  # looked ahead of when its result is there
+        ("ansible.builtin.command: 'true'", "ssh", ["h0"]),  # the look-ahead happens while its result is awaited
+        ("ansible.builtin.command: 'true'", "local", ["h0"]),  # the look-ahead happens after its result has arrived
         ('ansible.builtin.debug: {msg: "{{ HEAVY }}"}', "ssh", []),
     ],
 )
-def test_a_result_is_not_kept_back_for_what_takes_long_to_compute(
+def test_a_result_is_not_delayed_by_a_slow_computation(
     tmp_path: Path, first: str, connection: str, expected: list[str]
 ) -> None:
     heavy, told = "range(50000) | map('string') | list | length", list[str]()  # some 20 ms
@@ -472,7 +472,7 @@ def test_a_result_is_not_kept_back_for_what_takes_long_to_compute(
         "ansible.builtin.command: 'true', changed_when: truth",
     ],
 )
-def test_of_what_may_be_otherwise_is_not_told(sent: list[str], tmp_path: Path, entry: str) -> None:
+def test_a_result_that_may_still_change_is_not_reported_early(sent: list[str], tmp_path: Path, entry: str) -> None:
     told: list[str] = []
     text = "- {name: a, ansible.builtin.command: 'true', register: said}\n"
     both(tmp_path, f"{text}- {{name: b, {entry}}}\n- {{name: c, ansible.builtin.command: 'true'}}\n", told=told)
@@ -481,7 +481,7 @@ def test_of_what_may_be_otherwise_is_not_told(sent: list[str], tmp_path: Path, e
 
 
 ITEM = "ansible.builtin.shell: 'echo item {{ item }} >> {{ log }}; exit {{ item }}'"
-"""Of a loop; fails for 1."""
+"""A loop item, which fails for 1."""
 
 ENTRIES = (
     SAY.format(n=1),
@@ -524,7 +524,7 @@ ENTRIES = (
 
 @settings(max_examples=12, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(entries=st.lists(st.sampled_from(ENTRIES), min_size=2, max_size=12))
-def test_all_is_as_without(sent: list[str], tmp_path: Path, entries: list[str]) -> None:
+def test_results_equal_those_without_look_ahead(sent: list[str], tmp_path: Path, entries: list[str]) -> None:
     directory = tmp_path / os.urandom(4).hex()
     directory.mkdir()
     lines = "".join(f"- {{name: 't{number}', {entry}}}\n" for number, entry in enumerate(entries))
@@ -568,7 +568,7 @@ def test_which_tasks(tmp_path: Path, entry: str, expected: bool) -> None:  # noq
 
 
 @pytest.mark.parametrize("ends", ["false", "true", "kill -9 $$; kill -9 $PPID"])
-def test_the_runner_bars_what_follows_a_call_that_did_not_end_well(tmp_path: Path, ends: str) -> None:
+def test_the_runner_bars_calls_after_one_that_failed(tmp_path: Path, ends: str) -> None:
     async def scene() -> None:
         module = builder().build("ansible.builtin.command")
 
@@ -607,7 +607,7 @@ def test_an_item_that_failed_bars_the_next_task_and_no_other_item(tmp_path: Path
                 call("sleep 0.05", None, 1),
                 call("false", [], 2),
                 call(f"touch {tmp_path}/a", [], 2),
-                call(f"touch {tmp_path}/b", changed, 2),  # is not started, and so are those after it
+                call(f"touch {tmp_path}/b", changed, 2),  # is not started, and neither are those after it
                 call(f"touch {tmp_path}/c", [], 2),
                 call(f"touch {tmp_path}/d", [], 3),
             ]
@@ -619,7 +619,7 @@ def test_an_item_that_failed_bars_the_next_task_and_no_other_item(tmp_path: Path
 
 
 @pytest.mark.parametrize("change", ["", "touch FILE", "rm FILE; touch FILE"])
-def test_the_runner_bars_what_was_made_of_a_file_that_changed(tmp_path: Path, change: str) -> None:
+def test_the_runner_bars_a_call_built_from_a_file_that_changed(tmp_path: Path, change: str) -> None:
     source = tmp_path / "source"
     source.write_text("")
     state = source.stat()

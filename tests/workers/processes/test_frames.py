@@ -1,4 +1,4 @@
-"""Frames come whole, however the bytes are cut."""
+"""Frames arrive whole, however the bytes are split."""
 
 from __future__ import annotations
 

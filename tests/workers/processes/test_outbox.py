@@ -1,4 +1,4 @@
-"""Frames of answers: which share one, and when they leave."""
+"""Which answers share a frame, and when frames are sent."""
 
 from __future__ import annotations
 
@@ -30,12 +30,12 @@ class Pipe:
         return False
 
     def frames(self) -> list[list[Any]]:
-        """Return the messages of each frame that left."""
+        """Return the messages of each frame that was sent."""
         return [PickleCodec.decode(payload) for payload in FrameReader().feed(b"".join(self.written))]
 
 
 def frames_of(send: Callable[[Outbox, Callable[[float], None]], object], secrets: SecretTexts) -> list[list[Any]]:
-    """Return the frames that leave in a turn in which `send` gets an outbox and what lets seconds pass."""
+    """Return the frames sent in one loop iteration, in which `send` gets an outbox and a fake sleep."""
     pipe, now = Pipe(), [100.0]
 
     def sleep(seconds: float) -> None:
@@ -53,14 +53,14 @@ def result(host: str, value: Any = 1) -> TaskResult:
     return TaskResult(host=host, task_id=1, result={"value": value})
 
 
-def test_a_result_that_cannot_travel_fails_its_task_alone() -> None:
+def test_a_result_that_cannot_be_encoded_fails_only_its_task() -> None:
     (bad, good) = frames_of(lambda outbox, _: outbox.put(result("a", lambda: None), result("b")), SecretTexts())[0]
     assert (bad.host, bad.failed) == ("a", True)
     assert "cannot be stored" in bad.result["msg"]
     assert good.result == {"value": 1}
 
 
-def test_answers_of_a_long_turn_leave_before_its_end() -> None:
+def test_answers_of_a_long_iteration_are_sent_before_its_end() -> None:
     def send(outbox: Outbox, sleep: Callable[[float], None]) -> None:
         for number in range(7):
             outbox.put(result(f"h{number}"))
@@ -70,12 +70,12 @@ def test_answers_of_a_long_turn_leave_before_its_end() -> None:
     assert hosts == [["h0"], ["h1", "h2", "h3", "h4"], ["h5", "h6"]]
 
 
-def test_what_is_foretold_leaves_with_its_result() -> None:
+def test_early_results_are_sent_with_the_previous_result() -> None:
     foretold = Foretold((result("h"),))
     assert frames_of(lambda outbox, _: outbox.put(result("h"), foretold), SecretTexts()) == [[result("h"), foretold]]
 
 
-def test_secrets_leave_before_what_may_show_them() -> None:
+def test_secrets_are_sent_before_messages_that_may_show_them() -> None:
     secrets = SecretTexts()
 
     def send(outbox: Outbox, _sleep: Callable[[float], None]) -> None:

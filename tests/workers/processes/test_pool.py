@@ -113,7 +113,7 @@ def test_a_worker_that_dies_is_replaced(make_pool: Callable[..., WorkerPool]) ->
     assert results(pool, 1)["h1"].result["msg"] == "again"
 
 
-def test_cancelling_answers_for_every_host(make_pool: Callable[..., WorkerPool]) -> None:
+def test_cancelling_answers_forevery_host(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool("command: sleep 30")
     pool.dispatch(Round(0, ("h1", "h2"), 0))
     pool.receive(0.3)
@@ -131,7 +131,7 @@ def test_progress_tells_when_a_host_begins(make_pool: Callable[..., WorkerPool])
 SKIPPED = "command: 'true'\nwhen: false"
 
 
-def test_what_is_foretold_needs_no_round(make_pool: Callable[..., WorkerPool]) -> None:
+def test_an_early_result_needs_no_round(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool(SKIPPED, SKIPPED, "debug: {msg: x}", "debug: {msg: y}", size=1, progress=True)
     pool.dispatch(RoundAhead(0, ("h1",), 0, ahead=(1, 2)))
     first = answers(pool, 1)
@@ -147,7 +147,7 @@ def test_what_is_foretold_needs_no_round(make_pool: Callable[..., WorkerPool]) -
     assert results(pool, 1)["h1"].result["msg"] == "y"
 
 
-def test_what_is_foretold_is_forgotten_where_another_task_comes(make_pool: Callable[..., WorkerPool]) -> None:
+def test_an_early_result_is_dropped_if_another_task_comes(make_pool: Callable[..., WorkerPool]) -> None:
     pool = make_pool(SKIPPED, SKIPPED, SKIPPED, "debug: {msg: y}", size=1)
     pool.dispatch(RoundAhead(0, ("h1", "h2"), 0, ahead=(1, 2)))
     answers(pool, 2)
@@ -174,7 +174,7 @@ def test_prompts_are_answered_by_the_controller(make_pool: Callable[..., WorkerP
     assert results(pool, 1)["h1"].result["user_input"].startswith("[pause]\nwho has ********:")
 
 
-def test_nobody_is_asked_before_what_came_was_given(make_pool: Callable[..., WorkerPool]) -> None:
+def test_no_prompt_appears_before_earlier_results_are_delivered(make_pool: Callable[..., WorkerPool]) -> None:
     said: list[str] = []
 
     class Terminal:
@@ -199,7 +199,7 @@ def test_nobody_is_asked_before_what_came_was_given(make_pool: Callable[..., Wor
     assert said == ["Pausing", "who"]
 
 
-def test_what_is_to_be_kept_is_asked_once(make_pool: Callable[..., WorkerPool]) -> None:
+def test_a_remembered_prompt_is_asked_once(make_pool: Callable[..., WorkerPool]) -> None:
     class Terminal:
         interactive = True
         asked = 0
@@ -213,7 +213,7 @@ def test_what_is_to_be_kept_is_asked_once(make_pool: Callable[..., WorkerPool]) 
             return f"{text}{self.asked}"
 
     terminal = Terminal()
-    prompt = make_pool(terminal=terminal)._prompt  # what workers' messages reach
+    prompt = make_pool(terminal=terminal)._prompt  # the receiver of workers' messages
     kept = [prompt(PromptRequest(1, text, echo=False, keep=True)).text for text in ("a", "a", "b")]
     plain = [prompt(PromptRequest(1, "c", echo=False)).text for _ in range(2)]
     assert (kept, plain) == (["a1", "a1", "b2"], ["c3", "c4"])
@@ -240,7 +240,7 @@ os.kill(os.getpid(), 9)
 """
 
 
-def test_a_worker_ends_in_peace_where_its_answers_are_not_read(tmp_path: Path) -> None:
+def test_a_worker_ends_quietly_if_its_answers_are_not_read(tmp_path: Path) -> None:
     setup = setup_of(Bench(tmp_path), {0: numbered(0, "debug:")})
     zygote = Zygote(lambda: None, lambda _: partial(run_worker, setup=setup))
     zygote.settle([])
@@ -258,7 +258,7 @@ def test_nothing_outlives_a_killed_controller(tmp_path: Path) -> None:
     process = subprocess.Popen([sys.executable, "-c", script], pass_fds=[theirs.fileno()])
     theirs.close()
     assert process.wait(20) == -signal.SIGKILL
-    # every process that the controller left behind holds the other end open; it is at its end when all are gone
+    # every process that the controller left behind holds the other end open, so EOF means that all are gone
     ours.settimeout(20)
     assert ours.recv(1) == b""
     ours.close()

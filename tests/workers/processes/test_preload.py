@@ -1,4 +1,4 @@
-"""The zygote that is forked when a command begins: what it has loaded."""
+"""What the early zygote has loaded when a command begins."""
 
 from __future__ import annotations
 

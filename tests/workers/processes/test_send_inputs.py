@@ -1,4 +1,4 @@
-"""What was parsed reaches workers, by inheritance or as bytes, and the run is the same either way."""
+"""Parsed inputs reach workers by inheritance or as bytes, and the run is the same either way."""
 
 from __future__ import annotations
 
@@ -88,13 +88,13 @@ def run(directory: Path, *words: str, cores: set[int] | None = None) -> tuple[in
 
 
 def lines(out: str) -> list[str]:
-    """Return the lines of an output but for times, sorted: with one core hosts answer in another order."""
+    """Return the sorted lines of an output without times. With one core, hosts answer in another order."""
     return sorted(line for line in out.splitlines() if "delta" not in line)
 
 
 @pytest.mark.skipif(len(os.sched_getaffinity(0)) < 2, reason="one core: there is no early zygote")
 @pytest.mark.parametrize("more", [(), ("-e", '{"x": {"deep": [1, "{{ of_group }}"]}}', "-v"), ("--check", "--diff")])
-def test_a_run_is_the_same_whether_it_was_handed_over_or_inherited(project: Path, more: tuple[str, ...]) -> None:
+def test_a_run_is_the_same_whether_inputs_were_sent_or_inherited(project: Path, more: tuple[str, ...]) -> None:
     words = ("-i", "inventory", "-e", "x=1", *more, "site.yml")
     handed = run(project, *words)
     inherited = run(project, *words, cores={min(os.sched_getaffinity(0))})
@@ -135,7 +135,7 @@ def inputs_with(**changes: Any) -> WorkerInputs:
     return WorkerInputs(**given | changes)
 
 
-def test_little_goes_to_the_zygote_that_is_there_much_to_a_new_one() -> None:
+def test_small_inputs_go_to_the_running_zygote_and_large_ones_to_a_new_one() -> None:
     for extra_vars, kept in ({"x": "y"}, True), ({"x": "y" * MOST_BYTES}, False), ({"x": lambda: 0}, False):
         early = early_zygote()
         given = inputs_with(extra_vars=extra_vars)
@@ -150,7 +150,7 @@ def test_little_goes_to_the_zygote_that_is_there_much_to_a_new_one() -> None:
         early.close()  # nothing, the second time
 
 
-def test_what_is_packed_is_whole() -> None:
+def test_packed_inputs_are_complete() -> None:
     data = packed(inputs_with(extra_vars={"x": [1, "z"]}))
     assert data is not None
     found = pickle.loads(data)  # our own
@@ -213,7 +213,7 @@ def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple
     os.close(theirs)
     process.wait(20)
     os.set_blocking(ours, False)
-    assert os.read(ours, 1) == b""  # at its end: nobody holds the other one any more
+    assert os.read(ours, 1) == b""  # EOF: no process holds the other end any more
     os.close(ours)
 
 
@@ -225,7 +225,7 @@ def test_a_command_that_ends_early_leaves_no_process(project: Path, words: tuple
         ("ANSIBLE_CACHE_PLUGIN", "jsonfile", "needs a directory"),
     ],
 )
-def test_settings_of_no_use_are_told_once_and_by_the_controller(
+def test_unused_settings_are_reported_once_and_by_the_controller(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, variable: str, value: str, said: str
 ) -> None:
     (tmp_path / "site.yml").write_text("- hosts: localhost\n  tasks: [{debug: {msg: x}}]\n")

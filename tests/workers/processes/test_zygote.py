@@ -18,7 +18,7 @@ from pyplay.diagnostics.errors import WorkerError
 from pyplay.workers.processes.zygote import Zygote
 
 
-def test_it_ends_quietly_when_the_controller_is_gone_before_its_answer(tmp_path: Path) -> None:
+def test_the_zygote_ends_quietly_when_the_controller_is_gone_before_its_answer(tmp_path: Path) -> None:
     gone = tmp_path / "gone"
 
     def slowly(_: object) -> Any:
@@ -41,7 +41,7 @@ def test_it_ends_quietly_when_the_controller_is_gone_before_its_answer(tmp_path:
     os.close(before)
 
 
-def test_it_loads_settles_and_forks_in_this_order() -> None:
+def test_the_zygote_loads_settles_and_forks_in_this_order() -> None:
     ours, theirs = os.pipe()
 
     def work(channel: socket.socket) -> None:
@@ -66,7 +66,7 @@ def test_it_loads_settles_and_forks_in_this_order() -> None:
     os.close(theirs)
 
 
-def test_one_that_is_expected_is_forked_before_it_is_asked_for() -> None:
+def test_an_expected_worker_is_forked_before_it_is_requested() -> None:
     ours, theirs = os.pipe()
     before = files()
     zygote = Zygote(nothing, lambda _: lambda _: os.write(theirs, b"w"))
@@ -85,7 +85,7 @@ def test_one_that_is_expected_is_forked_before_it_is_asked_for() -> None:
     os.close(theirs)
 
 
-def test_one_that_was_expected_in_vain_ends_with_the_zygote(capfd: pytest.CaptureFixture[str]) -> None:
+def test_an_unused_worker_ends_with_the_zygote(capfd: pytest.CaptureFixture[str]) -> None:
     ours, theirs = os.pipe()
     before = files()
     zygote = Zygote(nothing, lambda _: lambda channel: os.write(theirs, channel.recv(1) or b"end"))
@@ -113,7 +113,7 @@ def no_fork() -> int:
 
 
 def files() -> set[str]:
-    """Return what is open in this process, pipes and sockets by number. What earlier tests left may go at any time."""
+    """Return this process's open pipes and sockets. Leftovers of earlier tests may close at any time."""
     found = set[str]()
     for entry in Path("/proc/self/fd").iterdir():
         with suppress(FileNotFoundError):
@@ -125,7 +125,7 @@ def files() -> set[str]:
     ("end", "told"), [(signal.SIGKILL, "killed by SIGKILL"), (signal.SIGTERM, "killed by SIGTERM")]
 )
 @pytest.mark.parametrize("when", ["before settle", "before fork", "expecting", "after fork"])
-def test_one_that_is_killed_at_any_time_is_told_as_what_it_is(end: signal.Signals, told: str, when: str) -> None:
+def test_a_zygote_that_is_killed_at_any_time_is_reported_as_killed(end: signal.Signals, told: str, when: str) -> None:
     before = files()
     zygote = Zygote(nothing, nothing)
     if when != "before settle":
@@ -144,7 +144,7 @@ def test_one_that_is_killed_at_any_time_is_told_as_what_it_is(end: signal.Signal
     assert files() <= before
 
 
-def test_one_that_ends_by_a_bug_has_told_it_and_is_known_by_it(capfd: pytest.CaptureFixture[str]) -> None:
+def test_a_zygote_that_dies_of_a_bug_reports_it_once(capfd: pytest.CaptureFixture[str]) -> None:
     zygote = Zygote(nothing, buggy)
     zygote.settle([])
     with pytest.raises(WorkerError, match="has exited: exit status 70") as caught:
@@ -156,7 +156,7 @@ def test_one_that_ends_by_a_bug_has_told_it_and_is_known_by_it(capfd: pytest.Cap
     )
 
 
-def test_a_process_that_the_system_refuses_is_no_bug(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_process_that_the_system_refuses_is_not_a_bug(monkeypatch: pytest.MonkeyPatch) -> None:
     before = files()
     # Patched: the limit on processes does not apply to root, so a real fork cannot be made to fail.
     zygote = Zygote(lambda: setattr(os, "fork", no_fork), nothing)

@@ -1,4 +1,4 @@
-"""Waiting for jobs in the background: their time is that of the clock, whatever the host does."""
+"""Waiting for background jobs: the time limit follows the clock, whatever the host does."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ STARTED = {"ansible_job_id": "j1", "started": True, "finished": False}
 
 @dataclass
 class Host:
-    """A remote whose answers are given by a coroutine; counts the questions."""
+    """A fake remote whose answers come from a coroutine. It counts the polls."""
 
     answer: Callable[[int], Awaitable[dict[str, Any]]]
     asked: int = 0
@@ -57,7 +57,7 @@ async def _away(asked: int) -> dict[str, Any]:
 @pytest.mark.parametrize(
     ("answer", "message"), [(_hang, "no answer after the job's time limit of 2 s"), (_away, "no answer")]
 )
-def test_a_host_that_is_away_costs_no_more_than_the_time_of_the_job(
+def test_an_unreachable_host_costs_no_more_than_the_time_of_the_job(
     answer: Callable[[int], Awaitable[dict[str, Any]]], message: str
 ) -> None:
     begin = time.monotonic()
@@ -66,7 +66,7 @@ def test_a_host_that_is_away_costs_no_more_than_the_time_of_the_job(
     assert 1.9 < time.monotonic() - begin < 4
 
 
-def test_a_host_that_comes_back_in_time_is_asked_on() -> None:
+def test_a_host_that_comes_back_in_time_is_polled_again() -> None:
     async def answer(asked: int) -> dict[str, Any]:
         if asked == 1:
             raise HostUnreachable("h", "a", "away")

@@ -1,4 +1,4 @@
-"""What a task that another host does sees of the connection: seen in ansible-core 2.21."""
+"""The connection variables that a delegated task sees, as observed in ansible-core 2.21."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from pyplay.workers.task.delegate_words import delegate_words, delegated_vars
         ((), ("ansible_connection", "ansible_ssh_host"), {}),
     ],
 )
-def test_what_is_known_without_a_look_at_the_delegate(here: Any, there: Any, plain: dict[str, str]) -> None:
+def test_variables_known_without_reading_the_delegate(here: Any, there: Any, plain: dict[str, str]) -> None:
     found = delegate_words("d", here, there, "ssh")
     assert {name: text for name, text in found.items() if "{{" not in text} == plain
 
@@ -36,10 +36,10 @@ def test_what_is_known_without_a_look_at_the_delegate(here: Any, there: Any, pla
         ),
     ],
 )
-def test_what_the_delegate_says(here: Any, there: Any, templates: set[str]) -> None:
+def test_variables_from_the_delegate(here: Any, there: Any, templates: set[str]) -> None:
     found = delegate_words("d", here, there, "ssh")
     assert {name for name, text in found.items() if "{{" in text} == templates
 
 
-def test_delegates_out_of_the_inventory_have_some_variables() -> None:
+def test_delegates_outside_the_inventory_have_some_variables() -> None:
     assert "default({'inventory_hostname': \"d\", 'ansible_host': \"d\"})" in delegated_vars("d")["d"]

@@ -1,4 +1,4 @@
-"""module_defaults: entries of inner levels replace outer ones as a whole; groups lie beneath a module's own."""
+"""module_defaults: inner entries replace outer ones as a whole, and a module's own entry overrides a group's."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a task in check mode may lack, since one before it would have made it."""
+"""In check mode, a task may depend on something that an earlier task would have created."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def lacking(kind: str, name: str) -> dict[str, Any]:
         ("set_fact", {"x": 1}, "user", "u", False),
     ],
 )  # fmt: skip
-def test_what_an_earlier_task_may_have_made_is_forgiven(
+def test_a_missing_prerequisite_that_an_earlier_task_may_create_is_excused(
     module: str,
     args: dict[str, Any],
     kind: str,
@@ -63,7 +63,7 @@ def test_what_an_earlier_task_may_have_made_is_forgiven(
 
 
 @pytest.mark.parametrize("result", [{"changed": False}, {"failed": True, "changed": False}])
-def test_what_changed_nothing_made_nothing(result: dict[str, Any]) -> None:
+def test_an_unchanged_task_creates_nothing(result: dict[str, Any]) -> None:
     predictions = Predictions()
     predictions.settle("h", "group", {"name": "g"}, result)
     assert predictions.settle("h", "user", {}, lacking("group", "g"))["failed"]
@@ -75,7 +75,7 @@ def test_a_command_that_was_skipped_may_have_made_anything() -> None:
     assert not predictions.settle("h", "user", {}, lacking("group", "g")).get("failed")
 
 
-def test_what_would_be_read_is_skipped() -> None:
+def test_reading_a_predicted_file_is_skipped() -> None:
     predictions = Predictions()
     predictions.settle("h", "copy", {"dest": "/etc/x"}, dict(CHANGED))
     result = predictions.settle("h", "slurp", {"src": "/etc/x"}, lacking("path", "/etc/x"))

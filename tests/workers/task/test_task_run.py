@@ -1,4 +1,4 @@
-"""Running one task on one host: conditions, loops, retries, verdicts, and what the controller is told.
+"""Running one task on one host: conditions, loops, retries, verdicts, and messages to the controller.
 
 Keys and values are those that ansible-core 2.21 registers for the same tasks.
 """
@@ -177,7 +177,7 @@ def test_what_is_registered(bench: Bench, text: str, expected: dict[str, Any]) -
         ),
     ],
 )
-def test_faults_fail_the_task_and_name_their_place(bench: Bench, text: str, said: str) -> None:
+def test_errors_fail_the_task_and_name_their_place(bench: Bench, text: str, said: str) -> None:
     bench.base["ansible_connection"] = "local" if "winrm" not in text else None
     result = bench.run(text)
     assert result.failed
@@ -206,14 +206,14 @@ def test_keywords_that_render_to_nothing_are_not_set(bench: Bench) -> None:
         pytest.param("loop: [1, 2]\nloop_control: {loop_var: fresh}", None, id="its own"),
     ],
 )
-def test_a_loop_variable_that_hides_another_is_told_once(bench: Bench, loop: str, told: str | None) -> None:
+def test_a_loop_variable_that_hides_another_is_reported_once(bench: Bench, loop: str, told: str | None) -> None:
     bench.base.update(item=0, other=0)
     first, second = bench.run(f"debug: {{msg: hi}}\n{loop}").result["results"]
     assert [f"loop variable {told!r}" in warning for warning in first.get("warnings", ())] == [True] * bool(told)
     assert "warnings" not in second
 
 
-def test_a_break_when_that_is_no_condition_fails_the_item_and_ends_the_loop(bench: Bench) -> None:
+def test_a_break_when_that_is_not_a_condition_fails_the_item_and_ends_the_loop(bench: Bench) -> None:
     result = bench.run("debug: {msg: hi}\nloop: [1, 2]\nloop_control: {break_when: nowhere}")
     (item,) = result.result["results"]
     assert item["failed"]
@@ -231,13 +231,13 @@ def test_attempts_that_run_out_fail_the_task_unless_failed_when_says_otherwise(
     assert (result.failed, result.result["attempts"]) == (failed, 2)
 
 
-def test_an_environment_that_is_no_mapping_is_passed_over_with_a_warning(bench: Bench) -> None:
+def test_an_environment_that_is_not_a_mapping_is_ignored_with_a_warning(bench: Bench) -> None:
     result = bench.run("command: printenv A\nenvironment: [1, {A: b}]")
     assert result.result["stdout"] == "b"
     assert any("environment" in text for text in result.result["warnings"])
 
 
-def test_items_are_told_as_they_end_with_their_labels(bench: Bench) -> None:
+def test_items_are_reported_as_they_end_with_their_labels(bench: Bench) -> None:
     bench.run("debug: {msg: hi}\nloop: [a, b]\nloop_control: {label: 'L{{ item }}'}")
     assert [(item.label, item.result["item"]) for item in bench.items] == [("La", "a"), ("Lb", "b")]
 
@@ -255,7 +255,7 @@ def test_a_label_that_cannot_be_rendered_is_a_warning(bench: Bench) -> None:
     assert "'nowhere' is undefined" in result.result["results"][0]["warnings"][0]
 
 
-def test_no_log_that_cannot_be_told_hides_a_result_but_no_skipped_task_fails(bench: Bench) -> None:
+def test_an_invalid_no_log_hides_a_result_but_fails_no_skipped_task(bench: Bench) -> None:
     assert bench.run("debug: {msg: hi}\nno_log: '{{ nope }}'\nwhen: false").skipped
     result = bench.run("debug: {msg: hi}\nno_log: '{{ nope }}'")
     assert (result.failed, result.private) == (True, True)
@@ -313,7 +313,7 @@ def test_loop_control_gives_index_and_neighbours(bench: Bench) -> None:
     assert (first["ansible_loop_var"], first["ansible_index_var"], first["ix"], first["it"]) == ("it", "ix", 0, "a")
 
 
-def test_what_a_module_says_stays_where_a_loop_variable_has_its_name(bench: Bench) -> None:
+def test_a_module_result_keeps_a_key_that_has_the_name_of_a_loop_variable(bench: Bench) -> None:
     found = bench.run("command: echo 1\nloop: [a]\nloop_control: {loop_var: cmd, index_var: stdout}").result["results"][
         0
     ]
@@ -351,7 +351,7 @@ def test_until_that_never_holds_fails(bench: Bench) -> None:
     assert (result.result["attempts"], len(bench.items), result.result["msg"]) == (2, 2, "hi")
 
 
-def test_until_that_never_holds_is_named_where_nothing_else_is_said(bench: Bench) -> None:
+def test_until_that_never_holds_is_named_if_there_is_no_other_message(bench: Bench) -> None:
     result = bench.run("set_fact: {x: 1}\nuntil: [true, x == 2]\nretries: 1\ndelay: 0")
     assert result.result["msg"] == "until was still false after 1 attempt: True and x == 2"
 
@@ -437,7 +437,7 @@ def test_environment_and_register_names(bench: Bench) -> None:
     assert (result.result["stdout"], result.register) == ("2", "out")
 
 
-def test_includes_tell_what_each_item_wants(bench: Bench) -> None:
+def test_includes_report_the_file_of_each_item(bench: Bench) -> None:
     result = bench.run(
         "include_tasks: '{{ item }}.yml'\nloop: [a, b]\nwhen: item != 'b'\nkind: include_tasks\nvars: {v: '{{ w }}'}"
     )
@@ -448,7 +448,7 @@ def test_includes_tell_what_each_item_wants(bench: Bench) -> None:
     assert [item.result.get("skipped") for item in bench.items] == [True]
 
 
-def test_a_delegate_that_is_not_there_fails_the_task_alone(bench: Bench) -> None:
+def test_a_delegate_that_is_missing_fails_the_task_alone(bench: Bench) -> None:
     bench.hosts["gone"] = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
     result = bench.run("ping:\ndelegate_to: gone")
     assert result.failed
@@ -461,7 +461,7 @@ def test_a_delegate_that_is_not_there_fails_the_task_alone(bench: Bench) -> None
     assert (result.unreachable, result.ignored, result.failed) == (True, True, False)
 
 
-def test_a_host_that_is_not_there_is_unreachable(bench: Bench) -> None:
+def test_a_host_that_is_missing_is_unreachable(bench: Bench) -> None:
     bench.hosts["gone"] = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
     result = bench.run("ping:", host="gone")
     assert result.unreachable
@@ -483,7 +483,7 @@ def test_the_arguments_of_a_module_are_in_its_result_only_if_asked_for(
     assert ("invocation" in bench.run("command: echo hi").result) == kept
 
 
-def test_what_is_wrong_with_showing_arguments_fails_a_task_before_it_starts(bench: Bench, tmp_path: Path) -> None:
+def test_an_invalid_setting_for_showing_arguments_fails_a_task_before_it_starts(bench: Bench, tmp_path: Path) -> None:
     bench.variables["ansible_inject_invocation"] = Trusted("{{ nothing }}", Origin("site.yml", 1, 1))
     result = bench.run(f"file: {{path: {tmp_path}/new, state: touch}}")
     assert result.failed
@@ -502,7 +502,7 @@ def test_a_keyword_that_a_local_action_does_not_need_is_rendered_all_the_same(be
 
 
 @pytest.mark.parametrize("keyword", ["changed_when", "failed_when"])
-def test_a_failure_before_a_condition_that_cannot_be_told_is_kept(bench: Bench, keyword: str) -> None:
+def test_a_failure_before_a_condition_that_cannot_be_evaluated_is_kept(bench: Bench, keyword: str) -> None:
     failed = bench.run(f"fail: {{msg: first}}\n{keyword}: nowhere").result
     assert failed["msg"] == "first"
     assert "nowhere" in failed[f"{keyword}_result"]
@@ -531,7 +531,7 @@ def test_a_failure_before_a_condition_that_cannot_be_told_is_kept(bench: Bench, 
         "when: false\nloop: [1, 2]",
     ],
 )
-def test_what_a_skipped_task_gives_does_not_depend_on_how_soon_that_is_seen(bench: Bench, words: str) -> None:
+def test_the_result_of_a_skipped_task_does_not_depend_on_when_it_is_skipped(bench: Bench, words: str) -> None:
     text = f"command: 'true'\n{words}"
     quick = bench.run(text)
     bench.environment.reported.clear()
@@ -549,7 +549,7 @@ def test_a_failure_without_a_message_gets_one() -> None:
     assert "msg" not in outcome.completed({"rc": 0})
 
 
-def test_a_failure_before_a_break_when_that_cannot_be_told_is_kept(bench: Bench) -> None:
+def test_a_failure_before_a_break_when_that_cannot_be_evaluated_is_kept(bench: Bench) -> None:
     result = bench.run("fail: {msg: first}\nloop: [1, 2]\nloop_control: {break_when: nowhere}")
     (item,) = result.result["results"]
     assert item["msg"] == "first"

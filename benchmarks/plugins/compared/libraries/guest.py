@@ -1,4 +1,4 @@
-"""What the stand-ins for libraries in this directory reach."""
+"""The fake guest that the stand-in libraries in this directory connect to."""
 
 import subprocess
 from pathlib import Path

@@ -56,7 +56,7 @@ def test_a_handler_that_is_owed_runs_in_the_next_apply(pyplay: CommandLine) -> N
     assert tree(pyplay)["log"] == "ran\n"
 
 
-def test_a_task_that_has_done_its_work_keeps_what_it_made(pyplay: CommandLine) -> None:
+def test_a_task_that_is_skipped_because_it_is_done_keeps_its_resources(pyplay: CommandLine) -> None:
     pyplay.write({"t/other": "", "more.yml": json.dumps([copy("included")])})
     tasks = [
         {"stat": {"path": "t/first"}, "register": "found"},
@@ -79,7 +79,7 @@ def test_a_task_that_has_done_its_work_keeps_what_it_made(pyplay: CommandLine) -
     assert before.keys() - tree(pyplay).keys() == {"switched", "deleted", "one"}
 
 
-def test_an_idle_task_keeps_what_it_made_however_it_is_rewritten(pyplay: CommandLine) -> None:
+def test_an_idle_task_keeps_its_resources_however_it_is_rewritten(pyplay: CommandLine) -> None:
     def once(task: dict[str, Any]) -> dict[str, Any]:
         return task | {"when": "not probe.stat.exists"}
 
@@ -110,7 +110,7 @@ def test_an_idle_task_keeps_what_it_made_however_it_is_rewritten(pyplay: Command
     assert (len(before), before.keys() - tree(pyplay).keys()) == (10, {"deleted"})
 
 
-def test_what_a_host_of_another_inventory_delegated_stays(pyplay: CommandLine) -> None:
+def test_resources_delegated_by_a_host_of_another_inventory_stay(pyplay: CommandLine) -> None:
     pyplay.write({"t/pool": ""})
     tasks = [{"lineinfile": {"path": "t/pool", "line": "{{ inventory_hostname }}"}, "delegate_to": "lb"}]
     apply(pyplay, tasks, "-clocal", "-iweb1,lb", hosts="web*")

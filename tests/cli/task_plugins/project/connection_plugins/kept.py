@@ -1,4 +1,4 @@
-"""Hands out its processes, as the plugins for chroots, jails and zones do."""
+"""Exposes its processes, as the plugins for chroots, jails and zones do."""
 
 from subprocess import PIPE, Popen
 

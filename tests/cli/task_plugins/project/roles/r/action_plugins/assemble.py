@@ -1,4 +1,4 @@
-"""Takes the place of `assemble`, and is `template` with one more option."""
+"""Overrides `assemble`, and behaves like `template` with one more option."""
 
 from ansible.plugins.action.template import ActionModule as Template
 
