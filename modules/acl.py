@@ -44,12 +44,12 @@ OPTIONS = {
     "returns": {"acl": "The ACL entries.", "msg": "What was done."},
 }
 
-BATCH = 200
-"""Files that are held open for one call of setfacl."""
+BATCH_SIZE = 200
+"""The maximum number of files that are kept open for one call of setfacl."""
 
 
 def split_entry(entry, module):
-    """Return (default, type, entity, permissions) of a written entry."""
+    """Split an entry such as `default:user:joe:rwx` into (is default, type, entity, permissions)."""
     fields = entry.split(":")
     default = fields[0].lower().startswith("d") and len(fields) > 2
     if default:
@@ -70,7 +70,7 @@ def build_entry(kind, entity, permissions, nfs):
     return "%s:%s%s" % (kind, entity, ":" + permissions if permissions else "")
 
 
-def command(module, action, entry=None, test=False):
+def build_argv(module, action, entry=None, test=False):
     """Return the arguments for getfacl or setfacl, without the files."""
     args = module.args
     nfs = args["use_nfsv4_acls"]
@@ -96,86 +96,94 @@ def command(module, action, entry=None, test=False):
     return words if nfs else words + ["--"]
 
 
-def lines_of(module, words, batch=None):
-    """Run a program on `path`, or on a batch of (held file, its path), and return the lines that are not comments."""
-    names = {held.name: path for held, path in batch or ()}
-    descriptors = tuple(held.descriptor for held, _ in batch or () if held.descriptor >= 0)
+def run_for_lines(module, words, batch=None):
+    """Run getfacl or setfacl, and return its output lines without comments. Fails if the program does.
 
-    def readable(text):
+    The program works on the `path` option, or on `batch` if one is given. `batch` is a list of (open file, path) from
+    `open_targets`.
+    """
+    names = {handle.name: path for handle, path in batch or ()}
+    descriptors = tuple(handle.descriptor for handle, _ in batch or () if handle.descriptor >= 0)
+
+    def restore_paths(text):
         return re.sub(r"/proc/self/fd/\d+", lambda match: names.get(match.group(), match.group()), text)
 
     rc, out, err = module.run_command(words + (list(names) or [module.args["path"]]), pass_fds=descriptors)
     if rc != 0:
-        shown, out, err = " ".join(words + [module.args["path"]]), readable(out), readable(err)
-        msg = ": ".join(["%s exited with status %d" % (shown, rc)] + (err or out).strip().splitlines()[-1:])
-        module.fail(msg, lacks=unknown_entity(module.args), cmd=shown, rc=rc, stdout=out, stderr=err)
+        command_line, out, err = " ".join(words + [module.args["path"]]), restore_paths(out), restore_paths(err)
+        msg = ": ".join(["%s exited with status %d" % (command_line, rc)] + (err or out).strip().splitlines()[-1:])
+        module.fail(msg, lacks=find_unknown_entity(module.args), cmd=command_line, rc=rc, stdout=out, stderr=err)
     return [line.strip() for line in out.splitlines() if line.strip() and not line.startswith("#")]
 
 
-def targets(args):
-    """Yield (`files.FileHandle`, path) of `path` and, with `recursive`, of everything below it.
+def open_targets(args):
+    """Yield (open file, path) for the `path` option and, with `recursive`, for everything below it.
 
-    The caller closes the handles.
+    The caller must close the files.
     """
     top = os.path.realpath(args["path"]) if args["follow"] else os.path.abspath(args["path"])
     yield files.FileHandle(top), args["path"]
     if not args["recursive"] or not os.path.isdir(top):
         return
-    for base, directories, names, parent in os.fwalk(top, onerror=unless_gone):
+    for base, directories, names, parent in os.fwalk(top, onerror=raise_unless_missing):
         for name in directories + names:
             path = os.path.join(base, name)
             with contextlib.suppress(FileNotFoundError):
                 yield files.FileHandle(name, parent, path), path
 
 
-def unless_gone(error):
-    """Raise the error of a walk, unless its path was removed in the meantime."""
+def raise_unless_missing(error):
+    """Raise an error from `os.fwalk`, unless it only says that a file was removed during the walk."""
     if not isinstance(error, FileNotFoundError):
         raise error
 
 
 def takes_entry(args, mode):
-    """Whether setfacl applies to a file with this mode. It skips links, and default ACLs of files in a tree."""
+    """Whether setfacl should be run on a file with this mode.
+
+    Links have no ACL. Only directories have a default ACL, so a recursive change of it skips other files.
+    """
     return stat.S_ISDIR(mode) or not (stat.S_ISLNK(mode) or (args["recursive"] and args["default"]))
 
 
-def change(module, action, entry):
-    """Set or remove an entry and return whether any list differed. Raises OSError, ModuleFailed.
+def change_posix_acl(module, action, entry):
+    """Set or remove an entry, and return whether any ACL changed. Raises OSError, ModuleFailed.
 
-    setfacl gets descriptors. Given paths, it checks for a link and then writes by name, which a user can race.
+    setfacl is given open descriptors instead of paths. With a path, it first checks for a link and then writes by name,
+    so another user could put a link there in between.
     """
-    changed, remaining = False, targets(module.args)
+    changed, remaining = False, open_targets(module.args)
     while True:
         with contextlib.ExitStack() as stack:
-            batch = [(stack.enter_context(held), path) for held, path in itertools.islice(remaining, BATCH)]
+            batch = [(stack.enter_context(handle), path) for handle, path in itertools.islice(remaining, BATCH_SIZE)]
             if not batch:
                 return changed
-            batch = [(held, path) for held, path in batch if takes_entry(module.args, held.status.st_mode)]
-            rehearsal = lines_of(module, command(module, action, entry, test=True), batch) if batch else []
-            if any(not line.endswith("*,*") for line in rehearsal):  # setfacl marks an unchanged list with *
+            batch = [(handle, path) for handle, path in batch if takes_entry(module.args, handle.status.st_mode)]
+            test_output = run_for_lines(module, build_argv(module, action, entry, test=True), batch) if batch else []
+            if any(not line.endswith("*,*") for line in test_output):  # setfacl marks an unchanged list with *
                 changed = True
                 if not module.check_mode:
-                    lines_of(module, command(module, action, entry), batch)
+                    run_for_lines(module, build_argv(module, action, entry), batch)
 
 
-def unknown_entity(args):
+def find_unknown_entity(args):
     """Return (kind, name) of the entry's user or group if it does not exist on the host, otherwise None."""
     kind, name = args["etype"], args["entity"]
     find = {"user": accounts.find_user, "group": accounts.find_group}.get(kind)
     return None if not name or find is None or name.isdigit() or find(name) is not None else (kind, name)
 
 
-def change_nfs(module, action, entry):
+def change_nfs_acl(module, action, entry):
     """Set or remove an entry of an NFSv4 list and return whether the list differed."""
-    present = any(line.replace(" ", "") == entry for line in lines_of(module, command(module, "get")))
+    present = any(line.replace(" ", "") == entry for line in run_for_lines(module, build_argv(module, "get")))
     changed = present != (action == "set")
     if changed and not module.check_mode:
-        lines_of(module, command(module, action, entry))
+        run_for_lines(module, build_argv(module, action, entry))
     return changed
 
 
 def check_options(module):
-    """Reject invalid option combinations, and parse the written entry."""
+    """Fail if the options are incompatible. Split the `entry` option into the options that it stands for."""
     args = module.args
     state = args["state"]
     if not os.path.lexists(args["path"]):
@@ -200,7 +208,7 @@ def check_options(module):
 
 
 def run(module):
-    """Set, remove or read."""
+    """Set or remove the entry as `state` asks, and return the resulting ACL."""
     args = module.args
     check_options(module)
     state, nfs = args["state"], args["use_nfsv4_acls"]
@@ -210,11 +218,11 @@ def run(module):
         entry = args["entry"] if nfs and args["entry"] else build_entry(args["etype"], args["entity"], permissions, nfs)
         action = "set" if state == "present" else "remove"
         try:
-            changed = (change_nfs if nfs else change)(module, action, entry)
+            changed = (change_nfs_acl if nfs else change_posix_acl)(module, action, entry)
         except OSError as error:
             module.fail("cannot change the ACLs of %s: %s" % (args["path"], error))
         msg = "%s is %s" % (entry, state)
-    return {"changed": changed, "msg": msg, "acl": lines_of(module, command(module, "get"))}
+    return {"changed": changed, "msg": msg, "acl": run_for_lines(module, build_argv(module, "get"))}
 
 
 if __name__ == "__main__":

@@ -106,17 +106,17 @@ OPTIONS = {
 
 
 class Apt:
-    """One call, with its options as apt-get arguments."""
+    """The state of one module call. Runs apt-get with the arguments that the task's options translate to."""
 
     def __init__(self, module):
         """Store the module."""
         self.module = module
         self.args = module.args
         self.check = module.check_mode
-        self.cache = {}  # the package list status, reported when installing
+        self.cache = {}  # result keys about the package lists; see `record_cache_status`
 
     def options(self):
-        """Return the options that every apt-get here gets."""
+        """Return the arguments that are passed to every apt-get call."""
         args = self.args
         words = ["-y", "-q", "-o", "DPkg::Lock::Timeout=%d" % args["lock_timeout"]]
         for option in args["dpkg_options"].split(","):
@@ -138,11 +138,11 @@ class Apt:
             words.append("--simulate")
         return words
 
-    def tell_cache(self, updated):
-        """Include in results and failures whether the package lists changed, and their age."""
+    def record_cache_status(self, updated):
+        """Store whether the package lists changed, and when they were updated, for the result."""
         self.cache = {"cache_updated": updated, "cache_update_time": apt.cache_time()}
 
-    def get(self, *words):
+    def run_apt_get(self, *words):
         """Run apt-get and return the result. If it fails, the module fails with its output."""
         argv = ["apt-get"] + self.options() + list(words)
         with RcPolicy(None if self.check else self.args["policy_rc_d"]):
@@ -200,7 +200,7 @@ def update_cache(task):
     delay = 1.0
     for attempt in range(max(args["update_cache_retries"], 1)):
         if attempt:
-            time.sleep(min(delay, args["update_cache_retry_max_delay"]) + random.random())  # a pause
+            time.sleep(min(delay, args["update_cache_retry_max_delay"]) + random.random())  # with jitter
             delay *= 2
         argv = ["apt-get", "-q", "-o", "APT::Update::Error-Mode=any", "update"]
         rc, out, err = apt.run_when_unlocked(argv, args["lock_timeout"])
@@ -211,10 +211,10 @@ def update_cache(task):
     return False
 
 
-def expand(task, texts):
-    """Return the specs of all names, with globs expanded to the matching packages."""
+def expand_globs(task, texts):
+    """Parse the requested package names into `apt.Spec` objects, replacing each glob by its matches."""
     specs = []
-    every = None
+    all_names = None
     for text in texts:
         spec = apt.Spec(text)
         if not spec.globbed:
@@ -223,38 +223,40 @@ def expand(task, texts):
         if task.args["state"] == "absent":
             names = [name for name, info in apt.installed([spec.name]).items() if ":" not in name and info]
         else:
-            every = every or apt.all_names()
-            names = fnmatch.filter(every, spec.name)
+            all_names = all_names or apt.all_names()
+            names = fnmatch.filter(all_names, spec.name)
         if not names and not (task.args["state"] == "absent" and fnmatch.filter(apt.all_names(), spec.name)):
             task.module.fail("no package matches %r" % spec.name, lacks=("package", spec.name))
         specs += [apt.Spec(spec.text.replace(spec.name, name, 1)) for name in sorted(names)]
     return specs
 
 
-def missing(task, specs):
+def install_arguments(task, specs):
     """Return the apt-get install arguments for the packages that are missing or at the wrong version."""
-    have = apt.installed([spec.name for spec in specs]) if specs else {}
+    installed = apt.installed([spec.name for spec in specs]) if specs else {}
     latest = task.args["state"] == "latest"
-    open_specs = []
+    pending = []
     for spec in specs:
-        version, status = have.get(spec.name, ("", ""))
+        version, status = installed.get(spec.name, ("", ""))
         is_installed = status == "installed"
         if is_installed and not latest and spec.accepts(version):
             continue
-        open_specs.append((spec, version if is_installed else None))
-    if not open_specs:
+        pending.append((spec, version if is_installed else None))
+    if not pending:
         return []
-    known = apt.available([spec.name for spec, _ in open_specs], task.args["default_release"])
+    available_by_name = apt.available([spec.name for spec, _ in pending], task.args["default_release"])
     if task.args["only_upgrade"]:
-        open_specs = [(spec, version) for spec, version in open_specs if version or spec.name not in known]
-    unreal = [spec.name for spec, _ in open_specs if spec.name not in known]
-    unreal += [spec.name for spec, version in open_specs if version is None and not _candidate(known.get(spec.name))]
-    there = apt.provided(unreal) if unreal else set()
+        pending = [(spec, version) for spec, version in pending if version or spec.name not in available_by_name]
+    maybe_virtual = [spec.name for spec, _ in pending if spec.name not in available_by_name]
+    maybe_virtual += [
+        spec.name for spec, version in pending if version is None and not _candidate(available_by_name.get(spec.name))
+    ]
+    provided = apt.provided(maybe_virtual) if maybe_virtual else set()
     words = []
-    for spec, version in open_specs:
-        if spec.name in there and spec.version is None:
+    for spec, version in pending:
+        if spec.name in provided and spec.version is None:
             continue
-        word = _choose(task, spec, version, known.get(spec.name))
+        word = _install_argument(task, spec, version, available_by_name.get(spec.name))
         if word:
             words.append(word)
     return words
@@ -264,26 +266,30 @@ def _candidate(available):
     return available.candidate if available is not None else None
 
 
-def _choose(task, spec, version, available):
-    """Return the apt-get argument for one package, or "" if there is nothing to do."""
+def _install_argument(task, spec, version, available):
+    """Return the apt-get argument for one package, or "" if there is nothing to do.
+
+    `version` is the installed version, or None. `available` describes what the package lists offer, and is None if they
+    do not contain the package.
+    """
     if not _candidate(available) and not (available and available.versions):
         if version is not None and spec.version is None:
-            return ""  # installed, and no list knows a newer one
+            return ""  # it is installed, and the package lists have no other version
         if spec.version is None and apt.virtual(spec.name):
             return spec.name
         task.module.fail("no package matching %r is available" % spec.name, lacks=("package", spec.name))
     if spec.version is None:
         return "" if version == available.candidate else spec.name
     if spec.version_at_least and available.candidate and spec.accepts(available.candidate):
-        wanted = available.candidate
+        wanted_version = available.candidate
     else:
-        fitting = [item for item in available.versions if spec.accepts(item)]
-        if not fitting:
-            there = ", ".join(available.versions)
-            text = "no version %r of %s is available; available versions: %s" % (spec.version, spec.name, there)
+        matching_versions = [item for item in available.versions if spec.accepts(item)]
+        if not matching_versions:
+            versions = ", ".join(available.versions)
+            text = "no version %r of %s is available; available versions: %s" % (spec.version, spec.name, versions)
             task.module.fail(text, lacks=("package", spec.text), **task.cache)
-        wanted = fitting[0]  # apt lists the newest first
-    return "" if version == wanted else "%s=%s" % (spec.name, wanted)
+        wanted_version = matching_versions[0]  # apt lists the newest first
+    return "" if version == wanted_version else "%s=%s" % (spec.name, wanted_version)
 
 
 def mark_manual(task, specs):
@@ -296,29 +302,29 @@ def mark_manual(task, specs):
 
 def install(task, names):
     """Install the packages, or upgrade them for state=latest."""
-    specs = expand(task, names)
-    words = missing(task, specs)
+    specs = expand_globs(task, names)
+    words = install_arguments(task, specs)
     extra = ["--auto-remove"] if task.args["autoremove"] else []
     result = {"changed": False}
     if words:
-        result = task.get(*extra + ["install"] + words)
+        result = task.run_apt_get(*extra + ["install"] + words)
         result["changed"] = True
     elif task.args["autoremove"]:
-        result = task.get("autoremove")
+        result = task.run_apt_get("autoremove")
     mark_manual(task, specs)
     return result
 
 
 def remove(task, names):
-    """Remove the packages that are there."""
-    specs = expand(task, names)
-    have = apt.installed([spec.name for spec in specs]) if specs else {}
-    gone = ("not-installed", "") if task.args["purge"] else ("not-installed", "config-files", "")
-    words = [spec.name for spec in specs if have.get(spec.name, ("", ""))[1] not in gone]
+    """Remove those of the packages that are installed."""
+    specs = expand_globs(task, names)
+    installed = apt.installed([spec.name for spec in specs]) if specs else {}
+    removed_states = ("not-installed", "") if task.args["purge"] else ("not-installed", "config-files", "")
+    words = [spec.name for spec in specs if installed.get(spec.name, ("", ""))[1] not in removed_states]
     if not words:
-        return task.get("autoremove") if task.args["autoremove"] else {"changed": False}
+        return task.run_apt_get("autoremove") if task.args["autoremove"] else {"changed": False}
     extra = (["--purge"] if task.args["purge"] else []) + (["--auto-remove"] if task.args["autoremove"] else [])
-    result = task.get(*extra + ["remove"] + words)
+    result = task.run_apt_get(*extra + ["remove"] + words)
     result["changed"] = True
     return result
 
@@ -340,18 +346,18 @@ def install_file(task, path):
         task.module.fail("%s is not a package file: %s" % (path, err.strip()))
     name, architecture, version = out.split("\t")
     task.module.notes["package"] = "%s:%s" % (name, architecture)
-    have, status = apt.installed([name]).get(
+    installed, status = apt.installed([name]).get(
         name if architecture == "all" else "%s:%s" % (name, architecture), ("", "")
     )
     if status == "installed":
-        if apt.compare(have, "eq", version):
+        if apt.compare(installed, "eq", version):
             return {"changed": False, "stdout": "", "stderr": ""}
-        if apt.compare(version, "lt", have) and not (task.args["allow_downgrade"] or task.args["force"]):
+        if apt.compare(version, "lt", installed) and not (task.args["allow_downgrade"] or task.args["force"]):
             task.module.fail(
                 "%s %s is older than the installed version %s: set allow_downgrade to install it"
-                % (name, version, have)
+                % (name, version, installed)
             )
-    result = task.get("install", os.path.abspath(path))
+    result = task.run_apt_get("install", os.path.abspath(path))
     result["changed"] = True
     return result
 
@@ -359,7 +365,7 @@ def install_file(task, path):
 def upgrade(task, kind):
     """Upgrade all packages."""
     words = ["dist-upgrade"] if kind in ("dist", "full") else ["--with-new-pkgs", "upgrade"]
-    result = task.get(*(["--auto-remove"] if task.args["autoremove"] else []) + words)
+    result = task.run_apt_get(*(["--auto-remove"] if task.args["autoremove"] else []) + words)
     result["msg"] = result["stdout"]
     if not result["changed"]:
         del result["diff"]
@@ -368,7 +374,7 @@ def upgrade(task, kind):
 
 def repair(task):
     """Install the missing dependencies of broken packages."""
-    result = task.get("--fix-broken", "install")
+    result = task.run_apt_get("--fix-broken", "install")
     return result if result["changed"] else {"changed": False}
 
 
@@ -381,7 +387,7 @@ def check_release(task):
             task.module.fail("default_release: %s" % err.strip().replace("E: ", ""))
 
 
-def act(task, updated):
+def run_action(task, updated):
     """Perform the requested action after the cache update; `updated` is whether the package lists changed."""
     args = task.args
     if args["upgrade"] != "no":
@@ -389,7 +395,7 @@ def act(task, updated):
     if args["deb"]:
         return install_file(task, args["deb"])
     if args["state"] == "fixed":
-        task.tell_cache(updated)
+        task.record_cache_status(updated)
         return dict(repair(task), **task.cache)
     names = args["name"] or []
     if names == ["*"] and args["state"] == "latest":
@@ -397,14 +403,14 @@ def act(task, updated):
     if names:
         if args["state"] == "absent":
             return remove(task, names)
-        task.tell_cache(updated)
+        task.record_cache_status(updated)
         if args["state"] == "build-dep":
-            result = task.get(*["build-dep"] + [name.strip() for name in names])
+            result = task.run_apt_get(*["build-dep"] + [name.strip() for name in names])
         else:
             result = install(task, names)
         return dict(result, **task.cache)
     if args["autoremove"]:
-        return task.get(*(["--purge"] if args["purge"] else []) + ["autoremove"])
+        return task.run_apt_get(*(["--purge"] if args["purge"] else []) + ["autoremove"])
     return {"changed": False}
 
 
@@ -426,9 +432,9 @@ def run(module):
     args = module.args
     if module.find_program("apt-get") is None:
         module.fail("this host has no apt-get", lacks=("program", "apt-get"))
-    wanted = [args["name"] is not None, args["deb"], args["upgrade"] != "no", args["autoremove"], args["clean"]]
-    wanted += [args["autoclean"], args["update_cache"], args["cache_valid_time"], args["state"] == "fixed"]
-    if not any(wanted):
+    requests = [args["name"] is not None, args["deb"], args["upgrade"] != "no", args["autoremove"], args["clean"]]
+    requests += [args["autoclean"], args["update_cache"], args["cache_valid_time"], args["state"] == "fixed"]
+    if not any(requests):
         module.fail("nothing to do: set name, deb, upgrade, update_cache, autoremove, clean or autoclean")
     if args["upgrade"] != "no" and (args["name"] or args["deb"]):
         module.fail("parameters are mutually exclusive: upgrade, %s" % ("name" if args["name"] else "deb"))
@@ -437,10 +443,10 @@ def run(module):
     updated = update_cache(task)
     check_release(task)
     if args["name"] or args["deb"] or args["upgrade"] != "no" or args["autoremove"] or args["state"] == "fixed":
-        return act(task, updated)
+        return run_action(task, updated)
     if cleaned:
         return dict(cleaned, changed=updated or cleaned["changed"])
-    task.tell_cache(updated)
+    task.record_cache_status(updated)
     return dict(task.cache, changed=updated)
 
 

@@ -39,11 +39,11 @@ OPTIONS = {
     },
 }
 
-TRIES = 5  # one key server name covers many servers, and some do not answer
+KEY_SERVER_ATTEMPTS = 5  # one key server name covers many servers, and some do not answer
 
 
 class AptKey:
-    """The program apt-key on the task's keyring."""
+    """Runs the apt-key program on the task's keyring."""
 
     def __init__(self, module):
         """Find the program; raises ModuleFailed."""
@@ -53,7 +53,7 @@ class AptKey:
             self.argv += ["--keyring", module.args["keyring"]]
 
     def call(self, words, stdin=None, check=True):
-        """Run it and return (rc, stdout, stderr)."""
+        """Run apt-key with the arguments `words`, and return (rc, stdout, stderr)."""
         quiet = {"APT_KEY_DONT_WARN_ON_DANGEROUS_USAGE": "1"}
         return self.module.run_command(self.argv + words, stdin=stdin, environment=quiet, check=check)
 
@@ -66,13 +66,13 @@ class AptKey:
         return [fields[4] for fields in lines if fields[0] in ("pub", "sub")]
 
 
-def shaped(keys, length):
-    """Return the keys' ids with as many digits as the task's id has, 16 for a fingerprint."""
+def shorten_ids(keys, length):
+    """Return the last `length` digits of each key id, so that they can be compared with the task's id."""
     return [identity[-length:] for identity in keys]
 
 
-def material(module):
-    """Return the key as bytes, or None if only its id is known."""
+def load_key(module):
+    """Return the key's bytes and where they came from, or (None, "") if the task gives only an id."""
     args = module.args
     if args["data"] is not None:
         return args["data"].encode("utf-8"), "data"
@@ -85,7 +85,7 @@ def material(module):
                 lacks=missing_path(error, args["file"]),
             )
     if args["url"] is not None:
-        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are given
+        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs
 
         try:
             request = urls.Request(args["url"], validate_certs=args["validate_certs"])
@@ -101,7 +101,7 @@ def add(module, program, data, wanted):
         program.call(["add", "-"], stdin=data)
         return
     server = module.args["keyserver"]
-    for _ in range(TRIES):
+    for _ in range(KEY_SERVER_ATTEMPTS):
         rc, out, err = program.call(["adv", "--no-tty", "--keyserver", server, "--recv", wanted], check=False)
         if rc == 0:
             return
@@ -115,27 +115,27 @@ def run(module):
     if args["keyserver"] is not None and args["id"] is None:
         module.fail("keyserver needs id")
     wanted_id = args["id"]
-    data, place = (None, "") if wanted_id is not None else material(module)
+    data, origin = (None, "") if wanted_id is not None else load_key(module)
     if data is not None:
         try:
             wanted_id = openpgp.keys_in(data)[0].key_id
         except ValueError as error:
-            module.fail("there is no key in %s: %s" % (place, error))
+            module.fail("there is no key in %s: %s" % (origin, error))
     wanted = re.sub(r"^0X", "", (wanted_id or "").strip().upper())
     if not re.match(r"[0-9A-F]{8,}$", wanted):
         module.fail("%r is not a key id" % (wanted_id,), id=wanted_id)
     program = AptKey(module)
     length = 8 if len(wanted) == 8 else 16
     fingerprint = wanted[-16:]
-    before = shaped(program.keys(), length)
+    before = shorten_ids(program.keys(), length)
     result = {"changed": False, "before": before, "id": wanted_id, "key_id": wanted}
     result.update(short_id=wanted[-8:], fp=fingerprint)
-    present = any(fingerprint.endswith(have) or have.endswith(fingerprint) for have in before)
+    present = any(fingerprint.endswith(key_id) or key_id.endswith(fingerprint) for key_id in before)
     if present == (args["state"] == "present"):
         return result
     result["changed"] = True
     if args["state"] == "present" and data is None and args["keyserver"] is None:
-        data, place = material(module)
+        data, origin = load_key(module)
         if data is None:
             module.fail(
                 "the key %s is not installed; provide it with data, file, url or keyserver" % wanted_id, **result
@@ -146,9 +146,9 @@ def run(module):
         add(module, program, data, wanted)
     else:
         program.call(["del", wanted[-16:]])
-    result["after"] = shaped(program.keys(), length)
-    there = any(fingerprint.endswith(have) or have.endswith(fingerprint) for have in result["after"])
-    if there != (args["state"] == "present"):
+    result["after"] = shorten_ids(program.keys(), length)
+    is_present = any(fingerprint.endswith(key_id) or key_id.endswith(fingerprint) for key_id in result["after"])
+    if is_present != (args["state"] == "present"):
         verb = "added" if args["state"] == "present" else "removed"
         module.fail("the key was not %s; is %s the id of a subkey, or of another key?" % (verb, wanted_id), **result)
     return result

@@ -63,7 +63,7 @@ def normal(line):
 
 
 def sources():
-    """Return {path: `files.Original`} of all files that keep sources as lines."""
+    """Return {path: `files.Original`} for sources.list and for every .list file in sources.list.d."""
     by_file = {}
     for path in ["/etc/apt/sources.list"] + sorted(glob.glob(DIRECTORY + "/*.list")):
         if os.path.isfile(path):
@@ -77,8 +77,8 @@ def file_name(line, filename):
         name = filename if filename.endswith(".list") else filename + ".list"
         return name if os.path.isabs(name) else os.path.join(DIRECTORY, name)
     url = _LINE.match(line).group(3)
-    place = re.sub(r"^[\w+.-]+://", "", url).rpartition("@")[2]
-    return os.path.join(DIRECTORY, re.sub(r"[^\w.-]+", "_", place).strip("_") + ".list")
+    location = re.sub(r"^[\w+.-]+://", "", url).rpartition("@")[2]
+    return os.path.join(DIRECTORY, re.sub(r"[^\w.-]+", "_", location).strip("_") + ".list")
 
 
 def ppa_line(module):
@@ -96,7 +96,7 @@ def ppa_line(module):
 
 def fetch_key(module, owner, name):
     """Fetch the key that signs a PPA and trust it."""
-    import json  # noqa: PLC0415  # for PPAs alone
+    import json  # noqa: PLC0415  # needed only for PPAs
 
     from pyplay.remote.module_utils import urls  # noqa: PLC0415
 
@@ -107,30 +107,30 @@ def fetch_key(module, owner, name):
     request = {"validate_certs": module.args["validate_certs"]}
     try:
         data = urls.content(urls.Request(base, headers={"Accept": "application/json"}, **request))
-        mark = json.loads(data.decode("utf-8"))["signing_key_fingerprint"]
-        address = "https://keyserver.ubuntu.com/pks/lookup?op=get&options=mr&search=0x" + mark
+        fingerprint = json.loads(data.decode("utf-8"))["signing_key_fingerprint"]
+        address = "https://keyserver.ubuntu.com/pks/lookup?op=get&options=mr&search=0x" + fingerprint
         key = urls.content(urls.Request(address, **request))
     except (urls.RequestFailed, OSError, ValueError, KeyError) as error:
         module.fail("cannot fetch the key of ppa:%s/%s: %s" % (owner, name, error))
     files.replace_content(target, key, files.WantedAttributes(mode=0o644))
 
 
-def plan(table, line, path, state):
+def compute_changes(lines_by_path, line, path, state):
     """Return {path: new lines} of the files that change."""
     wanted = normal(line)
     changes = {}
     if state == "absent":
-        for place, lines in table.items():
-            kept = [other for other in lines if normal(other) != wanted]
-            if kept != lines:
-                changes[place] = kept
+        for source_file, lines in lines_by_path.items():
+            remaining = [other for other in lines if normal(other) != wanted]
+            if remaining != lines:
+                changes[source_file] = remaining
         return changes
-    if any(normal(other) == wanted for lines in table.values() for other in lines):
+    if any(normal(other) == wanted for lines in lines_by_path.values() for other in lines):
         return changes
-    return {path: table.get(path, []) + [line]}
+    return {path: lines_by_path.get(path, []) + [line]}
 
 
-def apply_plan(module, changes, originals):
+def write_changes(module, changes, originals):
     """Write the files; remove those in sources.list.d that have no sources left."""
     mode = module.args["mode"]
     for path, lines in changes.items():
@@ -143,9 +143,9 @@ def apply_plan(module, changes, originals):
             files.replace_content(path, data, wanted, original=original)
 
 
-def update(module, changes, table):
+def update_package_lists(module, changes, lines_by_path):
     """Update the package lists; if that fails, restore the files."""
-    import time  # noqa: PLC0415  # after a change alone
+    import time  # noqa: PLC0415  # needed only after a change
 
     delay = 1.0
     for attempt in range(max(module.args["update_cache_retries"], 1)):
@@ -156,8 +156,8 @@ def update(module, changes, table):
         if rc == 0:
             return
     for path in changes:
-        if path in table:
-            data = "".join(line + "\n" for line in table[path]).encode("utf-8", "surrogateescape")
+        if path in lines_by_path:
+            data = "".join(line + "\n" for line in lines_by_path[path]).encode("utf-8", "surrogateescape")
             files.replace_content(path, data)
         elif os.path.exists(path):
             os.unlink(path)
@@ -175,26 +175,26 @@ def run(module):
     if normal(line) is None:
         module.fail("%r is not a package source: expected deb [options] URL suite components" % args["repo"])
     originals = sources()
-    table = {path: original.text().splitlines() for path, original in originals.items()}
-    changes = plan(table, line, file_name(line, args["filename"]), args["state"])
-    added = [path for path in changes if path not in table]
+    lines_by_path = {path: original.text().splitlines() for path, original in originals.items()}
+    changes = compute_changes(lines_by_path, line, file_name(line, args["filename"]), args["state"])
+    added = [path for path in changes if path not in lines_by_path]
     removed = [path for path, lines in changes.items() if not any(text.strip() for text in lines)]
     result = {"changed": bool(changes), "repo": args["repo"], "state": args["state"]}
     result.update(sources_added=added, sources_removed=removed)
     if module.diff:
         result["diff"] = [
             {
-                "before": "".join(text + "\n" for text in table.get(path, [])),
+                "before": "".join(text + "\n" for text in lines_by_path.get(path, [])),
                 "after": "".join(text + "\n" for text in lines),
-                "before_header": path if path in table else "/dev/null",
+                "before_header": path if path in lines_by_path else "/dev/null",
                 "after_header": "/dev/null" if path in removed else path,
             }
             for path, lines in changes.items()
         ]
     if changes and not module.check_mode:
-        apply_plan(module, changes, originals)
+        write_changes(module, changes, originals)
         if args["update_cache"]:
-            update(module, changes, table)
+            update_package_lists(module, changes, lines_by_path)
     return result
 
 

@@ -28,20 +28,20 @@ OPTIONS = {
 }
 
 
-def join(module, directory):
+def join_fragments(module, directory):
     """Return the joined fragments. Each fragment and each delimiter ends with a newline."""
     args = module.args
     delimiter = None
     if args["delimiter"] is not None:
         delimiter = args["delimiter"].encode("utf-8").decode("unicode_escape").encode("latin-1")
     try:
-        wanted = re.compile(args["regexp"]) if args["regexp"] else None
+        name_pattern = re.compile(args["regexp"]) if args["regexp"] else None
     except re.error as error:
         module.fail("Invalid Regexp: %s" % error)
     data = b""
     for name in sorted(os.listdir(directory)):
         path = os.path.join(directory, name)
-        if (wanted and not wanted.search(name)) or (args["ignore_hidden"] and name.startswith(".")):
+        if (name_pattern and not name_pattern.search(name)) or (args["ignore_hidden"] and name.startswith(".")):
             continue
         if not os.path.isfile(path):
             continue
@@ -57,17 +57,17 @@ def run(module):
     """Join the fragments and write the file if it differs."""
     args = module.args
     if not os.path.isdir(args["src"]):
-        there = os.path.exists(args["src"])
-        text = "Source (%s) %s" % (args["src"], "is not a directory" if there else "does not exist")
-        module.fail(text, lacks=None if there else ("path", args["src"]))
+        exists = os.path.exists(args["src"])
+        text = "Source (%s) %s" % (args["src"], "is not a directory" if exists else "does not exist")
+        module.fail(text, lacks=None if exists else ("path", args["src"]))
     try:
-        data = join(module, args["src"])
+        data = join_fragments(module, args["src"])
         original = files.Original(args["dest"])
     except OSError as error:
         module.fail("cannot read %s: %s" % (error.filename or args["src"], error.strerror or error))
-    above = os.path.dirname(os.path.realpath(args["dest"]))
-    if not module.check_mode and not os.path.isdir(above):  # in check mode, an earlier task might have created it
-        module.fail("Destination directory %s does not exist" % above)
+    parent = os.path.dirname(os.path.realpath(args["dest"]))
+    if not module.check_mode and not os.path.isdir(parent):  # in check mode, an earlier task might have created it
+        module.fail("Destination directory %s does not exist" % parent)
     args["path"] = args["dest"]
     result = textfile.finish(module, original, data, "OK", {"src": args["src"], "dest": args["dest"]}, validation=True)
     del args["path"]

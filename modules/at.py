@@ -37,7 +37,7 @@ OPTIONS = {
 }
 
 
-def matching(module, atq, at, script):
+def find_jobs(module, atq, at, script):
     """Return the numbers of the waiting jobs that run the script's text."""
     _, out, _ = module.run_command([atq], check=True)
     jobs = []
@@ -50,7 +50,7 @@ def matching(module, atq, at, script):
     return jobs
 
 
-def script_of(module):
+def read_script(module):
     """Return the text that the job runs."""
     args = module.args
     if args["command"] is not None:
@@ -68,7 +68,7 @@ def add(module, at):
     args = module.args
     words = [at, "now", "+", str(args["count"]), args["units"]]
     if module.check_mode:
-        script_of(module)
+        read_script(module)
     elif args["script_file"] is not None:
         words[1:1] = ["-f", args["script_file"]]
         module.run_command(words, check=True)
@@ -83,12 +83,12 @@ def run(module):
     atq = module.find_program("atq", required=True)
     result = {"changed": False, "state": args["state"]}
     if args["state"] == "absent":
-        jobs = matching(module, atq, at, script_of(module))
+        jobs = find_jobs(module, atq, at, read_script(module))
         if not module.check_mode:
             for job in jobs:
                 module.run_command([at, "-r", job], check=True)
         return dict(result, changed=bool(jobs))
-    if args["unique"] and matching(module, atq, at, script_of(module)):
+    if args["unique"] and find_jobs(module, atq, at, read_script(module)):
         return result
     add(module, at)
     return dict(result, changed=True, script_file=args["script_file"], count=args["count"], units=args["units"])

@@ -32,11 +32,11 @@ OPTIONS = {
     "returns": {"keyfile": "The file.", "key": "The keys.", "exclusive": "The value of the option."},
 }
 
-_KINDS = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
+_KEY_TYPE = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
 
 
 class Key:
-    """One line of an authorized_keys file: options, kind, data, comment."""
+    """One line of an authorized_keys file: its options, key type (`kind`), Base64 data and comment."""
 
     __slots__ = ("comment", "data", "kind", "options")
 
@@ -45,11 +45,11 @@ class Key:
         self.options, self.kind, self.data, self.comment = options, kind, data, comment
 
     def line(self):
-        """Return the line."""
+        """Return the key as a line of authorized_keys."""
         return " ".join(part for part in (self.options, self.kind, self.data, self.comment) if part)
 
 
-def words_of(line):
+def split_words(line):
     """Split a line on white space outside quotes."""
     return re.findall(r'(?:[^\s"\\]|\\.|"(?:\\.|[^"\\])*")+', line)
 
@@ -58,16 +58,19 @@ def parse(line):
     """Parse a line; return None for comments, empty lines and anything else that is not a key. Source: sshd(8)."""
     if not line.strip() or line.lstrip().startswith("#"):
         return None
-    words = words_of(line)
+    words = split_words(line)
     for index, word in enumerate(words[:-1]):
-        if _KINDS.match(word):
+        if _KEY_TYPE.match(word):
             rest = line.split(words[index + 1], 1)[1].strip()
             return Key(" ".join(words[:index]), word, words[index + 1], rest)
     return None
 
 
-def location(module):
-    """Return the file, and the user's entry."""
+def locate_file(module):
+    """Return the path of the authorized_keys file and the user's passwd entry.
+
+    In check mode, the entry is None if the user does not exist yet and the `path` option is set.
+    """
     args = module.args
     try:
         entry = pwd.getpwnam(args["user"])
@@ -80,11 +83,11 @@ def location(module):
 
 
 def asked_keys(module):
-    """Return the keys in the option, downloading them if it is a URL."""
+    """Return the keys in the `key` option, downloading them if the option is a URL."""
     args = module.args
     text = args["key"]
     if text.startswith(("http://", "https://", "ftp://", "file://")):
-        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are given
+        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs
 
         try:
             request = urls.Request(text, validate_certs=args["validate_certs"])
@@ -106,12 +109,12 @@ def asked_keys(module):
     return keys
 
 
-def edit(lines, asked, args):
+def edit(lines, requested, args):
     """Return the new lines of the file."""
-    have = [(line, parse(line)) for line in lines]
-    wanted = {(key.kind, key.data): key for key in asked}
+    parsed_lines = [(line, parse(line)) for line in lines]
+    wanted = {(key.kind, key.data): key for key in requested}
     result, seen = [], set()
-    for line, key in have:
+    for line, key in parsed_lines:
         identity = (key.kind, key.data) if key is not None else None
         if key is None:
             result.append(line)
@@ -130,15 +133,19 @@ def edit(lines, asked, args):
     return result
 
 
-def update(module, path, entry, asked, directory):
-    """Edit the file in an open directory (None if there is none); return (changed, text before, text after)."""
+def update(module, path, entry, requested, directory):
+    """Edit the file at `path`, and return (changed, text before, text after).
+
+    `entry` is the user's passwd entry. `directory` is a descriptor of the file's directory, or None if that directory
+    does not exist.
+    """
     args = module.args
     try:
         original, data = (None, None) if directory is None else directories.read_for(entry, path, directory)
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before = (data or b"").decode("utf-8", "surrogateescape")
-    lines = edit(before.splitlines(), asked, args)
+    lines = edit(before.splitlines(), requested, args)
     after = "".join(line + "\n" for line in lines)
     changed = lines != before.splitlines()
     attributes = (
@@ -167,7 +174,7 @@ def open_directory(module, path, create=None):
 
 
 def prepare_directory(module, path, entry):
-    """Make the directory of the file, with its owner and mode; return whether that changes anything."""
+    """Create the file's directory if needed, and set its owner and mode. Return whether anything changed."""
     parent = os.path.dirname(path)
     attributes = files.WantedAttributes(entry.pw_uid, entry.pw_gid, 0o700)
     missing = not os.path.isdir(parent)
@@ -178,15 +185,15 @@ def prepare_directory(module, path, entry):
 def run(module):
     """Bring the keys into the wanted state."""
     args = module.args
-    path, entry = location(module)
-    asked = asked_keys(module)
-    manages = entry is not None and args["manage_dir"] and args["state"] == "present"
-    prepared = manages and prepare_directory(module, path, entry)
+    path, entry = locate_file(module)
+    requested = asked_keys(module)
+    manages_directory = entry is not None and args["manage_dir"] and args["state"] == "present"
+    directory_changed = manages_directory and prepare_directory(module, path, entry)
     target = os.path.realpath(path) if args["follow"] else path
     with open_directory(module, target) as directory:
-        edited, before, after = update(module, target, entry, asked, directory)
+        edited, before, after = update(module, target, entry, requested, directory)
     module.notes["content"] = after
-    changed = edited or prepared
+    changed = edited or directory_changed
     result = dict(args, changed=changed, keyfile=path)
     if args["path"] and os.path.exists(args["path"]):
         result.update(files.describe(args["path"]))

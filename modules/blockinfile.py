@@ -61,18 +61,18 @@ OPTIONS = {
 }
 
 
-def split(text):
-    """Return the lines of a text without their ends."""
+def split_lines(text):
+    """Return the lines of `text` without their newlines."""
     lines = text.split("\n")
     if lines and lines[-1] == "":
         lines.pop()
     return lines
 
 
-def find_run(lines, wanted, start=0):
-    """Return the index of the last run of lines equal to `wanted` (carriage returns at line ends aside), -1 for none.
+def find_last_sequence(lines, wanted, start=0):
+    """Return the index at which the lines `wanted` last occur consecutively in `lines`, or -1.
 
-    A marker may be several lines long; it must match as a whole.
+    Carriage returns at the end of a line are ignored. This finds markers, which may be several lines long.
     """
     wanted = [line.rstrip("\r") for line in wanted]
     size = len(wanted)
@@ -82,10 +82,10 @@ def find_run(lines, wanted, start=0):
     return -1
 
 
-def take_out(lines, begin, end):
+def remove_block(lines, begin, end):
     """Remove the block and its markers; return its index and line count, or (-1, 0) if there is none."""
-    first = find_run(lines, begin)
-    last = find_run(lines, end)
+    first = find_last_sequence(lines, begin)
+    last = find_last_sequence(lines, end)
     if first < 0 or last < 0:
         return -1, 0
     if first < last:
@@ -97,8 +97,8 @@ def take_out(lines, begin, end):
     return first, removed
 
 
-def place(lines, args):
-    """Return the index at which a new block goes in."""
+def insertion_index(lines, args):
+    """Return the index in `lines` at which to insert a new block."""
     before, after = args["insertbefore"], args["insertafter"]
     if before == "BOF":
         return 0
@@ -106,7 +106,7 @@ def place(lines, args):
     if pattern is None or pattern == "EOF":
         return len(lines)
     regex = re.compile(pattern)
-    if re.search(r"\\n|\n|\(\?\w*[sm]\w*\)", pattern):  # a pattern over several lines
+    if re.search(r"\\n|\n|\(\?\w*[sm]\w*\)", pattern):  # the pattern can match across lines
         whole = "\n".join(lines) + "\n"
         position = None
         for position in regex.finditer(whole):  # noqa: B007  # the last one counts
@@ -123,32 +123,32 @@ def place(lines, args):
 
 
 def edit(lines, args):
-    """Insert or remove the block in `lines`; returns whether the last line is still at the end."""
-    begin = split(args["marker"].replace("{mark}", args["marker_begin"]) + "\n")
-    end = split(args["marker"].replace("{mark}", args["marker_end"]) + "\n")
-    at, _ = take_out(lines, begin, end)
+    """Insert, replace or remove the block in `lines`. Return whether the file's last line is still the same line."""
+    begin = split_lines(args["marker"].replace("{mark}", args["marker_begin"]) + "\n")
+    end = split_lines(args["marker"].replace("{mark}", args["marker_end"]) + "\n")
+    at, _ = remove_block(lines, begin, end)
     if args["state"] == "absent" or not args["block"]:
         return at < len(lines)
     if at < 0:
-        at = place(lines, args)
-    block = begin + split(args["block"]) + end
+        at = insertion_index(lines, args)
+    block = begin + split_lines(args["block"]) + end
     if args["prepend_newline"] and at > 0 and lines[at - 1].strip():
         block.insert(0, "")
     if args["append_newline"] and at < len(lines) and lines[at].strip():
         block.append("")
-    last = at < len(lines)
+    has_lines_after = at < len(lines)
     lines[at:at] = block
-    return last
+    return has_lines_after
 
 
 def run(module):
     """Edit the file."""
     args = module.args
     path, encoding = args["path"], args["encoding"]
-    same = args["marker"].replace("{mark}", args["marker_begin"]) == args["marker"].replace(
+    markers_equal = args["marker"].replace("{mark}", args["marker_begin"]) == args["marker"].replace(
         "{mark}", args["marker_end"]
     )
-    if same and args["state"] == "present" and args["block"]:
+    if markers_equal and args["state"] == "present" and args["block"]:
         module.warn(
             "the opening and closing markers are the same: without {mark}, the block is added again on every run"
         )
@@ -162,12 +162,12 @@ def run(module):
     if before is None and not args["create"]:
         module.fail("Path %s does not exist ! Use create=true to create it" % path, lacks=("path", path), rc=257)
     try:
-        lines = split((before or b"").decode(encoding, "surrogateescape"))
+        lines = split_lines((before or b"").decode(encoding, "surrogateescape"))
     except (LookupError, UnicodeError) as error:
         module.fail("cannot read %s as %s: %s" % (path, encoding, error))
     old = list(lines)
     try:
-        same_end = edit(lines, args)
+        end_unchanged = edit(lines, args)
     except re.error as error:
         module.fail("a pattern is not a regular expression: %s" % error)
     try:
@@ -175,7 +175,7 @@ def run(module):
         newline = "\n".encode(encoding)
     except UnicodeError as error:
         module.fail("cannot write %s as %s: %s" % (path, encoding, error))
-    if lines and not (same_end and before and not before.endswith(newline)):
+    if lines and not (end_unchanged and before and not before.endswith(newline)):
         text += newline
     after = (before or b"") if lines == old else text
     msg = "" if before is not None and before == after else _message(before, old, lines)

@@ -39,7 +39,7 @@ OPTIONS = {
 
 
 def run(module):
-    """Run the command unless creates/removes say that it is not needed."""
+    """Run the command, unless `creates` or `removes` shows that it is not needed."""
     args = module.args
     line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
     if args["_uses_shell"]:
@@ -56,10 +56,10 @@ def run(module):
     if not words:
         details = {"rc": 256} if line is not None else {"rc": 257, "cmd": "", "stdout": "", "stderr": ""}
         module.fail("no command given", **details)
-    ready = words
+    expanded_words = words
     if args["expand_argument_vars"]:
-        ready = [os.path.expandvars(os.path.expanduser(word)) for word in words]
-    return commands.run(module, words, ready)
+        expanded_words = [os.path.expandvars(os.path.expanduser(word)) for word in words]
+    return commands.run(module, words, expanded_words)
 
 
 if __name__ == "__main__":

@@ -4,9 +4,9 @@ Only files that differ are sent and written. A directory is copied recursively; 
 are copied.
 """
 
-# The copy and template actions call this with `checksum` (SHA-1 of the content), `_size`, `_name` (the
-# file name if `dest` is a directory) and offers the content under the name `src`; it is requested only if the file
-# differs. When run directly, it takes `content`, or `src` as a file of this host.
+# The copy and template actions call this module with `checksum` (the content's SHA-1), `_size` and `_name` (the file
+# name to use if `dest` is a directory). They offer the content as a blob named `src`, which the module requests only if
+# the file differs. When the module is run directly, it copies `content`, or the file `src` on this host.
 
 import errno
 import os
@@ -62,29 +62,30 @@ OPTIONS = {
 }
 
 
-class Source:
-    """The source of the content. `pieces()` yields it; `checksum` and `size` are None if unknown."""
+class ContentSource:
+    """The content to write. `pieces()` yields it. `checksum` and `size` are None if they are unknown."""
 
-    def __init__(self, args, held=None):
-        """Choose between the text in the arguments, a file of this host, and the controller.
+    def __init__(self, args, descriptor_path=None):
+        """Take the content from the `content` option, from a file on this host, or from the controller.
 
-        `held` is a name for the already open file, which is read instead of its path.
+        `descriptor_path` is a /proc path of the source file, if the caller has opened it already. It is read instead of
+        `src`, which another user might have replaced since.
         """
         self.text = None if args["content"] is None else args["content"].encode("utf-8", "surrogateescape")
         self.path = None
         if self.text is None and (args["remote_src"] or not channel.connected()):
             self.path = args["src"]
-        self.expected = args["checksum"]
+        self.expected_checksum = args["checksum"]
         self.checksum = args["checksum"]
         self.size = args["_size"]
         if self.text is not None:
             self.checksum, self.size = files.digest_of(self.text), len(self.text)
         elif self.path is not None:
-            self.held = held or self.path
-            self.checksum, self.size = files.checksum(self.held), os.path.getsize(self.held)
+            self.read_path = descriptor_path or self.path
+            self.checksum, self.size = files.checksum(self.read_path), os.path.getsize(self.read_path)
 
     def pieces(self):
-        """Return the content in pieces. Raises KeyError if the controller has none, OSError."""
+        """Return an iterable of byte strings. Raises OSError, or KeyError if the controller has no content."""
         if self.text is not None:
             return [self.text]
         if self.path is not None:
@@ -92,13 +93,17 @@ class Source:
         return channel.request_blob("src")
 
     def _read(self):
-        with open(self.held, "rb", buffering=0) as stream:
+        with open(self.read_path, "rb", buffering=0) as stream:
             for block in iter(lambda: stream.read(files.CHUNK), b""):
                 yield block
 
 
-def side(prefix, data, header, limit):
-    """Return one side of a content diff. Content that cannot be shown is flagged by a key for reporters."""
+def diff_side(prefix, data, header, limit):
+    """Return the result keys for one side of a content diff.
+
+    `prefix` is ("dst", "before") or ("src", "after"). `data` is None if the content is larger than `limit`. Content
+    that is too large or binary is replaced by a key such as `dst_larger` or `src_binary`, as in Ansible.
+    """
     if data is None:
         return {prefix[0] + "_larger": limit}
     if b"\0" in data:
@@ -107,21 +112,21 @@ def side(prefix, data, header, limit):
 
 
 def content_diff(module, source, path, target, exists):
-    """Return the diff between the existing file (`path`, called `target`) and the new content."""
+    """Return the diff between the file at `path` and the new content. The diff shows the file as `target`."""
     old, limit = b"", module.args["_diff_limit"]
     if exists:
         old = files.read_bytes(path) if not limit or os.path.getsize(path) <= limit else None
     new = None
     if not limit or source.size is None or source.size <= limit:
         new = b"".join(source.pieces())
-    diff = side(("dst", "before"), old, target if exists else "", limit)
+    diff = diff_side(("dst", "before"), old, target if exists else "", limit)
     if not exists:
         diff.pop("before_header", None)
-    diff.update(side(("src", "after"), new, module.args["_source"] or target, limit))
+    diff.update(diff_side(("src", "after"), new, module.args["_source"] or target, limit))
     return diff
 
 
-def destination(module, name):
+def resolve_destination(module, name):
     """Return the path of the file to write; create its directories if `dest` ends with /."""
     dest = module.args["dest"]
     if dest.endswith("/") or os.path.isdir(dest):
@@ -141,7 +146,10 @@ def destination(module, name):
 
 
 def make_parents(module, path, mode=None):
-    """Make a directory, with `directory_mode` or else `mode`, and its parents; all with the wanted owner."""
+    """Create the directory `path` and its parents, all with the task's owner and group.
+
+    They get `directory_mode` if that option is set. Otherwise `path` itself gets `mode`.
+    """
     wanted = files.WantedAttributes.from_args(module.args).copy_with(mode=module.args["directory_mode"])
     try:
         files.make_directories(
@@ -151,23 +159,24 @@ def make_parents(module, path, mode=None):
         module.fail("cannot create the directory %s: %s" % (path, error.strerror or error))
 
 
-def put(module, source, path, wanted, directory=None):
-    """Write the content to `path` if it differs; returns the result for this file.
+def put_file(module, source, path, wanted, directory=None):
+    """Write the content to `path` if it differs, and return the result for this file.
 
-    `directory` holds the path's directory by a descriptor, if one is given.
+    `wanted` holds the attributes to set. `directory` is an optional descriptor of the file's directory. With it, the
+    file is accessed through the descriptor, so that another user cannot swap the directory for a link.
     """
     args = module.args
     shown_path = path
-    reached = (
+    access_path = (
         path
         if directory is None
-        else os.path.join(files.descriptor_path(directory, os.path.dirname(path)), _last(path))
+        else os.path.join(files.descriptor_path(directory, os.path.dirname(path)), _base_name(path))
     )
-    if args["follow"] and os.path.exists(reached) and (directory is None or os.path.islink(reached)):
-        reached = path = os.path.realpath(path)  # a link that leads nowhere is replaced
+    if args["follow"] and os.path.exists(access_path) and (directory is None or os.path.islink(access_path)):
+        access_path = path = os.path.realpath(path)  # a dangling link is replaced instead
         directory = None
-    link, exists, regular = os.path.islink(reached), os.path.lexists(reached), os.path.isfile(reached)
-    if os.path.isdir(reached):
+    link, exists, regular = os.path.islink(access_path), os.path.lexists(access_path), os.path.isfile(access_path)
+    if os.path.isdir(access_path):
         module.fail("cannot replace the directory %s with a file" % path)
     result = {"dest": path, "changed": False}
     if args["src"] or source.path:
@@ -175,13 +184,13 @@ def put(module, source, path, wanted, directory=None):
     if exists and not args["force"]:
         return dict(result, msg="the file already exists, and force is off") if source.path else result
     result["checksum"] = source.checksum
-    if regular and not link and _checksum(module, path, reached) == source.checksum:
-        return _attributes_alone(module, source, path, wanted, result, directory)
+    if regular and not link and _checksum(module, path, access_path) == source.checksum:
+        return _update_attributes(module, source, path, wanted, result, directory)
     result["changed"] = True
     if module.diff:
-        result["diff"] = [content_diff(module, source, reached, shown_path, regular)]
+        result["diff"] = [content_diff(module, source, access_path, shown_path, regular)]
     if module.check_mode:
-        changes = _predict(path, wanted)
+        changes = _predict_attributes(path, wanted)
         if regular:
             result.update(files.describe(path))
             _add_attributes(result, changes, path)
@@ -189,15 +198,15 @@ def put(module, source, path, wanted, directory=None):
             result["md5sum"] = files.md5_or_none(source.path)
         return result
     if regular and args["backup"]:
-        result["backup_file"] = os.path.join(os.path.dirname(path), _last(files.backup(reached)))
+        result["backup_file"] = os.path.join(os.path.dirname(path), _base_name(files.backup(access_path)))
     changes = _write(module, source, path, wanted, directory)
     if regular:
         _add_attributes(result, changes, path)
-    result.update(files.describe(reached), md5sum=files.md5_or_none(reached))
+    result.update(files.describe(access_path), md5sum=files.md5_or_none(access_path))
     return result
 
 
-def _last(path):
+def _base_name(path):
     return os.path.basename(path)
 
 
@@ -207,9 +216,9 @@ def _add_attributes(result, changes, path):
         result["diff"].append({"before": dict(changes.before, path=path), "after": dict(changes.after, path=path)})
 
 
-def _attributes_alone(module, source, path, wanted, result, directory):
-    """Set the attributes of a file that has the content already; returns the result."""
-    changes = files.apply(path if directory is None else _last(path), wanted, module.check_mode, path, directory)
+def _update_attributes(module, source, path, wanted, result, directory):
+    """Set the attributes of a file whose content is already correct, and return the result."""
+    changes = files.apply(path if directory is None else _base_name(path), wanted, module.check_mode, path, directory)
     result.update(files.describe(path), changed=bool(changes))
     if source.path:
         result["md5sum"] = files.md5_or_none(path)
@@ -221,26 +230,26 @@ def _attributes_alone(module, source, path, wanted, result, directory):
     return result
 
 
-def _checksum(module, path, reached):
+def _checksum(module, path, access_path):
     try:
-        return files.checksum(reached)
+        return files.checksum(access_path)
     except OSError as error:
         return module.fail("cannot read %s: %s" % (path, error.strerror or error), path=path)
 
 
-def _predict(path, wanted):
+def _predict_attributes(path, wanted):
     """Find out in check mode whether the attributes could be set, and what would change."""
     target = os.path.realpath(path)
     if os.path.exists(target):
         unknown = [kind for kind, _ in files.unknown_names(wanted)]  # an earlier task may create them
-        known = wanted.copy_with(**{{"user": "owner"}.get(kind, kind): None for kind in unknown})
-        return files.apply(target, known, True, path)
+        settable = wanted.copy_with(**{{"user": "owner"}.get(kind, kind): None for kind in unknown})
+        return files.apply(target, settable, True, path)
     mode = stat.S_IFREG | 0o666 & ~files.current_umask()
     return files.predict(os.stat_result((mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0)), wanted, path)
 
 
 def _write(module, source, path, wanted, directory):
-    # `put` has followed a link if that is wanted
+    # `put_file` has already resolved a link if the `follow` option is set
     with files.Replacement(path, wanted, follow=False, directory=directory) as new:
         try:
             for piece in source.pieces():
@@ -249,9 +258,9 @@ def _write(module, source, path, wanted, directory):
             module.fail("no content for %s: set src or content" % path)
         except OSError as error:
             module.fail("cannot write %s: %s" % (path, error.strerror or error))
-        if source.expected and new.checksum != source.expected:
+        if source.expected_checksum and new.checksum != source.expected_checksum:
             module.fail(
-                "the content of %s has the checksum %s, not %s" % (path, new.checksum, source.expected),
+                "the content of %s has the checksum %s, not %s" % (path, new.checksum, source.expected_checksum),
                 checksum=new.checksum,
             )
         new.validate(module.args["validate"])
@@ -260,7 +269,7 @@ def _write(module, source, path, wanted, directory):
 
 def copy_tree(module, source, target):
     """Copy a directory on the host; return whether the destination changed."""
-    from pyplay.remote.module_utils import trees  # noqa: PLC0415  # for directories alone
+    from pyplay.remote.module_utils import trees  # noqa: PLC0415  # needed only for directories
 
     changed = False
     if not os.path.isdir(target):
@@ -269,11 +278,15 @@ def copy_tree(module, source, target):
             return changed
         make_parents(module, target, stat.S_IMODE(os.stat(source).st_mode))
     with trees.Tree(target) as tree:
-        return Trees(module, source, tree).copy() or changed
+        return TreeCopier(module, source, tree).copy() or changed
 
 
-class Trees:
-    """A source and a target directory on the host, both walked through descriptors."""
+class TreeCopier:
+    """Copies a directory to another place on the host.
+
+    Both sides are accessed through directory descriptors, so that another user cannot redirect the copy by swapping a
+    directory for a link.
+    """
 
     def __init__(self, module, source, tree):
         """Initialize with the path of the source and the target as `trees.Tree`."""
@@ -286,105 +299,113 @@ class Trees:
     def copy(self):
         """Copy the entries that differ; return whether there were any."""
         changed = False
-        around = {self.source: (os.path.realpath(self.source),)}
-        for base, directories, names, held in os.fwalk(self.source, follow_symlinks=self.follow):
+        ancestors_by_path = {self.source: (os.path.realpath(self.source),)}
+        for base, directories, names, source_fd in os.fwalk(self.source, follow_symlinks=self.follow):
             directories.sort()
-            above = around.pop(base, None) or (os.path.realpath(base),)
-            below = os.path.relpath(base, self.source)
-            self.tree.strict = os.fstat(held).st_uid not in (0, os.geteuid())
-            inside = os.path.normpath(os.path.join(self.tree.path, below))
+            ancestors = ancestors_by_path.pop(base, None) or (os.path.realpath(base),)
+            relative_path = os.path.relpath(base, self.source)
+            self.tree.strict = os.fstat(source_fd).st_uid not in (0, os.geteuid())
+            target_path = os.path.normpath(os.path.join(self.tree.path, relative_path))
             try:
-                place = self.tree.enter(below)
+                target_fd = self.tree.enter(relative_path)
             except FileNotFoundError:
                 changed = True
                 if self.module.check_mode:
                     directories[:] = []
                     continue
-                place = self.make(below, inside, stat.S_IMODE(os.fstat(held).st_mode))
+                target_fd = self.make_directory(relative_path, target_path, stat.S_IMODE(os.fstat(source_fd).st_mode))
             else:
-                changed = (below != "." and self.set_directory_attributes(place, inside)) or changed
+                changed = (relative_path != "." and self.set_directory_attributes(target_fd, target_path)) or changed
             try:
-                for entry in [TreeEntry(base, name, held) for name in sorted(names) + directories]:
+                for entry in [TreeEntry(base, name, source_fd) for name in sorted(names) + directories]:
                     if entry.name in directories:
-                        if entry.link() is None or (self.follow and self.goes_through(entry.path, above)):
-                            around[entry.path] = (*above, os.path.realpath(entry.path))
+                        if entry.link_target() is None or (self.follow and self.should_follow(entry.path, ancestors)):
+                            ancestors_by_path[entry.path] = (*ancestors, os.path.realpath(entry.path))
                             continue
                         directories.remove(entry.name)  # it may no longer be a directory
-                        changed = self.copy_link(entry, os.path.join(inside, entry.name), place) or changed
+                        changed = self.copy_link(entry, os.path.join(target_path, entry.name), target_fd) or changed
                         continue
-                    changed = self.copy_entry(entry, os.path.join(inside, entry.name), place) or changed
+                    changed = self.copy_entry(entry, os.path.join(target_path, entry.name), target_fd) or changed
             finally:
-                os.close(place)
+                os.close(target_fd)
         return changed
 
-    def goes_through(self, link, above):
-        """Whether to copy a link's target instead of the link. Fails if that would recurse forever.
+    def should_follow(self, link, ancestors):
+        """Whether to copy the directory that `link` points to, instead of the link itself.
 
-        `above` holds the real paths of its ancestor directories.
+        `ancestors` holds the real paths of the directories that lead to the link, starting with the source. Following a
+        link to one of them would never end, so such a link is copied as a link. Fails if the link points to a directory
+        that contains the whole source.
         """
         real = os.path.realpath(link)
-        if not any((path + "/").startswith(real.rstrip("/") + "/") for path in above):
+        if not any((path + "/").startswith(real.rstrip("/") + "/") for path in ancestors):
             return True
-        if not (real + "/").startswith(above[0] + "/"):
+        if not (real + "/").startswith(ancestors[0] + "/"):
             text = "cannot follow the link %s: it points to %s, which contains the tree being copied" % (link, real)
             self.module.fail(text + "; local_follow=false copies links as links")
         return False
 
-    def make(self, below, inside, mode):
-        """Make a directory, with `mode` unless `directory_mode` is set; return its descriptor."""
-        above, name = os.path.split(below)
-        place = self.tree.enter(above)
-        try:
-            os.mkdir(name, dir_fd=place)
-            wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or mode)
-            files.apply(name, wanted, False, inside, place)
-            return os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=place)
-        finally:
-            os.close(place)
+    def make_directory(self, relative_path, target_path, mode):
+        """Create a directory in the target, and return a descriptor of it.
 
-    def set_directory_attributes(self, place, inside):
+        It gets `directory_mode` if that option is set, and otherwise `mode`.
+        """
+        parent, name = os.path.split(relative_path)
+        target_fd = self.tree.enter(parent)
+        try:
+            os.mkdir(name, dir_fd=target_fd)
+            wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or mode)
+            files.apply(name, wanted, False, target_path, target_fd)
+            return os.open(name, os.O_RDONLY | os.O_DIRECTORY | os.O_NOFOLLOW, dir_fd=target_fd)
+        finally:
+            os.close(target_fd)
+
+    def set_directory_attributes(self, target_fd, target_path):
         """Apply the wanted attributes to an existing directory; return whether anything changed."""
         wanted = self.wanted.copy_with(mode=self.module.args["directory_mode"] or None)
-        return bool(files.apply(".", wanted, self.module.check_mode, inside, place))
+        return bool(files.apply(".", wanted, self.module.check_mode, target_path, target_fd))
 
-    def copy_link(self, entry, target, place):
+    def copy_link(self, entry, target, target_fd):
         """Copy a link as a link, with the wanted owner; return whether that changes anything."""
-        text = entry.link()
-        status = files.lstat(entry.name, place)
-        same = status is not None and stat.S_ISLNK(status.st_mode) and os.readlink(entry.name, dir_fd=place) == text
+        text = entry.link_target()
+        status = files.lstat(entry.name, target_fd)
+        same = status is not None and stat.S_ISLNK(status.st_mode) and os.readlink(entry.name, dir_fd=target_fd) == text
         check = self.module.check_mode
         if not same and not check:
             files.replace_with_link(
-                os.path.join(files.descriptor_path(place, os.path.dirname(target)), entry.name), os.symlink, text
+                os.path.join(files.descriptor_path(target_fd, os.path.dirname(target)), entry.name), os.symlink, text
             )
         if not same and check:
             return True
         wanted = self.wanted.copy_with(mode=None, attributes=None)
-        return bool(files.apply(entry.name, wanted, check, target, place)) or not same
+        return bool(files.apply(entry.name, wanted, check, target, target_fd)) or not same
 
-    def copy_entry(self, entry, target, place):
-        """Copy a link or a regular file to `target`, whose directory is held by `place`; return whether it differed."""
-        if entry.link() is not None and (not self.follow or entry.dangles()):
-            return self.copy_link(entry, target, place)
+    def copy_entry(self, entry, target, target_fd):
+        """Copy a link or regular file to `target`, and return whether it differed.
+
+        `target_fd` is a descriptor of the directory that contains `target`.
+        """
+        if entry.link_target() is not None and (not self.follow or entry.is_dangling()):
+            return self.copy_link(entry, target, target_fd)
         try:
-            held = entry.open(self.follow)
-        except FileNotFoundError:  # it is gone
+            source_fd = entry.open(self.follow)
+        except FileNotFoundError:  # it was removed during the walk
             return False
-        if held is None:
+        if source_fd is None:
             return False
         try:
             args = dict(self.module.args, content=None, remote_src=True, src=entry.path, checksum=None)
             wanted = self.wanted
-            if wanted.mode == "preserve" or (wanted.mode is None and files.lstat(entry.name, place) is None):
-                wanted = wanted.copy_with(mode=stat.S_IMODE(os.fstat(held).st_mode))
-            source = Source(args, files.descriptor_path(held, entry.path))
-            return put(self.module, source, target, wanted, place)["changed"]
+            if wanted.mode == "preserve" or (wanted.mode is None and files.lstat(entry.name, target_fd) is None):
+                wanted = wanted.copy_with(mode=stat.S_IMODE(os.fstat(source_fd).st_mode))
+            source = ContentSource(args, files.descriptor_path(source_fd, entry.path))
+            return put_file(self.module, source, target, wanted, target_fd)["changed"]
         finally:
-            os.close(held)
+            os.close(source_fd)
 
 
 class TreeEntry:
-    """One name in a directory that is copied: its path, and how it is reached from the directory's descriptor."""
+    """One entry of a source directory. It is accessed through that directory's descriptor, not by its path."""
 
     def __init__(self, base, name, directory):
         """Initialize with the directory's path, the name in it, and the directory's descriptor."""
@@ -396,18 +417,18 @@ class TreeEntry:
         """Return a descriptor of the entry, or None if it is not a regular file. Raises OSError."""
         flags = os.O_RDONLY | os.O_NONBLOCK | (0 if follow else os.O_NOFOLLOW)
         if not stat.S_ISREG(os.stat(self.name, dir_fd=self.directory, follow_symlinks=follow).st_mode):
-            return None  # a device may do something when it is opened
+            return None  # opening a device can have side effects
         return os.open(self.name, flags, dir_fd=self.directory)
 
-    def dangles(self):
-        """Whether it is a link that leads nowhere."""
+    def is_dangling(self):
+        """Whether the entry is a link whose target does not exist."""
         try:
             os.stat(self.name, dir_fd=self.directory)
         except OSError as error:
             return error.errno in (errno.ENOENT, errno.ENOTDIR, errno.ELOOP)
         return False
 
-    def link(self):
+    def link_target(self):
         """Return the link's target, or None if the entry is not a link."""
         try:
             return os.readlink(self.name, dir_fd=self.directory)
@@ -415,8 +436,8 @@ class TreeEntry:
             return None
 
 
-def remote_source(module):
-    """Copy a file or directory of the host."""
+def copy_on_host(module):
+    """Copy a file or directory that is already on the host (`remote_src`), and return the result."""
     args = module.args
     src = args["src"]
     if src is None:
@@ -433,12 +454,12 @@ def remote_source(module):
             module.fail("cannot copy the directory %s over the file %s" % (src, dest))
         target = dest.rstrip("/") or "/"
         if not os.path.isdir(os.path.dirname(target)) and not dest.endswith("/"):
-            above = os.path.dirname(target)
-            module.fail("the destination directory %s does not exist" % above, lacks=("path", above))
+            parent = os.path.dirname(target)
+            module.fail("the destination directory %s does not exist" % parent, lacks=("path", parent))
         if not src.endswith("/"):
             target = os.path.join(target, os.path.basename(src))
-        real, inside = os.path.realpath(src), os.path.realpath(target)
-        if (inside + "/").startswith(real + "/"):
+        real_source, real_target = os.path.realpath(src), os.path.realpath(target)
+        if (real_target + "/").startswith(real_source + "/"):
             module.fail("cannot copy the directory %s into itself" % src)
         reported_dest = target if os.path.isdir(dest) and not src.endswith("/") else dest
         reported_dest = os.path.join(dest, "") if os.path.isdir(dest) and src.endswith("/") else reported_dest
@@ -446,16 +467,16 @@ def remote_source(module):
         return dict(
             files.describe(reported_dest), src=src, dest=reported_dest, changed=changed, checksum=None, md5sum=None
         )
-    path = destination(module, os.path.basename(src))
+    path = resolve_destination(module, os.path.basename(src))
     wanted = files.WantedAttributes.from_args(args)
     if wanted.mode == "preserve":
         wanted = wanted.copy_with(mode=stat.S_IMODE(os.stat(src).st_mode))
-    source = Source(args)
-    if source.expected and source.checksum != args["checksum"]:
+    source = ContentSource(args)
+    if source.expected_checksum and source.checksum != args["checksum"]:
         module.fail(
             "%s has the checksum %s, not %s" % (src, source.checksum, args["checksum"]), checksum=source.checksum
         )
-    return put(module, source, path, wanted)
+    return put_file(module, source, path, wanted)
 
 
 def run(module):
@@ -463,17 +484,17 @@ def run(module):
     args = module.args
     if args["remote_src"] and args["content"] is None:
         try:
-            return remote_source(module)
+            return copy_on_host(module)
         except OSError as error:
             module.fail("cannot copy %s: %s" % (args["src"], error))
     if args["src"] is None and args["content"] is None and args["checksum"] is None:
         module.fail("one of src and content is required")
-    path = destination(module, args["_name"] or os.path.basename(args["src"] or ""))
+    path = resolve_destination(module, args["_name"] or os.path.basename(args["src"] or ""))
     try:
-        source = Source(args)
+        source = ContentSource(args)
     except OSError as error:
         module.fail("cannot read %s: %s" % (args["src"], error.strerror or error))
-    return put(module, source, path, files.WantedAttributes.from_args(args))
+    return put_file(module, source, path, files.WantedAttributes.from_args(args))
 
 
 if __name__ == "__main__":

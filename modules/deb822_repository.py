@@ -59,17 +59,17 @@ OPTIONS = {
 
 SOURCES = "/etc/apt/sources.list.d"
 KEYRINGS = "/etc/apt/keyrings"
-_NO_FIELD = ("state", "mode", "install_python_debian")
-_NAMES = {"name": "X-Repolib-Name", "uris": "URIs"}
+_OPTIONS_WITHOUT_FIELD = ("state", "mode", "install_python_debian")
+_FIELD_NAMES = {"name": "X-Repolib-Name", "uris": "URIs"}
 
 
 def field_name(option):
     """Return the field's name for an option. Source: deb822 in sources.list(5)."""
-    return _NAMES.get(option) or "-".join(word.capitalize() for word in option.split("_"))
+    return _FIELD_NAMES.get(option) or "-".join(word.capitalize() for word in option.split("_"))
 
 
-def spell(value):
-    """Return a field's value."""
+def format_value(value):
+    """Return an option's value as the text of a deb822 field."""
     if isinstance(value, bool):
         return "yes" if value else "no"
     if isinstance(value, list):
@@ -86,8 +86,8 @@ def source_text(args, signed_by):
     lines = []
     for option in sorted(args):
         value = signed_by if option == "signed_by" else args[option]
-        if option not in _NO_FIELD and value is not None:
-            text = spell(value)
+        if option not in _OPTIONS_WITHOUT_FIELD and value is not None:
+            text = format_value(value)
             lines.append(field_name(option) + (":" if text.startswith("\n") else ": ") + text)
     return "".join(line + "\n" for line in lines)
 
@@ -99,7 +99,7 @@ def slug(name):
 
 def fetch_key(module, url):
     """Return the content of the key at `url`."""
-    from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are given
+    from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs
 
     try:
         return urls.content(urls.Request(url))
@@ -107,7 +107,7 @@ def fetch_key(module, url):
         return module.fail("cannot fetch the key %s for signed_by: %s" % (url, error))
 
 
-def read(module, path):
+def read_original(module, path):
     """Return a file that is to be replaced, as `files.Original`."""
     try:
         return files.Original(path)
@@ -115,14 +115,17 @@ def read(module, path):
         return module.fail("cannot read %s: %s" % (path, error.strerror or error))
 
 
-def keep_key(module, base):
-    """Save a downloaded key in the keyring directory; return (value for Signed-By, path, changed)."""
+def store_key(module, base):
+    """If `signed_by` is a URL, download the key into the keyring directory.
+
+    Returns (the value for Signed-By, the key file's path or None, whether the key file changed).
+    """
     value = module.args["signed_by"]
     if value is None or not re.match(r"[a-z][a-z+.-]*://", value):
         return value, None, False
     data = module.notes["key"] = fetch_key(module, value)
     path = os.path.join(KEYRINGS, base + (".asc" if openpgp.is_armored(data) else ".gpg"))
-    original = read(module, path)
+    original = read_original(module, path)
     wanted = files.WantedAttributes(mode="0644")
     if original.data == data:
         return path, path, bool(original.apply(path, wanted, module.check_mode))
@@ -134,13 +137,13 @@ def keep_key(module, base):
 
 def remove(module, base, path):
     """Remove the source with its key."""
-    gone = [path] + [os.path.join(KEYRINGS, base + suffix) for suffix in (".asc", ".gpg")]
-    gone = [name for name in gone if os.path.lexists(name)]
+    paths = [path] + [os.path.join(KEYRINGS, base + suffix) for suffix in (".asc", ".gpg")]
+    paths = [name for name in paths if os.path.lexists(name)]
     before = files.read_bytes(path).decode("utf-8", "replace") if os.path.isfile(path) else ""
     if not module.check_mode:
-        for name in gone:
+        for name in paths:
             os.unlink(name)
-    result = {"changed": bool(gone), "repo": None, "dest": path, "key_filename": os.path.join(KEYRINGS, base + ".gpg")}
+    result = {"changed": bool(paths), "repo": None, "dest": path, "key_filename": os.path.join(KEYRINGS, base + ".gpg")}
     if module.diff:
         result["diff"] = {"before": before, "after": "", "before_header": path, "after_header": path}
     return result
@@ -154,9 +157,9 @@ def run(module):
     if args["state"] == "absent":
         result = remove(module, base, path)
         return dict(result, **files.describe(path)) if os.path.exists(path) else result  # check mode
-    signed_by, key, changed = keep_key(module, base)
+    signed_by, key, changed = store_key(module, base)
     text = source_text(args, signed_by)
-    original = read(module, path)
+    original = read_original(module, path)
     before = None if original.data is None else original.data.decode("utf-8", "replace")
     wanted = files.WantedAttributes(mode=args["mode"])
     if before != text:

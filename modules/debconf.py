@@ -52,7 +52,7 @@ def answers(module):
 
 
 def password_of(module):
-    """Return the stored password, which debconf-show hides; None if debconf-get-selections is not installed."""
+    """Return the stored password, which debconf-show hides, or None if there is none."""
     program = module.find_program("debconf-get-selections")
     if program is None:
         program = module.find_program("debconf-communicate", required=True)
@@ -80,13 +80,13 @@ def spell(module):
     return str(value)
 
 
-def same(module, wanted, have):
+def is_same_answer(module, wanted, stored):
     """Whether the stored answer is the wanted one; the order of a multiselect's items does not count."""
     if module.args["vtype"] == "multiselect":
-        return sorted(re.split(r",\s*", wanted)) == sorted(re.split(r",\s*", have or ""))
+        return sorted(re.split(r",\s*", wanted)) == sorted(re.split(r",\s*", stored or ""))
     if module.args["vtype"] == "boolean":
-        return wanted == (have or "").lower()
-    return wanted == have
+        return wanted == (stored or "").lower()
+    return wanted == stored
 
 
 def run(module):
@@ -98,11 +98,11 @@ def run(module):
     if question is None:
         return result
     wanted = spell(module)
-    have = previous.get(question)
+    stored = previous.get(question)
     if args["vtype"] == "password":
         module.hide(wanted)
-        have = password_of(module) if question in previous else None
-    if question in previous and same(module, wanted, have):
+        stored = password_of(module) if question in previous else None
+    if question in previous and is_same_answer(module, wanted, stored):
         return result
     result["changed"] = True
     if not module.check_mode:

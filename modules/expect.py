@@ -40,43 +40,43 @@ OPTIONS = {
     },
 }
 
-WINDOW = 2000  # bytes of output to search for a prompt
-PAUSE = 0.05  # seconds to wait before answering: turning echo off discards earlier input
+SEARCH_WINDOW = 2000  # bytes of output to search for a prompt
+ANSWER_DELAY = 0.05  # seconds to wait before answering: turning echo off discards earlier input
 
 
 class Question:
-    """A pattern and its answers; the last of a list is not repeated."""
+    """A prompt's pattern and its answers. A single answer is reused, but each answer of a list is used once."""
 
     def __init__(self, pattern, answers):
         """Initialize with the expression's text and the answer or answers; raises re.error."""
         self.text = pattern
         self.pattern = re.compile(pattern.encode("utf-8"), re.DOTALL)
-        self.many = isinstance(answers, list)
-        self.answers = [str(answer) for answer in answers] if self.many else [str(answers)]
+        self.is_sequence = isinstance(answers, list)
+        self.answers = [str(answer) for answer in answers] if self.is_sequence else [str(answers)]
 
     def answer(self):
         """Return the next answer as bytes, or None if there is none left."""
         if not self.answers:
             return None
-        text = self.answers.pop(0) if self.many else self.answers[0]
+        text = self.answers.pop(0) if self.is_sequence else self.answers[0]
         return text.rstrip("\n").encode("utf-8") + b"\n"
 
 
 class NoAnswerError(Exception):
-    """A question came more often than there are answers."""
+    """A prompt appeared again after its list of answers was used up."""
 
 
 class Dialogue:
-    """A program on a terminal, read and answered until it ends."""
+    """Runs a program on a pseudo-terminal, collects its output and answers its prompts."""
 
     def __init__(self, argv, questions, echo):
         """Start the program; raises OSError."""
-        import pty  # noqa: PLC0415  # only when something is run
+        import pty  # noqa: PLC0415  # not needed if the command is skipped
         import subprocess  # noqa: PLC0415
 
         self.questions = questions
-        self.shown = b""
-        self.seen = 0  # how far the output has been matched against questions
+        self.output = b""
+        self.matched_up_to = 0  # offset in `output` at which the last answered prompt ends
         self.master, slave = pty.openpty()
         if not echo:
             switch_echo_off(slave)
@@ -87,7 +87,7 @@ class Dialogue:
                 stdout=slave,
                 stderr=slave,
                 start_new_session=True,
-                preexec_fn=take_terminal,  # noqa: PLW1509  # modules have no threads
+                preexec_fn=set_controlling_terminal,  # noqa: PLW1509  # modules have no threads
             )
         except BaseException:
             os.close(self.master)
@@ -95,17 +95,17 @@ class Dialogue:
         finally:
             os.close(slave)
 
-    def talk(self, timeout):
+    def answer_until_exit(self, timeout):
         """Answer prompts until the program exits; return False if `timeout` seconds pass without a prompt."""
-        import select  # noqa: PLC0415  # as above
+        import select  # noqa: PLC0415  # not needed if the command is skipped
         import time  # noqa: PLC0415
 
-        limit = None if timeout is None else time.monotonic() + timeout
+        deadline = None if timeout is None else time.monotonic() + timeout
         while True:
-            left = None if limit is None else limit - time.monotonic()
-            if left is not None and left <= 0:
+            remaining = None if deadline is None else deadline - time.monotonic()
+            if remaining is not None and remaining <= 0:
                 return False
-            if not select.select([self.master], [], [], 0.2 if left is None else min(left, 0.2))[0]:
+            if not select.select([self.master], [], [], 0.2 if remaining is None else min(remaining, 0.2))[0]:
                 if self.child.poll() is not None:
                     return True
                 continue
@@ -114,14 +114,14 @@ class Dialogue:
             except OSError:  # the terminal's other end is closed
                 data = b""
             if not data:
-                return self.ended(None if limit is None else max(0.0, limit - time.monotonic()))
-            self.shown += data
+                return self.wait_for_exit(None if deadline is None else max(0.0, deadline - time.monotonic()))
+            self.output += data
             while self.respond():
-                limit = None if timeout is None else time.monotonic() + timeout
+                deadline = None if timeout is None else time.monotonic() + timeout
 
-    def ended(self, seconds):
-        """Wait for the program that has closed its terminal; return whether it ended in time."""
-        import subprocess  # noqa: PLC0415  # as above
+    def wait_for_exit(self, seconds):
+        """Wait for the program after it has closed its terminal. Return whether it exited within `seconds`."""
+        import subprocess  # noqa: PLC0415  # not needed if the command is skipped
 
         try:
             self.child.wait(seconds)
@@ -131,12 +131,12 @@ class Dialogue:
 
     def respond(self):
         """Answer the first question in the new output; return whether there was one. Raises NoAnswerError."""
-        import time  # noqa: PLC0415  # as above
+        import time  # noqa: PLC0415  # not needed if the command is skipped
 
-        begin = max(self.seen, len(self.shown) - WINDOW)
+        begin = max(self.matched_up_to, len(self.output) - SEARCH_WINDOW)
         first = None
         for question in self.questions:
-            match = question.pattern.search(self.shown, begin)
+            match = question.pattern.search(self.output, begin)
             if match and match.end() > match.start() and (first is None or match.start() < first[0].start()):
                 first = (match, question)
         if first is None:
@@ -146,16 +146,16 @@ class Dialogue:
         if answer is None:
             raise NoAnswerError(
                 "no response is left for %r; the prompt was: %s"
-                % (question.text, self.shown[self.seen : match.end()].decode("utf-8", "replace"))
+                % (question.text, self.output[self.matched_up_to : match.end()].decode("utf-8", "replace"))
             )
-        self.seen = match.end()
-        time.sleep(PAUSE)
+        self.matched_up_to = match.end()
+        time.sleep(ANSWER_DELAY)
         os.write(self.master, answer)
         return True
 
     def close(self):
         """Kill the program and its children if it is still running."""
-        import signal  # noqa: PLC0415  # as above
+        import signal  # noqa: PLC0415  # not needed if the command is skipped
 
         if self.child.poll() is None:
             try:
@@ -168,23 +168,23 @@ class Dialogue:
 
 def switch_echo_off(terminal):
     """Turn the terminal's echo off."""
-    import termios  # noqa: PLC0415  # only when something is run
+    import termios  # noqa: PLC0415  # not needed if the command is skipped
 
     settings = termios.tcgetattr(terminal)
     settings[3] &= ~termios.ECHO
     termios.tcsetattr(terminal, termios.TCSANOW, settings)
 
 
-def take_terminal():
-    """Make the terminal the controlling one of this new session: programs ask for passwords on /dev/tty."""
-    import fcntl  # noqa: PLC0415  # in the child alone
+def set_controlling_terminal():
+    """Make stdin the controlling terminal of the child, because programs ask for passwords on /dev/tty."""
+    import fcntl  # noqa: PLC0415  # needed only in the child process
     import termios  # noqa: PLC0415
 
     fcntl.ioctl(0, termios.TIOCSCTTY, 0)
 
 
 def read_timeout(module):
-    """Return the timeout in seconds, None for ever."""
+    """Return the `timeout` option in seconds, or None for no limit."""
     value = module.args["timeout"]
     if value is None or str(value).lower() in ("", "none", "null"):
         return None
@@ -195,7 +195,7 @@ def read_timeout(module):
 
 
 def read_questions(module):
-    """Return the questions of the option responses."""
+    """Return a `Question` for each entry of the `responses` option."""
     questions = []
     for pattern, answers in module.args["responses"].items():
         try:
@@ -206,7 +206,7 @@ def read_questions(module):
 
 
 def run(module):
-    """Run the command and answer."""
+    """Run the command and answer its prompts."""
     args = module.args
     line = args["command"]
     if not line.strip():
@@ -228,13 +228,13 @@ def run(module):
     except (OSError, ValueError) as error:
         module.fail("cannot run %s: %s" % (line, getattr(error, "strerror", None) or error))
     try:
-        in_time = dialogue.talk(timeout)
+        in_time = dialogue.answer_until_exit(timeout)
     except NoAnswerError as error:
         module.fail(str(error))
     finally:
         dialogue.close()
-    end = dt.datetime.now()  # noqa: DTZ005  # as above
-    text = dialogue.shown.decode("utf-8", "backslashreplace").rstrip("\r\n")
+    end = dt.datetime.now()  # noqa: DTZ005  # results show the host's local time
+    text = dialogue.output.decode("utf-8", "backslashreplace").rstrip("\r\n")
     result = {"changed": True, "cmd": line, "stdout": text}
     result.update(start=str(start), end=str(end), delta=str(end - start))
     if not in_time:

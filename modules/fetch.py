@@ -3,7 +3,8 @@
 The content is sent only if it differs from the controller's copy.
 """
 
-# This is the host's half of fetch: `_have` is the checksum of the controller's copy.
+# This is the part of fetch that runs on the host. The fetch action passes the checksum of the controller's copy as
+# `_have`, and stores the content that this module sends.
 
 import os
 
@@ -39,7 +40,7 @@ OPTIONS = {
 }
 
 
-def pieces(path):
+def read_pieces(path):
     """Yield a file's content in pieces."""
     with open(path, "rb", buffering=0) as stream:
         for block in iter(lambda: stream.read(channel.PIECE), b""):
@@ -69,7 +70,7 @@ def run(module):
     result = {"changed": different, "checksum": checksum, "file": path, "src": path, "sent": False, "missing": False}
     result["size"] = os.path.getsize(path)
     if different:
-        channel.send_stream(pieces(path))
+        channel.send_stream(read_pieces(path))
         result["sent"] = True
     return result
 

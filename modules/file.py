@@ -50,8 +50,8 @@ OPTIONS = {
 }
 
 
-class Task:
-    """One call: the options, and the two sides of the diff as they become known."""
+class FileTask:
+    """The state of one module call: its options, and the two sides of the diff, which grow as changes are made."""
 
     def __init__(self, module):
         """Initialize with the module's arguments."""
@@ -68,26 +68,28 @@ class Task:
         self.changed = False
 
     def follow_link(self):
-        """Continue with the link's target, and return its status."""
+        """Make the link's target the path to manage, and return the target's status (None if it is missing)."""
         self.path = self.before["path"] = self.after["path"] = os.path.realpath(self.path)
         return files.lstat(self.path)
 
-    def turn(self, before, after):
-        """Record that the state at the path changes."""
+    def record_state_change(self, before, after):
+        """Record in the diff that the path changes its type, for example from "absent" to "link"."""
         self.before["state"], self.after["state"] = before, after
         self.changed = True
 
-    def attributes(self, path, begin=None, within=None):
-        """Apply the attributes to `path`; in check mode, `begin` is the mode that it would have in a real run.
+    def set_attributes(self, path, initial_mode=None, directory_fd=None):
+        """Apply the task's owner, group, mode and other attributes to `path`.
 
-        `within` is a descriptor of its directory, so that the directory cannot be swapped.
+        In check mode, a path that a real run would have created does not exist. `initial_mode` is the mode that it
+        would have had, and is used to check that the attributes are valid. `directory_fd` is a descriptor of the path's
+        directory, which keeps another user from swapping that directory.
         """
-        if self.check and begin is not None and files.lstat(path) is None:
-            status = os.stat_result((begin, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
+        if self.check and initial_mode is not None and files.lstat(path) is None:
+            status = os.stat_result((initial_mode, 0, 0, 1, os.geteuid(), os.getegid(), 0, 0, 0, 0))
             files.predict(status, self.wanted, path)
             return
-        name = path if within is None else os.path.basename(path)
-        changes = files.apply(name, self.wanted, self.check, path, within)
+        name = path if directory_fd is None else os.path.basename(path)
+        changes = files.apply(name, self.wanted, self.check, path, directory_fd)
         if changes and path == self.path:
             self.before.update(changes.before)
             self.after.update(changes.after)
@@ -105,13 +107,13 @@ class Task:
         return result
 
 
-def times(task, status):
-    """Return the two times (atime, mtime; nanoseconds) from the options, with None for an unchanged one."""
+def wanted_times(task, status):
+    """Return (atime, mtime) from the options, in nanoseconds. A time that should stay as it is becomes None."""
     args = task.module.args
-    fresh = "now" if args["state"] == "touch" else "preserve"
+    default = "now" if args["state"] == "touch" else "preserve"
     now = time.time_ns() if hasattr(time, "time_ns") else int(time.time() * 1e9)
     return tuple(
-        _moment(task, args[name] or fresh, args[name + "_format"], now, current)
+        _parse_time(task, args[name] or default, args[name + "_format"], now, current)
         for name, current in (
             ("access_time", status and status.st_atime_ns),
             ("modification_time", status and status.st_mtime_ns),
@@ -119,13 +121,13 @@ def times(task, status):
     )
 
 
-def _moment(task, text, layout, now, current):
+def _parse_time(task, text, time_format, now, current):
     if text == "preserve":
         return None
     if text == "now":
         return now
     try:
-        moment = int(time.mktime(time.strptime(text, layout))) * 10**9
+        moment = int(time.mktime(time.strptime(text, time_format))) * 10**9
     except (ValueError, OverflowError) as error:
         files.fail(task.path, "cannot parse the time %r: %s" % (text, error))
     return None if current is not None and moment == current else moment
@@ -134,7 +136,7 @@ def _moment(task, text, layout, now, current):
 def set_times(task, path):
     """Set the wanted times on `path` if they differ, without following a link."""
     status = files.lstat(path)
-    atime, mtime = times(task, status)
+    atime, mtime = wanted_times(task, status)
     if atime is None and mtime is None:
         return
     task.changed = True
@@ -144,25 +146,28 @@ def set_times(task, path):
     ):
         if new is not None:
             task.before[name], task.after[name] = (old or new) / 1e9, new / 1e9
-    both_now = atime is mtime  # the one moment of this call
+    both_now = atime is mtime  # `wanted_times` returns the same object for both if both are "now"
     if not task.check and status is not None:
         atime = status.st_atime_ns if atime is None else atime
         mtime = status.st_mtime_ns if mtime is None else mtime
         try:
-            with files.FileHandle(path) as held:
-                _set_times(held, atime, mtime, both_now, follow=held.name != path)
+            with files.FileHandle(path) as handle:
+                _set_times(handle, atime, mtime, both_now, follow=handle.name != path)
         except OSError as error:
             files.fail(path, "cannot set the times of %s: %s" % (path, error.strerror or error))
 
 
-def _set_times(held, atime, mtime, both_now, follow):
-    """Set the times. With only write access to another user's file, they can only be set to now."""
+def _set_times(handle, atime, mtime, both_now, follow):
+    """Set the times of an open file.
+
+    A user who may write to the file but does not own it can only set both times to now, by passing no times.
+    """
     try:
-        os.utime(held.name, ns=(atime, mtime), follow_symlinks=follow)
+        os.utime(handle.name, ns=(atime, mtime), follow_symlinks=follow)
     except PermissionError:
         if not both_now:
             raise
-        os.utime(held.name, follow_symlinks=follow)
+        os.utime(handle.name, follow_symlinks=follow)
 
 
 def ensure_absent(task, status):
@@ -170,25 +175,25 @@ def ensure_absent(task, status):
     if status is None:
         return task.result()
     kind = files.kind_of(status)
-    task.turn(kind, "absent")
+    task.record_state_change(kind, "absent")
     if kind == "directory":
-        task.before["path_content"] = content(task.path)
+        task.before["path_content"] = list_tree(task.path)
     if not task.check:
         try:
             if kind == "directory":
-                from pyplay.remote.module_utils import trees  # noqa: PLC0415  # for this alone
+                from pyplay.remote.module_utils import trees  # noqa: PLC0415  # needed only for directories
 
                 trees.remove(task.path)
             else:
                 os.unlink(task.path)
         except FileNotFoundError:
-            pass  # another process created it first
+            pass  # another process removed it first
         except OSError as error:
             task.module.fail("cannot remove %s: %s" % (task.path, error))
     return task.result()
 
 
-def content(path):
+def list_tree(path):
     """Return the files and directories below a directory, for the diff."""
     below = {"directories": [], "files": []}
     for base, directories, names in os.walk(path):
@@ -207,55 +212,55 @@ def ensure_file(task, status):
         files.fail(task.path, text, lacks=("path", task.path))
     if kind in ("directory", "link") and task.module.args["state"] == "file":
         files.fail(task.path, "%s is a %s, not a file" % (task.path, kind))
-    task.attributes(task.path)
+    task.set_attributes(task.path)
     set_times(task, os.path.realpath(task.path) if kind == "link" else task.path)
     if kind == "hard" and task.module.args["state"] is None:
-        return task.result("dest", src=task.src)  # as for any other name of a file that has several
+        return task.result("dest", src=task.src)  # the same keys as for state=hard
     return task.result()
 
 
 def ensure_directory(task, status):
-    """Make the directory and its missing parents; the new ones get the attributes."""
+    """Create the directory and its missing parents. Parents get the attributes only if they are new."""
     if task.follow and status is not None and stat.S_ISLNK(status.st_mode):
         status = task.follow_link()
     kind = files.kind_of(status)
     if kind not in ("absent", "directory"):
         files.fail(task.path, "%s already exists as a %s" % (task.path, "file" if kind == "hard" else kind))
     if kind == "absent":
-        task.turn("absent", "directory")
+        task.record_state_change("absent", "directory")
         if task.check:
-            task.attributes(task.path, stat.S_IFDIR | 0o777)
+            task.set_attributes(task.path, stat.S_IFDIR | 0o777)
             return task.result()
         try:
             files.make_directories(task.path, wanted=task.wanted)
         except OSError as error:
             files.fail(task.path, "cannot create the directory %s: %s" % (task.path, error.strerror or error))
         before, after = dict(task.before), dict(task.after)
-        task.attributes(task.path)
+        task.set_attributes(task.path)
         task.before, task.after = before, after
     else:
-        task.attributes(task.path)
+        task.set_attributes(task.path)
     set_times(task, task.path)
     if task.module.args["recurse"]:
-        recurse(task, task.path, set())
+        set_attributes_recursively(task, task.path, set())
     return task.result()
 
 
-def recurse(task, path, seen):
+def set_attributes_recursively(task, path, seen):
     """Apply the attributes to everything below a directory, including link targets if links are followed."""
     real = os.path.realpath(path)
     if real in seen:
         return
     seen.add(real)
-    for base, directories, names, held in os.fwalk(path):
+    for base, directories, names, directory_fd in os.fwalk(path):
         for name in directories + names:
             entry = os.path.join(base, name)
-            task.attributes(entry, within=held)
+            task.set_attributes(entry, directory_fd=directory_fd)
             if task.follow and os.path.islink(entry) and os.path.exists(entry):
                 target = os.path.realpath(entry)
                 if os.path.isdir(target):
-                    recurse(task, target, seen)
-                task.attributes(target)
+                    set_attributes_recursively(task, target, seen)
+                task.set_attributes(target)
 
 
 def ensure_touch(task, status):
@@ -265,20 +270,20 @@ def ensure_touch(task, status):
         target = os.path.realpath(task.path)
         status = files.lstat(target)
     if status is None:
-        task.turn("absent", "touch")
+        task.record_state_change("absent", "touch")
         if task.check:
-            task.attributes(target, stat.S_IFREG | 0o666 & ~files.current_umask())
+            task.set_attributes(target, stat.S_IFREG | 0o666 & ~files.current_umask())
         else:
             try:
                 os.close(os.open(target, os.O_WRONLY | os.O_CREAT | os.O_NOFOLLOW | os.O_NONBLOCK, 0o666))
             except OSError as error:
                 files.fail(task.path, "cannot create the file %s: %s" % (task.path, error.strerror or error))
     try:
-        task.attributes(target)
+        task.set_attributes(target)
         set_times(task, target)
     except ModuleFailed:
         if status is None and not task.check:
-            os.unlink(target)  # made a moment ago, and not as it was asked for
+            os.unlink(target)  # do not leave behind a new file with the wrong attributes
         raise
     task.before.setdefault("state", files.kind_of(status))
     task.after["state"] = "touch"
@@ -288,7 +293,7 @@ def ensure_touch(task, status):
     return result
 
 
-def _fail(task, msg, kind, target):
+def _fail_missing_target(task, msg, kind, target):
     """Fail because `target` is missing. The result includes the path's attributes if the path exists."""
     if kind == "absent":
         task.module.fail(msg, lacks=("path", target), path=task.path, src=task.src)
@@ -307,23 +312,23 @@ def ensure_link(task, status):
     target = os.path.join(base, task.src)
     if has_src and not task.force and not os.path.exists(target):
         msg = "the link target %s does not exist: set force to create the link anyway" % target
-        _fail(task, msg, kind, target)
+        _fail_missing_target(task, msg, kind, target)
     if kind == "link":
         old = os.readlink(task.path)
         if old != task.src:
             task.changed = True
             task.before["src"], task.after["src"] = old, task.src
     elif kind == "absent":
-        task.turn("absent", "link")
+        task.record_state_change("absent", "link")
     else:
-        _make_way(task, kind, "link")
+        _check_replaceable(task, kind, "link")
     if task.changed and not task.check:
         _put_link(task, os.symlink, task.src)
-    _link_attributes(task)
+    _set_link_attributes(task)
     return task.result("dest", src=task.src)
 
 
-def _make_way(task, kind, new):
+def _check_replaceable(task, kind, new):
     """Check that the existing path may be replaced by a link."""
     if not task.force:
         text = "%s already exists as a %s: set force to replace it" % (task.path, "file" if kind == "hard" else kind)
@@ -332,7 +337,7 @@ def _make_way(task, kind, new):
         files.fail(
             task.path, "the directory %s is not empty, so it is not replaced with a link" % task.path, src=task.src
         )
-    task.turn(kind, new)
+    task.record_state_change(kind, new)
 
 
 def _put_link(task, make, source):
@@ -343,15 +348,15 @@ def _put_link(task, make, source):
         files.fail(task.path, "cannot create the link %s: %s" % (task.path, error.strerror or error), src=task.src)
 
 
-def _link_attributes(task):
+def _set_link_attributes(task):
     """Apply attributes to the link, or to its target if links are followed."""
     if not os.path.lexists(task.path):
         return
     if not task.follow:
-        task.attributes(task.path)
+        task.set_attributes(task.path)
     elif os.path.exists(task.path):
         target = os.path.realpath(task.path)
-        task.attributes(target)
+        task.set_attributes(target)
         set_times(task, target)
     elif task.wanted.owner or task.wanted.group or task.wanted.mode:
         task.module.warn("the link %s is broken: no attributes were set" % task.path)
@@ -368,12 +373,12 @@ def ensure_hard(task, status):
     if kind in ("hard", "file") and (status.st_ino, status.st_dev) == (source.st_ino, source.st_dev):
         pass
     elif kind == "absent":
-        task.turn("absent", "hard")
+        task.record_state_change("absent", "hard")
     else:
-        _make_way(task, kind, "hard")
+        _check_replaceable(task, kind, "hard")
     if task.changed and not task.check:
         _put_link(task, os.link, task.src)
-    task.attributes(task.path)
+    task.set_attributes(task.path)
     set_times(task, task.path)
     return task.result("dest", src=task.src)
 
@@ -402,7 +407,7 @@ STATES = {
 
 def run(module):
     """Bring the path into the wanted state."""
-    task = Task(module)
+    task = FileTask(module)
     args = module.args
     if args["_diff_peek"]:
         return peek(task.path)

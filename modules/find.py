@@ -95,30 +95,33 @@ _SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}
 _BYTES = {"b": 1, "k": 1 << 10, "m": 1 << 20, "g": 1 << 30, "t": 1 << 40}
 
 
-def amount(module, option, text, units):
-    """Read an amount with a unit; returns the number, negative for "at most", None if the option is not given."""
+def parse_amount(module, option, text, units):
+    """Parse an age or size such as `2d` or `-10k` into seconds or bytes. A negative number means "at most".
+
+    Returns None if `text` is None. Fails if `text` is invalid.
+    """
     if text is None:
         return None
     match = re.match(r"(-?\d+)([a-zA-Z]?)\w*$", text.strip())
     unit = match.group(2).lower() if match else ""
     if not match or (unit and unit not in units):
-        known = ", ".join(sorted(units))
+        unit_names = ", ".join(sorted(units))
         module.fail(
-            "failed to process %s: %s is not a number with one of the units %s" % (option, text, known),
+            "failed to process %s: %s is not a number with one of the units %s" % (option, text, unit_names),
             **{option: text},
         )
     return int(match.group(1)) * (units[unit] if unit else 1)
 
 
-class Filter:
+class FileFilter:
     """The criteria that a file must match."""
 
     def __init__(self, module):
         """Compile the criteria from the options."""
         args = self.args = module.args
         self.now = time.time()
-        self.age = amount(module, "age", args["age"], _SECONDS)
-        self.size = amount(module, "size", args["size"], _BYTES)
+        self.age = parse_amount(module, "age", args["age"], _SECONDS)
+        self.size = parse_amount(module, "size", args["size"], _BYTES)
         try:
             self.patterns = self._compile(args["patterns"])
             self.excludes = self._compile(args["excludes"] or ())
@@ -130,16 +133,16 @@ class Filter:
         texts = patterns if self.args["use_regex"] else [fnmatch.translate(pattern) for pattern in patterns]
         return [re.compile(text) for text in texts]
 
-    def name(self, name):
-        """Whether a name fits."""
+    def matches_name(self, name):
+        """Whether a file name passes `hidden`, `patterns` and `excludes`."""
         if not self.args["hidden"] and name.startswith("."):
             return False
         if self.patterns and not any(pattern.match(name) for pattern in self.patterns):
             return False
         return not any(pattern.match(name) for pattern in self.excludes)
 
-    def status(self, status):
-        """Whether kind, age, size and mode fit."""
+    def matches_status(self, status):
+        """Whether a file's type, age, size and mode match the options."""
         args = self.args
         kinds = {"file": stat.S_ISREG, "directory": stat.S_ISDIR, "link": stat.S_ISLNK}
         if args["file_type"] != "any" and not kinds[args["file_type"]](status.st_mode):
@@ -147,16 +150,18 @@ class Filter:
         age = self.now - getattr(status, "st_" + args["age_stamp"])
         if self.age is not None and not (age >= self.age if self.age >= 0 else age <= -self.age):
             return False
-        big = self.size is None or (status.st_size >= self.size if self.size >= 0 else status.st_size <= -self.size)
-        if stat.S_ISREG(status.st_mode) and not big:
+        size_matches = self.size is None or (
+            status.st_size >= self.size if self.size >= 0 else status.st_size <= -self.size
+        )
+        if stat.S_ISREG(status.st_mode) and not size_matches:
             return False
         if args["mode"] is None:
             return True
-        have = stat.S_IMODE(status.st_mode)
+        actual = stat.S_IMODE(status.st_mode)
         wanted = modes.parse_mode(args["mode"], 0, stat.S_ISDIR(status.st_mode), 0)
-        return have == wanted if args["exact_mode"] else have & wanted == wanted
+        return actual == wanted if args["exact_mode"] else actual & wanted == wanted
 
-    def content(self, path):
+    def matches_content(self, path):
         """Whether the content matches. Raises LookupError, or UnicodeError if it cannot be decoded."""
         if self.contains is None or self.args["file_type"] != "file":
             return True
@@ -169,11 +174,11 @@ class Filter:
             return False
 
 
-def facts(path, status, args):
+def file_facts(path, status, args):
     """Return a file's entry in the result."""
     entry_facts = status_facts(path, status)
-    for key, look, number in (("pw_name", _user, status.st_uid), ("gr_name", _group, status.st_gid)):
-        entry_facts[key] = look(number)
+    for key, find_name, number in (("pw_name", _user_name, status.st_uid), ("gr_name", _group_name, status.st_gid)):
+        entry_facts[key] = find_name(number)
     entry_facts.update(blocks=status.st_blocks, disk_usage_bytes=status.st_blocks * 512)
     if args["get_checksum"] and entry_facts["isreg"]:
         try:
@@ -183,7 +188,7 @@ def facts(path, status, args):
     return entry_facts
 
 
-def decoding_fault(path, encoding, error):
+def decoding_error_message(path, encoding, error):
     """Explain why the content of `path` cannot be decoded as `encoding`."""
     if isinstance(error, LookupError):
         return "unknown encoding: %s" % encoding
@@ -191,14 +196,14 @@ def decoding_fault(path, encoding, error):
     return "Failed to decode the file '%s' with encoding: %s" % (path, shown_encoding)
 
 
-def _user(number):
+def _user_name(number):
     try:
         return pwd.getpwuid(number).pw_name
     except KeyError:
         return ""
 
 
-def _group(number):
+def _group_name(number):
     try:
         return grp.getgrgid(number).gr_name
     except KeyError:
@@ -208,50 +213,50 @@ def _group(number):
 class Search:
     """One search: its matches, the number of entries examined, and the skipped paths."""
 
-    def __init__(self, args, wanted):
+    def __init__(self, args, file_filter):
         """Initialize with the options and the filter."""
         self.args = args
-        self.wanted = wanted
+        self.file_filter = file_filter
         self.matched_files = []
         self.examined = 0
         self.skipped = {}
         self.top = ""
 
-    def full(self):
+    def is_limit_reached(self):
         """Whether the limit is reached."""
         return self.args["limit"] is not None and len(self.matched_files) >= self.args["limit"]
 
     def walk(self, top):
-        """Look in one directory and, with recurse, below."""
+        """Search the directory `top` and, with `recurse`, its subdirectories."""
         self.top = top
         if not os.path.isdir(top):
             self.skipped[top] = "'%s' is not a directory" % top
             return
 
-        def failed(error):
+        def record_error(error):
             text = os.strerror(error.errno) if error.errno else str(error)
             self.skipped[error.filename] = "cannot be searched: %s" % text
 
-        for base, directories, names in os.walk(top, onerror=failed, followlinks=self.args["follow"]):
+        for base, directories, names in os.walk(top, onerror=record_error, followlinks=self.args["follow"]):
             self.examined += len(directories) + len(names)
-            if self.deep(base):
+            if self.is_too_deep(base):
                 directories[:] = []
                 continue
             for name in sorted(names) + sorted(directories):
-                self.look(base, name)
-                if self.full():
+                self.examine(base, name)
+                if self.is_limit_reached():
                     return
             directories[:] = sorted(directories) if self.args["recurse"] else []
 
-    def deep(self, base):
+    def is_too_deep(self, base):
         """Whether a directory is deeper than `depth`. As in Ansible, its entries only count as examined."""
         depth = self.args["depth"]
         level = base.rstrip("/").count("/") - self.top.rstrip("/").count("/") + 1
         return self.args["recurse"] and depth and level > depth
 
-    def look(self, base, name):
-        """Look at one entry."""
-        if not self.wanted.name(name):
+    def examine(self, base, name):
+        """Add the entry `name` of the directory `base` to the matches if it passes the filter."""
+        if not self.file_filter.matches_name(name):
             return
         path = os.path.normpath(os.path.join(base, name))
         try:
@@ -262,27 +267,27 @@ class Search:
             self.skipped[path] = os.strerror(error.errno)
             return
         try:
-            fits = self.wanted.status(status) and self.wanted.content(path)
+            is_match = self.file_filter.matches_status(status) and self.file_filter.matches_content(path)
         except (LookupError, UnicodeError) as error:
-            self.skipped[self.top] = decoding_fault(path, self.args["encoding"], error)
+            self.skipped[self.top] = decoding_error_message(path, self.args["encoding"], error)
             return
-        if fits:
-            self.matched_files.append(facts(path, status, self.args))
+        if is_match:
+            self.matched_files.append(file_facts(path, status, self.args))
 
 
 def run(module):
     """Search the paths."""
     args = module.args
     try:
-        search = Search(args, Filter(module))
+        search = Search(args, FileFilter(module))
         for path in args["paths"]:
-            if not search.full():
+            if not search.is_limit_reached():
                 search.walk(path)
     except modes.ModeError as error:
         module.fail(str(error))
     for path, reason in search.skipped.items():
         module.warn("%s was skipped: %s" % (path, reason))
-    msg = "Limit of matches reached" if search.full() else "All paths examined"
+    msg = "Limit of matches reached" if search.is_limit_reached() else "All paths examined"
     if search.skipped:
         msg = "Not all paths examined, check warnings for details"
     return {

@@ -72,7 +72,7 @@ OPTIONS = {
 }
 
 
-def request(args, url=None, headers=None):
+def build_request(args, url=None, headers=None):
     """Return the request that the options describe."""
     return urls.request_of(args, url, dict(args["headers"] or {}, **(headers or {})))
 
@@ -96,27 +96,27 @@ def expected_checksum(module, result):
 def listed_checksum(module, url):
     """Find the download's digest in a checksum file in the format of sha256sum."""
     try:
-        text = urls.content(request(module.args, url)).decode("utf-8", "replace")
+        text = urls.content(build_request(module.args, url)).decode("utf-8", "replace")
     except (urls.RequestFailed, OSError) as error:
         module.fail("cannot fetch the checksums %s: %s" % (url, error))
     name = os.path.basename(urllib.parse.unquote(urllib.parse.urlsplit(module.args["url"]).path))
-    alone = []
+    bare_digests = []
     for line in text.splitlines():
-        tagged = re.match(r"[\w-]+ ?\((.+)\) ?= ?([0-9a-fA-F]+)$", line.strip())
-        if tagged and os.path.basename(tagged.group(1)) == name:
-            return tagged.group(2)
+        bsd_match = re.match(r"[\w-]+ ?\((.+)\) ?= ?([0-9a-fA-F]+)$", line.strip())
+        if bsd_match and os.path.basename(bsd_match.group(1)) == name:
+            return bsd_match.group(2)
         words = line.split()
         if len(words) == 1:
-            alone.append(words[0])
+            bare_digests.append(words[0])
         elif len(words) > 1 and os.path.basename(words[-1].lstrip("*")) == name:
             return words[0]
-    if len(alone) == 1:
-        return alone[0]
+    if len(bare_digests) == 1:
+        return bare_digests[0]
     return module.fail("no checksum for %s was found in %s" % (name, url))
 
 
 def file_name(url, headers):
-    """Return the name for a file that goes into a directory: the server's, else the URL's."""
+    """Return the file name to use if `dest` is a directory: from Content-Disposition, or else from the URL."""
     disposition = headers.get("Content-Disposition") if headers is not None else None
     if disposition:
         match = re.search(r'filename="?([^";]+)"?', disposition)
@@ -126,7 +126,7 @@ def file_name(url, headers):
     return name or "index.html"
 
 
-def settle(module, result, dest):
+def finish_with_attributes(module, result, dest):
     """Apply the owner, mode and other attributes to the existing file; return the result."""
     changes = files.apply(
         os.path.realpath(dest), files.WantedAttributes.from_args(module.args), module.check_mode, dest
@@ -142,24 +142,24 @@ def run(module):
     if args["use_gssapi"]:
         module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
     dest = args["dest"]
-    into = os.path.isdir(dest)
+    dest_is_directory = os.path.isdir(dest)
     result = {"changed": False, "url": args["url"], "dest": dest, "checksum_dest": None, "checksum_src": None}
     result["elapsed"] = 0
     algorithm, digest = expected_checksum(module, result)
     try:
-        if not into and os.path.exists(dest):
-            same = bool(digest) and files.checksum(dest, algorithm) == digest
-            if not args["force"] and (same or (not digest and not _may_be_newer(args))):
+        if not dest_is_directory and os.path.exists(dest):
+            checksum_matches = bool(digest) and files.checksum(dest, algorithm) == digest
+            if not args["force"] and (checksum_matches or (not digest and not _may_be_newer(args))):
                 result["msg"] = "the file already exists"
-                return settle(module, result, dest)
+                return finish_with_attributes(module, result, dest)
     except ValueError:
         module.fail("the host does not support the checksum %r" % algorithm)
     headers = {}
-    if not into and os.path.exists(dest) and not args["force"] and not digest:
+    if not dest_is_directory and os.path.exists(dest) and not args["force"] and not digest:
         headers["If-Modified-Since"] = email.utils.formatdate(os.stat(dest).st_mtime, usegmt=True)
     if args["force"]:
         headers["Cache-Control"] = "no-cache"
-    return fetch(module, result, request(args, None, headers), (algorithm, digest), start)
+    return fetch(module, result, build_request(args, None, headers), (algorithm, digest), start)
 
 
 def _may_be_newer(args):
@@ -167,17 +167,20 @@ def _may_be_newer(args):
     return args["url"].lower().startswith(("http:", "https:", "file:", "ftp:"))
 
 
-def fetch(module, result, asked, expected, start):
-    """Fetch, check and put in place."""
+def fetch(module, result, request, expected, start):
+    """Send `request`, store the response at `dest`, and return the result.
+
+    `expected` is (algorithm, digest) from the `checksum` option. `start` is the monotonic time at which the task began.
+    """
     args = module.args
     dest = args["dest"]
     try:
-        response = urls.open_url(asked)
+        response = urls.open_url(request)
     except urls.RequestFailed as error:
         result.update(elapsed=int(time.monotonic() - start), status_code=error.status)
         if error.status == 304:
             result["msg"] = "the server has no newer file"
-            return settle(module, result, dest)
+            return finish_with_attributes(module, result, dest)
         module.fail("cannot fetch %s: %s" % (args["url"], error), **result)
     with response:
         status = getattr(response, "status", None)
@@ -185,9 +188,9 @@ def fetch(module, result, asked, expected, start):
         if os.path.isdir(dest):
             dest = os.path.join(dest, file_name(response.geturl(), response.headers))
             result["dest"] = dest
-            if os.path.exists(dest) and not args["force"] and expected[1] and _fits(module, dest, expected):
+            if os.path.exists(dest) and not args["force"] and expected[1] and _has_checksum(module, dest, expected):
                 result["msg"] = "the file already exists"
-                return settle(module, result, dest)
+                return finish_with_attributes(module, result, dest)
         if os.path.isdir(dest):
             module.fail("%s is a directory" % dest, **result)
         if os.path.exists(dest):
@@ -199,22 +202,22 @@ def fetch(module, result, asked, expected, start):
         getattr(response, "reason", None) or "OK",
         response.headers.get("Content-Length", size),
     )
-    return settle(module, result, dest)
+    return finish_with_attributes(module, result, dest)
 
 
-def _fits(module, path, expected):
+def _has_checksum(module, path, expected):
     try:
         return files.checksum(path, expected[0]) == expected[1]
     except ValueError:
         return module.fail("the host does not support the checksum %r" % expected[0])
 
 
-class Measure:
-    """A check-mode substitute for a Replacement: it computes the checksum and size but writes nothing."""
+class ChecksumSink:
+    """Computes a download's checksum and size without writing it. It replaces `files.Replacement` in check mode."""
 
     def __init__(self):
         """Start empty."""
-        import hashlib  # noqa: PLC0415  # used by files already
+        import hashlib  # noqa: PLC0415  # not needed if nothing is downloaded
 
         self._hash = hashlib.sha1()
         self.size = 0
@@ -232,26 +235,28 @@ class Measure:
         return self._hash.hexdigest()
 
     def write(self, block):
-        """Take the next bytes."""
+        """Add `block` to the checksum and size."""
         self._hash.update(block)
         self.size += len(block)
 
 
 def store(module, result, response, dest, expected):
     """Write a response next to its destination, and move it into place if it differs."""
-    import hashlib  # noqa: PLC0415  # used by files already
+    import hashlib  # noqa: PLC0415  # not needed if nothing is downloaded
 
     args = module.args
     try:
         digest = hashlib.new(expected[0]) if expected[1] else None
     except ValueError:
         module.fail("the host does not support the checksum %r" % expected[0])
-    holder = os.path.join(args["tmp_dest"], os.path.basename(dest)) if args["tmp_dest"] else dest
+    download_path = os.path.join(args["tmp_dest"], os.path.basename(dest)) if args["tmp_dest"] else dest
     if args["tmp_dest"] and not os.path.isdir(args["tmp_dest"]):
         module.fail("tmp_dest %s is not a directory" % args["tmp_dest"], lacks=("path", args["tmp_dest"]))
-    above = os.path.isdir(os.path.dirname(dest) or ".")
-    measured = module.check_mode or not above
-    with Measure() if measured else files.Replacement(holder, files.WantedAttributes.from_args(args)) as new:
+    parent_exists = os.path.isdir(os.path.dirname(dest) or ".")
+    discards_content = module.check_mode or not parent_exists
+    with (
+        ChecksumSink() if discards_content else files.Replacement(download_path, files.WantedAttributes.from_args(args))
+    ) as new:
         source = urls.body(response, args["decompress"])
         try:
             for block in iter(lambda: source.read(files.CHUNK), b""):
@@ -262,12 +267,15 @@ def store(module, result, response, dest, expected):
             module.fail("cannot fetch %s: %s" % (args["url"], error), **result)
         result["checksum_src"] = new.checksum
         result["_size"] = new.size
-        if not above:
-            above = os.path.dirname(dest)
-            module.fail("the directory of %s does not exist" % dest, lacks=("path", above), **_plain(result))
+        if not parent_exists:
+            parent = os.path.dirname(dest)
+            module.fail(
+                "the directory of %s does not exist" % dest, lacks=("path", parent), **_without_private_keys(result)
+            )
         if digest and digest.hexdigest() != expected[1]:
             module.fail(
-                "%s has the checksum %s, not %s" % (args["url"], digest.hexdigest(), expected[1]), **_plain(result)
+                "%s has the checksum %s, not %s" % (args["url"], digest.hexdigest(), expected[1]),
+                **_without_private_keys(result),
             )
         if result["checksum_dest"] == new.checksum:
             result["md5sum"] = files.md5_or_none(dest)
@@ -277,7 +285,7 @@ def store(module, result, response, dest, expected):
             return
         if args["backup"] and os.path.exists(dest):
             result["backup_file"] = files.backup(dest)
-        if holder == dest:
+        if download_path == dest:
             new.commit()
         else:
             with files.Replacement(dest, files.WantedAttributes.from_args(args)) as final:
@@ -286,7 +294,7 @@ def store(module, result, response, dest, expected):
         result["md5sum"] = files.md5_or_none(dest)
 
 
-def _plain(result):
+def _without_private_keys(result):
     return {key: value for key, value in result.items() if not key.startswith("_")}
 
 

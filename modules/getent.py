@@ -14,18 +14,18 @@ OPTIONS = {
     "returns": {"ansible_facts": "getent_DATABASE: {entry: fields}."},
 }
 
-_COLON = ("passwd", "shadow", "group", "gshadow")
+_COLON_SEPARATED_DATABASES = ("passwd", "shadow", "group", "gshadow")
 
 
 def run(module):
-    """Ask getent."""
+    """Run getent, and return its entries as the fact `getent_DATABASE`."""
     args = module.args
     if args["split"] == "":
         module.fail("split is empty: set it to the field separator")
     argv = [module.find_program("getent", required=True), args["database"]]
     argv += [args["key"]] if args["key"] is not None else []
     argv += ["-s", args["service"]] if args["service"] is not None else []
-    split = args["split"] or (":" if args["database"] in _COLON else None)
+    split = args["split"] or (":" if args["database"] in _COLON_SEPARATED_DATABASES else None)
     rc, out, err = module.run_command(argv)
     fact = "getent_" + args["database"]
     if rc == 0:

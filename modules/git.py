@@ -1,5 +1,9 @@
 """Check out a git repository at a version."""
 
+# When root runs git in a place that another user can write to, that user could swap a directory for a link while git
+# works. A *pin* (see `module_utils.pinning`) is a directory that has been resolved once and is kept open. A *view* is a
+# mount namespace for git in which the pinned paths cannot be redirected.
+
 import contextlib
 import os
 import re
@@ -62,11 +66,11 @@ OPTIONS = {
 }
 
 _COMMIT = re.compile(r"[0-9a-fA-F]{40}$")
-_ARCHIVES = (".zip", ".tar.gz", ".tgz", ".tar")
+_ARCHIVE_SUFFIXES = (".zip", ".tar.gz", ".tgz", ".tar")
 
 
 class Repository:
-    """The repository at `dest`, and git with the options of one call."""
+    """The repository at `dest`. Runs git in it, with the environment that the task's options ask for."""
 
     def __init__(self, module):
         """Find git and prepare its environment."""
@@ -74,27 +78,30 @@ class Repository:
         self.module = module
         self.dest = os.path.abspath(args["dest"]) if args["dest"] else ""
         if args["repo"].startswith("/"):
-            args["repo"] = "file://" + args["repo"]  # a depth means nothing to git for a mere path
+            args["repo"] = "file://" + args["repo"]  # git ignores --depth for a plain path
         self.git = args["executable"] or module.find_program("git", required=True)
         self.environment = {"GIT_TERMINAL_PROMPT": "0", "GIT_SSH_COMMAND": ssh_command(args)}
         self.environment["GIT_OPTIONAL_LOCKS"] = "0"  # inspecting a work tree writes nothing and takes no locks
         self.bare = args["bare"]
-        self.behind = False  # whether `version` has moved on since the commit was approved
+        self.remote_has_moved = False  # whether `version` now points to another commit than the plan approved
         self.pin, self.view = None, None
         if self.dest:
-            self.hold_paths()
+            self.pin_paths()
 
-    def hold_paths(self):
-        """Pin `dest` and `separate_git_dir` as they are now. Fails if another user could supply a missing one."""
-        data = self.args["separate_git_dir"]
-        work_tree, *others = [pinning.Pin(path) for path in (self.dest, data) if path]
+    def pin_paths(self):
+        """Pin `dest` and `separate_git_dir` as they are now.
+
+        Fails if an existing checkout's `separate_git_dir` is missing and another user could put a link in its place.
+        """
+        git_dir = self.args["separate_git_dir"]
+        work_tree, *others = [pinning.Pin(path) for path in (self.dest, git_dir) if path]
         is_exposed = any(not pin.complete and (pin.shared or pin.swappable) for pin in others)
         if is_exposed and work_tree.complete and os.path.isfile(os.path.join(work_tree.name, ".git")):
-            self.module.fail("separate_git_dir %s is missing, and another user can put a link in its place" % data)
-        self.hold(work_tree, *others)
+            self.module.fail("separate_git_dir %s is missing, and another user can put a link in its place" % git_dir)
+        self.enforce_pins(work_tree, *others)
 
-    def hold(self, work_tree, *others):
-        """Keep other users from redirecting git away from these pins."""
+    def enforce_pins(self, work_tree, *others):
+        """Make later git commands run in a view that keeps other users from redirecting these pins."""
         pins = [pin for pin in (work_tree,) + others if pin.complete]
         for pin in pins:
             # If git accepts another user's repository, it runs that user's hooks, so blocking links would not help.
@@ -109,18 +116,18 @@ class Repository:
         """Whether a repository is at `dest`."""
         return self.is_directory() and os.path.exists(os.path.join(self.pin.name, "HEAD" if self.bare else ".git"))
 
-    def ask(self, *words, **how):
+    def ask(self, *words, **options):
         """Run git in the repository; return (status, stdout, stderr)."""
-        how.update(cwd=how.get("cwd", self.dest), environment=self.environment, prepare=self.view)
-        return self.module.run_command([self.git] + list(words), **how)
+        options.update(cwd=options.get("cwd", self.dest), environment=self.environment, prepare=self.view)
+        return self.module.run_command([self.git] + list(words), **options)
 
-    def do(self, *words, **how):
+    def run_or_fail(self, *words, **options):
         """Run git; fail with its message if it fails."""
-        rc, out, err = self.ask(*words, **how)
+        rc, out, err = self.ask(*words, **options)
         if rc != 0:
             text = (err or out).strip()
-            shown = " ".join((self.git,) + tuple(words))
-            self.module.fail("git %s failed: %s" % (words[0], text), rc=rc, cmd=shown, stdout=out, stderr=err)
+            command_line = " ".join((self.git,) + tuple(words))
+            self.module.fail("git %s failed: %s" % (words[0], text), rc=rc, cmd=command_line, stdout=out, stderr=err)
         return out
 
     def head(self):
@@ -129,24 +136,27 @@ class Repository:
         return out.strip() if rc == 0 else None
 
     def modified(self):
-        """Whether tracked files were changed here."""
+        """Whether tracked files have local changes."""
         if self.bare:
             return False
-        out = self.do("status", "--porcelain")
+        out = self.run_or_fail("status", "--porcelain")
         return any(line and not line.startswith("??") for line in out.splitlines())
 
     def remote_heads(self):
         """Return {reference: commit} of the remote repository."""
         words = ["ls-remote", self.args["repo"]]
-        out = self.do(*words, cwd=self.dest if self.is_directory() else "/")
+        out = self.run_or_fail(*words, cwd=self.dest if self.is_directory() else "/")
         rows = (line.split("\t") for line in out.splitlines() if "\t" in line)
         return {name: commit for commit, name in rows}
 
-    def wanted(self, heads):
-        """Return the commit to check out and the kind of `version`. A commit that a plan approved comes first."""
+    def choose_commit(self, heads):
+        """Return the commit to check out and the kind of `version`, as `_resolve` does.
+
+        During an apply, the commit that the plan approved is used, even if the remote has moved on since.
+        """
         commit, kind = self._resolve(heads)
         approved = self.module.notes.get("commit", commit)
-        self.behind = approved != commit
+        self.remote_has_moved = approved != commit
         return approved, kind
 
     def _resolve(self, heads):
@@ -164,8 +174,8 @@ class Repository:
         return (version.lower(), "commit") if _COMMIT.match(version) else (None, "other")
 
     def default_branch(self):
-        """Return the branch that the remote's HEAD is."""
-        out = self.do("ls-remote", "--symref", self.args["repo"], "HEAD")
+        """Return the branch that the remote's HEAD points to, or None."""
+        out = self.run_or_fail("ls-remote", "--symref", self.args["repo"], "HEAD")
         match = re.search(r"^ref: refs/heads/(\S+)\s+HEAD", out, re.MULTILINE)
         return match.group(1) if match else None
 
@@ -193,55 +203,63 @@ def clone(repository, kind):
         words += ["--depth", str(args["depth"])]
     if kind in ("branch", "tag") and args["version"] != "HEAD":
         words += ["--branch", args["version"]]
-    if repository.behind:
+    if repository.remote_has_moved:
         words.append("--no-checkout")
     if args["single_branch"]:
         words.append("--single-branch")
     if args["reference"]:
         words += ["--reference", args["reference"]]
     try:
-        with contextlib.ExitStack() as after:
-            path, pin = place_work_tree(repository, after)
+        with contextlib.ExitStack() as cleanup:
+            path, pin = prepare_work_tree(repository, cleanup)
             others = []
             if args["separate_git_dir"]:
-                data, others = place_data(os.path.abspath(args["separate_git_dir"]), pin, after)
-                words.append("--separate-git-dir=" + data)
-            repository.hold(pin, *others)
-            repository.do(*words + ["--", args["repo"], path], cwd=os.path.dirname(repository.dest))
+                git_dir, others = prepare_git_dir(os.path.abspath(args["separate_git_dir"]), pin, cleanup)
+                words.append("--separate-git-dir=" + git_dir)
+            repository.enforce_pins(pin, *others)
+            repository.run_or_fail(*words + ["--", args["repo"], path], cwd=os.path.dirname(repository.dest))
     except OSError as error:
         repository.module.fail("cannot clone into %s: %s" % (repository.dest, error))
-    repository.hold_paths()
+    repository.pin_paths()
 
 
-def place_work_tree(repository, after):
-    """Return the path to clone into, and its pin. What has to be done when git has ended is added to `after`."""
+def prepare_work_tree(repository, cleanup):
+    """Return the path to clone into, and its pin.
+
+    If another user can write to `dest`, the clone goes into a private directory inside it. The steps that must run
+    after git exits, such as moving the clone into place, are added to the ExitStack `cleanup`.
+    """
     dest = repository.dest
     pin = pinning.pin_or_create(dest)
     if not repository.is_directory():
-        after.callback(pinning.remove_if_empty, dest)  # as git does when it fails
+        cleanup.callback(pinning.remove_if_empty, dest)  # as git does when it fails
     if not pin.complete:
         files.make_directories(os.path.dirname(dest))
     if not (pin.complete and pin.shared):
         return dest, pin
-    private = after.enter_context(pinning.ScratchDirectory(pin))  # the owner of `dest` could swap `.git`
+    private = cleanup.enter_context(pinning.ScratchDirectory(pin))  # the owner of `dest` could swap `.git`
     return private.path, private
 
 
-def place_data(path, work_tree, after):
-    """Return where git is to create `separate_git_dir`, which must not exist, and the pins that this needs."""
+def prepare_git_dir(path, work_tree, cleanup):
+    """Return the path to pass to `--separate-git-dir`, and a list of the pins that protect it.
+
+    If another user can write to or redirect the parent of `path`, git creates the directory in a private place. The
+    ExitStack `cleanup` then moves it to `path`, and corrects the work tree's `.git` file.
+    """
     parent = pinning.pin_or_create(os.path.dirname(path))
     if not (parent.complete and (parent.shared or parent.swappable)) or os.path.lexists(path):
         return path, []
-    private = after.enter_context(pinning.ScratchDirectory(parent))
+    private = cleanup.enter_context(pinning.ScratchDirectory(parent))
 
-    def point_at_data():
+    def write_git_file():
         link = os.path.join(work_tree.name, ".git")
         if os.path.isfile(link):
             with files.Replacement(link, follow=False, directory=work_tree.descriptor) as new:
                 new.write(os.fsencode("gitdir: %s\n" % os.path.join(parent.path, os.path.basename(path))))
                 new.commit()
 
-    after.callback(point_at_data)
+    cleanup.callback(write_git_file)
     return os.path.join(private.path, os.path.basename(path)), [private]
 
 
@@ -260,13 +278,13 @@ def fetch(repository, kind):
         refspecs.append("+refs/tags/%s:refs/tags/%s" % (args["version"], args["version"]))
     if refspecs and not args["bare"]:
         refspecs.append("+refs/heads/*:refs/remotes/%s/*" % args["remote"])
-    repository.do(*words + [args["remote"]] + refspecs)
+    repository.run_or_fail(*words + [args["remote"]] + refspecs)
 
 
 def ensure_commit(repository, commit):
-    """Fetch a missing commit."""
+    """Fetch `commit` unless the repository has it already."""
     if repository.ask("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
-        repository.do("fetch", repository.args["remote"], commit)
+        repository.run_or_fail("fetch", repository.args["remote"], commit)
 
 
 def check_out(repository, commit, kind):
@@ -278,65 +296,65 @@ def check_out(repository, commit, kind):
         name = args["version"] if args["version"] != "HEAD" else repository.default_branch()
         if name:
             start = "%s/%s" % (args["remote"], name)
-            if repository.behind:
+            if repository.remote_has_moved:
                 ensure_commit(repository, commit)
-                repository.do("checkout", "--force", "-B", name, commit)
-                repository.do("branch", "--set-upstream-to", start)
+                repository.run_or_fail("checkout", "--force", "-B", name, commit)
+                repository.run_or_fail("branch", "--set-upstream-to", start)
                 return
-            repository.do("checkout", "--force", "-B", name, "--track", start)
-            repository.do("reset", "--hard", start, "--")
+            repository.run_or_fail("checkout", "--force", "-B", name, "--track", start)
+            repository.run_or_fail("reset", "--hard", start, "--")
             return
     ensure_commit(repository, commit)
-    repository.do("checkout", "--force", "--detach", commit)
+    repository.run_or_fail("checkout", "--force", "--detach", commit)
 
 
-def submodules(repository):
+def update_submodules(repository):
     """Update the submodules; return whether any changed."""
     args = repository.args
     if args["bare"] or not args["recursive"] or not os.path.exists(os.path.join(repository.dest, ".gitmodules")):
         return False
-    before = repository.do("submodule", "status", "--recursive")
-    repository.do("submodule", "sync", "--recursive")
+    before = repository.run_or_fail("submodule", "status", "--recursive")
+    repository.run_or_fail("submodule", "sync", "--recursive")
     words = ["submodule", "update", "--init", "--recursive"] + (["--force"] if args["force"] else [])
-    repository.do(*words + (["--remote"] if args["track_submodules"] else []))
-    return repository.do("submodule", "status", "--recursive") != before
+    repository.run_or_fail(*words + (["--remote"] if args["track_submodules"] else []))
+    return repository.run_or_fail("submodule", "status", "--recursive") != before
 
 
-def verify(repository):
+def verify_signature(repository):
     """Check the signature of the version; fail if it is missing or its key is not allowed."""
     args = repository.args
     tag = repository.ask("rev-parse", "--verify", "--quiet", "refs/tags/%s" % args["version"])[0] == 0
-    what = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
-    rc, out, err = repository.ask(*what)
+    words = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
+    rc, out, err = repository.ask(*words)
     if rc != 0:
         repository.module.fail("the signature of %s is not valid: %s" % (args["version"], (err or out).strip()), rc=rc)
-    marks = re.findall(r"VALIDSIG (\S+)(?:.* (\S+))?$", err, re.MULTILINE)
-    allowed = {mark.upper() for mark in args["gpg_allowlist"]}
-    if allowed and not any(allowed & {mark.upper() for mark in pair} for pair in marks):
+    fingerprints = re.findall(r"VALIDSIG (\S+)(?:.* (\S+))?$", err, re.MULTILINE)
+    allowed = {fingerprint.upper() for fingerprint in args["gpg_allowlist"]}
+    if allowed and not any(allowed & {fingerprint.upper() for fingerprint in pair} for pair in fingerprints):
         repository.module.fail("%s is signed with a key that is not allowed" % args["version"])
 
 
-def archive(repository, result):
-    """Write the archive where its content differs."""
+def write_archive(repository, result):
+    """Write an archive of HEAD to the path in the `archive` option, unless that file is already identical."""
     args = repository.args
     path = args["archive"]
-    ending = next((end for end in _ARCHIVES if path.endswith(end)), None)
+    ending = next((end for end in _ARCHIVE_SUFFIXES if path.endswith(end)), None)
     if ending is None:
-        repository.module.fail("archive must end with one of %s" % ", ".join(_ARCHIVES))
+        repository.module.fail("archive must end with one of %s" % ", ".join(_ARCHIVE_SUFFIXES))
     if repository.module.check_mode:
         result["changed"] = result["changed"] or not os.path.exists(path)
         return
     scratch = tempfile.mkdtemp()
     try:
-        made = os.path.join(scratch, "archive" + ending)
-        words = ["archive", "--format=" + ending[1:], "--output=" + made]
+        scratch_file = os.path.join(scratch, "archive" + ending)
+        words = ["archive", "--format=" + ending[1:], "--output=" + scratch_file]
         words += ["--prefix=" + args["archive_prefix"]] if args["archive_prefix"] else []
-        repository.do(*words + ["HEAD"])
-        if os.path.exists(path) and files.checksum(path) == files.checksum(made):
+        repository.run_or_fail(*words + ["HEAD"])
+        if os.path.exists(path) and files.checksum(path) == files.checksum(scratch_file):
             return
         result["changed"] = True
         with files.Replacement(path) as new:
-            files.copy_into(made, new)
+            files.copy_into(scratch_file, new)
             new.commit()
     finally:
         shutil.rmtree(scratch)
@@ -346,14 +364,14 @@ def update(repository, result):
     """Update an existing repository to the version."""
     args, module = repository.args, repository.module
     result["before"] = result["after"] = repository.head()
-    known, url, _ = repository.ask("config", "--get", "remote.%s.url" % args["remote"])
+    config_status, url, _ = repository.ask("config", "--get", "remote.%s.url" % args["remote"])
     result["remote_url_changed"] = url.strip() != args["repo"]
     if not args["update"]:
         return
     dirty = repository.modified()
     if dirty and not args["force"]:
         module.fail("the repository %s has local changes: set force to discard them" % repository.dest, **result)
-    commit, kind = repository.wanted(repository.remote_heads())
+    commit, kind = repository.choose_commit(repository.remote_heads())
     target = commit
     if commit is None:
         rc, out, err = repository.ask("rev-parse", "--verify", args["version"] + "^{commit}")
@@ -366,12 +384,12 @@ def update(repository, result):
         result["after"] = target
         return
     if result["remote_url_changed"]:
-        verb = "set-url" if known == 0 else "add"
-        repository.do("remote", verb, args["remote"], args["repo"])
+        verb = "set-url" if config_status == 0 else "add"
+        repository.run_or_fail("remote", verb, args["remote"], args["repo"])
     if result["changed"] or result["remote_url_changed"] or args["refspec"]:
         fetch(repository, kind)
         check_out(repository, target, kind)
-    result["changed"] = submodules(repository) or result["changed"]
+    result["changed"] = update_submodules(repository) or result["changed"]
     result["after"] = repository.head()
 
 
@@ -388,28 +406,28 @@ def run(module):
     if repository.there():
         update(repository, result)
     elif not args["clone"]:
-        result.update(changed=True, after=repository.wanted(repository.remote_heads())[0])
+        result.update(changed=True, after=repository.choose_commit(repository.remote_heads())[0])
         return _with_diff(repository, result)
     else:
         if repository.is_directory() and os.listdir(repository.pin.name):
             module.fail("%s is not empty and not a repository" % repository.dest, **result)
-        commit, kind = repository.wanted(repository.remote_heads())
+        commit, kind = repository.choose_commit(repository.remote_heads())
         if commit is None:
             module.fail("the repository %s has no version %s" % (args["repo"], args["version"]), **result)
         result.update(changed=True, after=commit)
         if not module.check_mode:
             clone(repository, kind)
-            if kind != "branch" or args["refspec"] or repository.behind:
+            if kind != "branch" or args["refspec"] or repository.remote_has_moved:
                 fetch(repository, kind)
                 check_out(repository, commit, kind)
-            submodules(repository)
+            update_submodules(repository)
             result["after"] = repository.head()
     if module.check_mode and not repository.there():
         return _with_diff(repository, result)
     if args["verify_commit"] and not module.check_mode:
-        verify(repository)
+        verify_signature(repository)
     if args["archive"]:
-        archive(repository, result)
+        write_archive(repository, result)
     return _with_diff(repository, result)
 
 

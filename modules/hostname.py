@@ -39,8 +39,8 @@ OPTIONS = {
 }
 
 
-class Static:
-    """The name for the next boot, kept in a file of its own."""
+class HostnameFile:
+    """Stores the persistent name in a file that holds nothing else. Also the base class of the other backends."""
 
     path = "/etc/hostname"
 
@@ -75,8 +75,8 @@ class Static:
         socket.sethostname(name)
 
 
-class Systemd(Static):
-    """Kept by systemd-hostnamed."""
+class Systemd(HostnameFile):
+    """Sets the name through hostnamectl."""
 
     def write(self, name):
         """Set the static and the pretty name."""
@@ -92,12 +92,12 @@ class Systemd(Static):
         self.module.run_command([program, kind, "set-hostname", name], check=True)
 
 
-class Assignment(Static):
-    """Kept as NAME=value in a file with other settings."""
+class SettingInFile(HostnameFile):
+    """Stores the persistent name as NAME=value in a file that also holds other settings."""
 
     def __init__(self, module, path, key, quote=""):
         """Initialize with the file and the name of the setting."""
-        Static.__init__(self, module)
+        HostnameFile.__init__(self, module)
         self.path = path
         self.key = key
         self.quote = quote
@@ -121,20 +121,20 @@ class Assignment(Static):
         )
 
 
-class OpenBsd(Static):
-    """Kept in /etc/myname."""
+class OpenBsd(HostnameFile):
+    """Stores the persistent name in /etc/myname."""
 
     path = "/etc/myname"
 
 
-class Sles(Static):
-    """Kept in /etc/HOSTNAME."""
+class Sles(HostnameFile):
+    """Stores the persistent name in /etc/HOSTNAME."""
 
     path = "/etc/HOSTNAME"
 
 
-class Scutil(Static):
-    """Kept by macOS's scutil, under three names."""
+class Scutil(HostnameFile):
+    """Sets the three names that macOS has for a host, through scutil."""
 
     def read(self):
         """Return the persistent name, or "" if there is none."""
@@ -148,11 +148,11 @@ class Scutil(Static):
             self.module.run_command(["scutil", "--set", kind, value], check=True)
 
     def set_current(self, name):
-        """Nothing more: scutil has done it."""
+        """Do nothing, because `write` changes the current name as well."""
 
 
 def choose(module):
-    """Return the way in which this host keeps its name."""
+    """Return the backend that reads and sets this host's name. The `use` option overrides the detection."""
     use = module.args["use"]
     if use is None:
         system = os.uname().sysname
@@ -168,12 +168,14 @@ def choose(module):
     if use == "redhat":
         old = "/etc/sysconfig/network"
         return (
-            Assignment(module, old, "HOSTNAME") if assignments(Root().text(old, "")).get("HOSTNAME") else Static(module)
+            SettingInFile(module, old, "HOSTNAME")
+            if assignments(Root().text(old, "")).get("HOSTNAME")
+            else HostnameFile(module)
         )
     if use == "openrc":
-        return Assignment(module, "/etc/conf.d/hostname", "hostname", '"')
+        return SettingInFile(module, "/etc/conf.d/hostname", "hostname", '"')
     if use == "freebsd":
-        return Assignment(module, "/etc/rc.conf", "hostname", '"')
+        return SettingInFile(module, "/etc/rc.conf", "hostname", '"')
     if use == "solaris":
         module.fail("cannot set a permanent host name on Solaris")
     classes = {
@@ -184,7 +186,7 @@ def choose(module):
         "macosx": Scutil,
         "darwin": Scutil,
     }
-    return classes.get(use, Static)(module)
+    return classes.get(use, HostnameFile)(module)
 
 
 def run(module):
@@ -192,20 +194,20 @@ def run(module):
     name = module.args["name"]
     if len(name) > 64 or not name or any(letter.isspace() or letter == "/" for letter in name):
         module.fail("%r is not a valid host name" % name)
-    way = choose(module)
-    kept, current = way.read(), way.current()
-    changed = name != kept or name != current
+    backend = choose(module)
+    persistent, current = backend.read(), backend.current()
+    changed = name != persistent or name != current
     if changed and not module.check_mode:
         try:
             if current != name:
-                way.set_current(name)
-            if kept != name:
-                way.write(name)
+                backend.set_current(name)
+            if persistent != name:
+                backend.write(name)
         except OSError as error:
             module.fail("cannot set the host name: %s" % (error.strerror or error))
     result = {"changed": changed, "name": name}
     if changed:
-        result["diff"] = {"before": "hostname = %s\n" % (kept or current), "after": "hostname = %s\n" % name}
+        result["diff"] = {"before": "hostname = %s\n" % (persistent or current), "after": "hostname = %s\n" % name}
     fqdn = socket.getfqdn()
     result["ansible_facts"] = {
         "ansible_hostname": name.split(".")[0],

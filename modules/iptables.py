@@ -140,7 +140,7 @@ class Rule:
         self.words = []
 
     def add(self, flag, value):
-        """Add `flag value` where there is a value; a leading ! goes before the flag."""
+        """Add `flag value` unless the value is empty. A value such as `!eth0` becomes `! flag eth0`."""
         if value is None or value == "":
             return
         if value.startswith("!"):
@@ -148,25 +148,25 @@ class Rule:
         else:
             self.words += [flag, value]
 
-    def plain(self, flag, value):
+    def add_verbatim(self, flag, value):
         """Add `flag value` verbatim, if there is a value."""
         if value is not None:
             self.words += [flag, value]
 
-    def match(self, name, wanted):
-        """Load an extension where it is needed."""
-        if wanted:
+    def load_extension(self, name, is_needed):
+        """Add `-m name` if `is_needed` is true."""
+        if is_needed:
             self.words += ["-m", name]
 
 
-def conditions(rule, args):
-    """Add protocol, addresses and the extensions that the task names."""
-    rule.plain("-w", args["wait"])
+def add_basic_conditions(rule, args):
+    """Add the lock timeout, the protocol, the addresses, the extensions in `match` and the TCP flags."""
+    rule.add_verbatim("-w", args["wait"])
     rule.add("-p", args["protocol"])
     rule.add("-s", args["source"])
     rule.add("-d", args["destination"])
     for name in args["match"]:
-        rule.match(name, True)
+        rule.load_extension(name, True)
     flags = args["tcp_flags"]
     if flags:
         if not flags.get("flags") or not flags.get("flags_set"):
@@ -174,7 +174,7 @@ def conditions(rule, args):
         rule.words += ["--tcp-flags", ",".join(flags["flags"]), ",".join(flags["flags_set"])]
 
 
-def target(rule, args):
+def add_target(rule, args):
     """Add the rule's target."""
     jump = args["jump"]
     if args["reject_with"] is not None and jump is None:
@@ -183,18 +183,18 @@ def target(rule, args):
         jump = "LOG"
     rule.add("-j", jump)
     if (jump or "").lower() == "tee":
-        rule.plain("--gateway", args["gateway"])
-    rule.plain("--log-prefix", args["log_prefix"])
-    rule.plain("--log-level", args["log_level"])
-    rule.plain("--to-destination", args["to_destination"])
+        rule.add_verbatim("--gateway", args["gateway"])
+    rule.add_verbatim("--log-prefix", args["log_prefix"])
+    rule.add_verbatim("--log-level", args["log_level"])
+    rule.add_verbatim("--to-destination", args["to_destination"])
     if args["destination_ports"]:
-        rule.match("multiport", "multiport" not in args["match"])
+        rule.load_extension("multiport", "multiport" not in args["match"])
         rule.words += ["--dports", ",".join(args["destination_ports"])]
-    rule.plain("--to-source", args["to_source"])
-    rule.plain("-g", args["goto"])
+    rule.add_verbatim("--to-source", args["to_source"])
+    rule.add_verbatim("-g", args["goto"])
 
 
-def packet(rule, args):
+def add_packet_conditions(rule, args):
     """Add conditions on interface, ports and flags."""
     rule.add("-i", args["in_interface"])
     rule.add("-o", args["out_interface"])
@@ -204,53 +204,53 @@ def packet(rule, args):
         rule.words += ["-c"] + args["set_counters"].replace(",", " ").split()
     rule.add("--source-port", args["source_port"])
     rule.add("--destination-port", args["destination_port"])
-    rule.plain("--to-ports", args["to_ports"])
-    rule.plain("--set-dscp", args["set_dscp_mark"])
-    rule.plain("--set-dscp-class", args["set_dscp_mark_class"])
+    rule.add_verbatim("--to-ports", args["to_ports"])
+    rule.add_verbatim("--set-dscp", args["set_dscp_mark"])
+    rule.add_verbatim("--set-dscp-class", args["set_dscp_mark_class"])
     if args["syn"] != "ignore":
         rule.words += ["--syn"] if args["syn"] == "match" else ["!", "--syn"]
 
 
-def extensions(rule, args):
-    """Add conditions of extensions, loading them where the task does not."""
+def add_extension_conditions(rule, args):
+    """Add the conditions that need an extension. Load each extension that `match` does not name."""
     requested = args["match"]
     if args["ctstate"]:
         states = ",".join(args["ctstate"])
-        rule.match("conntrack", "conntrack" not in requested and "state" not in requested)
+        rule.load_extension("conntrack", "conntrack" not in requested and "state" not in requested)
         rule.words += ["--state" if "state" in requested and "conntrack" not in requested else "--ctstate", states]
     if args["src_range"] or args["dst_range"]:
-        rule.match("iprange", "iprange" not in requested)
+        rule.load_extension("iprange", "iprange" not in requested)
         rule.add("--src-range", args["src_range"])
         rule.add("--dst-range", args["dst_range"])
     if args["match_set"]:
-        rule.match("set", "set" not in requested)
+        rule.load_extension("set", "set" not in requested)
         rule.add("--match-set", args["match_set"])
         rule.words.append(args["match_set_flags"])
-    rule.match("limit", (args["limit"] or args["limit_burst"]) and "limit" not in requested)
-    rule.plain("--limit", args["limit"])
-    rule.plain("--limit-burst", args["limit_burst"])
-    rule.match("owner", (args["uid_owner"] or args["gid_owner"]) and "owner" not in requested)
+    rule.load_extension("limit", (args["limit"] or args["limit_burst"]) and "limit" not in requested)
+    rule.add_verbatim("--limit", args["limit"])
+    rule.add_verbatim("--limit-burst", args["limit_burst"])
+    rule.load_extension("owner", (args["uid_owner"] or args["gid_owner"]) and "owner" not in requested)
     rule.add("--uid-owner", args["uid_owner"])
     rule.add("--gid-owner", args["gid_owner"])
-    rule.plain("--reject-with", args["reject_with"])
+    rule.add_verbatim("--reject-with", args["reject_with"])
 
 
 def words_of(args, version):
-    """Return the rule's arguments, starting with the lock wait. Raises ValueError."""
+    """Return the rule's arguments, starting with `-w SECONDS` if `wait` is set. Raises ValueError."""
     rule = Rule()
-    conditions(rule, args)
-    target(rule, args)
-    packet(rule, args)
-    extensions(rule, args)
-    rule.plain("--icmpv6-type" if version == "ipv6" else "--icmp-type", args["icmp_type"])
+    add_basic_conditions(rule, args)
+    add_target(rule, args)
+    add_packet_conditions(rule, args)
+    add_extension_conditions(rule, args)
+    rule.add_verbatim("--icmpv6-type" if version == "ipv6" else "--icmp-type", args["icmp_type"])
     if args["comment"] is not None:
-        rule.match("comment", "comment" not in args["match"])
+        rule.load_extension("comment", "comment" not in args["match"])
         rule.words += ["--comment", args["comment"]]
     return rule.words
 
 
 class Tables:
-    """One of the two programs, on the task's table and chain."""
+    """Runs iptables or ip6tables on the task's table and chain."""
 
     def __init__(self, module, program):
         """Find the program; raises ModuleFailed."""
@@ -265,22 +265,22 @@ class Tables:
             argv.append(self.args["chain"])
         rc, out, err = self.module.run_command(argv + list(rest))
         if check and rc != 0:
-            shown = " ".join(argv + list(rest))
-            self.module.fail((err or out).strip(), rc=rc, cmd=shown, stdout=out, stderr=err)
+            command_line = " ".join(argv + list(rest))
+            self.module.fail((err or out).strip(), rc=rc, cmd=command_line, stdout=out, stderr=err)
         return rc, out
 
-    def listing(self, check=True):
+    def list_chain(self, check=True):
         """List the chain; return (rc, stdout)."""
         return self.call("-L", ["--numeric"] if self.args["numeric"] else [], check=check)
 
     def policy(self):
         """Return the policy of the chain, or None for a user-defined chain."""
-        head = self.listing()[1].splitlines()[0]
+        head = self.list_chain()[1].splitlines()[0]
         return head.split("(policy ", 1)[1].split()[0].rstrip(")") if "(policy " in head else None
 
     def has_chain(self):
         """Whether the chain exists."""
-        return self.listing(check=False)[0] == 0
+        return self.list_chain(check=False)[0] == 0
 
     def has_rule(self, words):
         """Whether the rule exists."""
@@ -289,12 +289,12 @@ class Tables:
 
 def set_policy(tables, policy):
     """Set the chain's policy; return whether that changes it."""
-    have = tables.policy()
-    if have is None:
+    current = tables.policy()
+    if current is None:
         tables.module.fail("the chain %s is not built in, so it cannot have a policy" % tables.args["chain"])
-    if have != policy and not tables.module.check_mode:
+    if current != policy and not tables.module.check_mode:
         tables.call("-P", [policy])
-    return have != policy
+    return current != policy
 
 
 def manage_chain(tables):
@@ -311,14 +311,14 @@ def manage_rule(tables, words):
     """Add or remove the rule; return whether that changes anything."""
     args = tables.args
     present = args["state"] == "present"
-    made = False
+    chain_created = False
     if args["chain_management"] and present and not tables.has_chain():
-        made = True
+        chain_created = True
         if tables.module.check_mode:
             return True
         tables.call("-N")
     if tables.has_rule(words) == present:
-        return made
+        return chain_created
     if tables.module.check_mode:
         return True
     if not present:
@@ -343,8 +343,8 @@ def run(module):
         words = words_of(args, args["ip_version"])
     except ValueError as error:
         module.fail(str(error))
-    shown = words[2:] if args["wait"] is not None else words
-    result["rule"] = " ".join(shown)
+    rule_words = words[2:] if args["wait"] is not None else words
+    result["rule"] = " ".join(rule_words)
     for program in PROGRAMS[args["ip_version"]]:
         tables = Tables(module, program)
         if args["flush"]:
@@ -353,7 +353,7 @@ def run(module):
                 tables.call("-F")
         elif args["policy"]:
             result["changed"] = set_policy(tables, args["policy"]) or result["changed"]
-        elif not shown:
+        elif not rule_words:
             if args["chain_management"]:
                 result["changed"] = manage_chain(tables) or result["changed"]
             elif not tables.has_chain() and args["state"] == "present":

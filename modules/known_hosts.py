@@ -35,7 +35,7 @@ OPTIONS = {
     "returns": {"name": "The server.", "key": "The key.", "path": "The file."},
 }
 
-_KINDS = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
+_KEY_TYPE = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
 
 
 def fits(pattern, name):
@@ -52,7 +52,7 @@ def fits(pattern, name):
     return name.lower() in pattern.lower().split(",")
 
 
-def hashed(name):
+def hash_name(name):
     """Return a server's name hashed with a new salt."""
     salt = os.urandom(20)
     digest = hmac.new(salt, name.encode(), hashlib.sha1).digest()
@@ -65,12 +65,12 @@ def parse(line):
     if not words or words[0].startswith("#"):
         return None
     marker = words.pop(0) if words[0].startswith("@") else ""
-    if len(words) < 3 or not _KINDS.match(words[1]):
+    if len(words) < 3 or not _KEY_TYPE.match(words[1]):
         return None
     return marker, words[0], words[1], words[2]
 
 
-def asked(module):
+def requested_line(module):
     """Return the line in the `key` option and its parts (see `parse`); fail if it is for another server."""
     name, text = module.args["name"], module.args["key"].strip()
     parsed = parse(text)
@@ -80,7 +80,7 @@ def asked(module):
         module.fail("the key is for %s, not for %s" % (parsed[1], name), rc=1)
     words = text.split(None, 2 if parsed[0] else 1)
     if module.args["hash_host"] and not parsed[1].startswith("|1|"):
-        text = " ".join(([parsed[0]] if parsed[0] else []) + [hashed(name), words[-1]])
+        text = " ".join(([parsed[0]] if parsed[0] else []) + [hash_name(name), words[-1]])
     return text, parsed
 
 
@@ -89,15 +89,15 @@ def edit(module, lines):
     args = module.args
     wanted = None
     if args["state"] == "present" or args["key"]:
-        text, wanted = asked(module)
+        text, wanted = requested_line(module)
     if args["state"] == "absent":
-        return [line for line in lines if not _goes(parse(line), args["name"], wanted)]
+        return [line for line in lines if not _should_remove(parse(line), args["name"], wanted)]
     result = []
     for line in lines:
         parts = parse(line)
         if parts is None or not fits(parts[1], args["name"]) or parts[2] != wanted[2]:
             result.append(line)
-        elif _same(parts, wanted):
+        elif _is_same_key(parts, wanted):
             if parts[1].startswith("|1|") == args["hash_host"]:
                 return lines
         elif parts[0]:
@@ -105,14 +105,18 @@ def edit(module, lines):
     return result + [text]
 
 
-def _goes(parts, name, wanted):
-    """Whether to remove a line: the specified key if there is one, otherwise any of the server's own keys."""
+def _should_remove(parts, name, wanted):
+    """Whether to remove the parsed line `parts` for state=absent.
+
+    If the task gives a key (`wanted`), only that key is removed. Otherwise all of the server's lines are removed,
+    except those with a marker such as @revoked.
+    """
     if parts is None or not fits(parts[1], name):
         return False
-    return not parts[0] if wanted is None else _same(parts, wanted)
+    return not parts[0] if wanted is None else _is_same_key(parts, wanted)
 
 
-def _same(parts, wanted):
+def _is_same_key(parts, wanted):
     """Whether two lines have the same marker, key type and key."""
     return (parts[0], parts[2], parts[3]) == (wanted[0], wanted[2], wanted[3])
 
@@ -125,7 +129,7 @@ def run(module):
         original = files.Original(path)
     except OSError as error:
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
-    before, there = original.text(), original.data is not None
+    before, exists = original.text(), original.data is not None
     lines = before.splitlines()
     new = edit(module, lines)
     changed = new != lines
@@ -135,7 +139,7 @@ def run(module):
         files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
     result = {"changed": changed, "name": args["name"], "key": args["key"], "path": path, "state": args["state"]}
     result["hash_host"] = args["hash_host"]
-    header = path if there else "/dev/null"
+    header = path if exists else "/dev/null"
     result["diff"] = {"before": before, "after": after, "before_header": header, "after_header": path}
     if os.path.exists(path):
         result.update(files.describe(path))

@@ -62,8 +62,8 @@ class PatternError(ValueError):
     """A pattern is not a regular expression."""
 
 
-def compiled(pattern):
-    """Return a pattern, compiled. Raises PatternError."""
+def compile_pattern(pattern):
+    """Compile a regular expression. Raises PatternError."""
     import re  # noqa: PLC0415  # it takes a host 4 ms to load
 
     try:
@@ -77,7 +77,7 @@ class Matcher:
 
     def __init__(self, args):
         """Compile the pattern. A newline at the end of `line` (from YAML's `|`) counts as its line ending."""
-        self.pattern = None if args["regexp"] is None else compiled(args["regexp"])
+        self.pattern = None if args["regexp"] is None else compile_pattern(args["regexp"])
         self.text = args["search_string"]
         self.line = args["line"][:-1] if args["line"] and args["line"].endswith("\n") else args["line"]
         self.bare = (self.line or "").rstrip("\r\n")
@@ -91,20 +91,23 @@ class Matcher:
         return line.rstrip("\r\n") == self.bare
 
 
-def last_or_first(lines, test, first):
-    """Return index and answer of the last (or first) line for which `test` is true; (-1, None) for none."""
+def find_line(lines, test, first):
+    """Return (index, result of `test`) for the last line that passes `test`, or (-1, None) if no line does.
+
+    If `first` is true, the first such line is used instead.
+    """
     hit = (-1, None)
     for index, line in enumerate(lines):
-        answer = test(line)
-        if answer:
-            hit = (index, answer)
+        outcome = test(line)
+        if outcome:
+            hit = (index, outcome)
             if first:
                 break
     return hit
 
 
-def ended(line):
-    """Return a line with a newline at its end."""
+def with_newline(line):
+    """Return `line` with a newline added, unless it ends with one."""
     return line if line.endswith("\n") else line + "\n"
 
 
@@ -117,42 +120,42 @@ def find_all(lines, text):
 
 
 def insert(lines, line, before, after, first):
-    """Insert `line` at the right position; return the message."""
+    """Insert `line` where `insertbefore` or `insertafter` asks for it, and return the result's message."""
     if before == "BOF":
-        lines.insert(0, ended(line))
+        lines.insert(0, with_newline(line))
         return "line added"
     pattern = before if before is not None else after
-    place = -1
+    position = -1
     if pattern is not None and pattern != "EOF":
-        place = last_or_first(lines, compiled(pattern).search, first)[0]
-    if place < 0:
+        position = find_line(lines, compile_pattern(pattern).search, first)[0]
+    if position < 0:
         if lines:
-            lines[-1] = ended(lines[-1])
-        lines.append(ended(line))
+            lines[-1] = with_newline(lines[-1])
+        lines.append(with_newline(line))
         return "line added"
     if before is None:
-        place += 1
-        if place == len(lines):
-            lines[-1] = ended(lines[-1])
-    lines.insert(place, ended(line))
+        position += 1
+        if position == len(lines):
+            lines[-1] = with_newline(lines[-1])
+    lines.insert(position, with_newline(line))
     return "line added"
 
 
-def present(lines, args):
+def ensure_present(lines, args):
     """Edit `lines` so that the line is present; return the message, or "" if nothing changed."""
     matcher = Matcher(args)
-    index, match = last_or_first(lines, matcher, args["firstmatch"])
+    index, match = find_line(lines, matcher, args["firstmatch"])
     line = matcher.line
     if index >= 0:
         if args["backrefs"] and matcher.pattern is not None:
             line = match.expand(line)
         if matcher.pattern is None and matcher.text is None:
             line = lines[index]  # the exact line exists; only its line ending may be missing
-        if lines[index] == ended(line):
+        if lines[index] == with_newline(line):
             return ""
         if "\n" in line.rstrip("\n") and any(at <= index <= at + line.count("\n") for at in find_all(lines, line)):
-            return ""  # several lines, all there: the pattern matches one of them
-        lines[index] = ended(line)
+            return ""  # the pattern matched inside a multi-line value that is already present
+        lines[index] = with_newline(line)
         return "line replaced"
     if args["backrefs"]:
         return ""
@@ -161,22 +164,25 @@ def present(lines, args):
     return insert(lines, line, args["insertbefore"], args["insertafter"], args["firstmatch"])
 
 
-def absent(lines, args):
+def ensure_absent(lines, args):
     """Remove the matching lines and return their number."""
     matcher = Matcher(args)
     if matcher.pattern is None and matcher.text is None and "\n" in matcher.line:
         size = matcher.line.count("\n") + 1
-        gone = {at + n for at in find_all(lines, matcher.line) for n in range(size)}
-        kept = [line for number, line in enumerate(lines) if number not in gone]
+        removed_indexes = {at + n for at in find_all(lines, matcher.line) for n in range(size)}
+        remaining = [line for number, line in enumerate(lines) if number not in removed_indexes]
     else:
-        kept = [line for line in lines if not matcher(line)]
-    removed = len(lines) - len(kept)
-    lines[:] = kept
+        remaining = [line for line in lines if not matcher(line)]
+    removed = len(lines) - len(remaining)
+    lines[:] = remaining
     return removed
 
 
 def read_lines(module, path, encoding):
-    """Return the file and its lines with their endings, or None if it is missing. Invalid bytes are kept."""
+    """Return the `files.Original` and its lines with their endings. The lines are None if the file is missing.
+
+    Bytes that are invalid in `encoding` are preserved as surrogates.
+    """
     try:
         original = files.Original(path)
     except OSError as error:
@@ -220,9 +226,9 @@ def run(module):
     result = {"backup": ""}
     try:
         if args["state"] == "present":
-            msg = present(new, args)
+            msg = ensure_present(new, args)
         else:
-            result["found"] = absent(new, args)
+            result["found"] = ensure_absent(new, args)
             msg = "%d line(s) removed" % result["found"] if result["found"] else ""
     except PatternError as error:
         module.fail("a pattern is not a regular expression: %s" % error)

@@ -58,12 +58,12 @@ def escape(text):
 
 
 def unescape(text):
-    r"""Return a field without its \040."""
+    r"""Return an fstab field with its octal escapes decoded, such as \040 for a space."""
     return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match.group(1), 8)), text)
 
 
-def wanted_line(args):
-    """Return the fields of the line."""
+def wanted_fields(args):
+    """Return the fields of the fstab line that the task asks for."""
     opts = args["opts"] or "defaults"
     if not args["boot"] and "noauto" not in opts.split(","):
         opts += ",noauto"
@@ -80,26 +80,29 @@ def parse(line):
     return dict(zip(FIELDS, [unescape(word) for word in words]))
 
 
-def is_ours(fields, wanted):
-    """Whether a line is about the wanted mount; swap and none have no mount point that tells them apart."""
+def is_same_mount(fields, wanted):
+    """Whether the fstab line `fields` describes the wanted mount.
+
+    Lines are compared by mount point. Lines with the mount point `swap` or `none` are compared by source as well.
+    """
     if fields is None or fields["name"] != wanted["name"]:
         return False
     return wanted["name"] not in ("none", "swap") or wanted["src"] is None or fields["src"] == wanted["src"]
 
 
 def edit(lines, wanted, present):
-    """Return the fstab lines with the entry set or removed. Fields that the task omits are kept."""
-    kept, done = [], False
+    """Return the fstab lines with the wanted entry set, or removed if `present` is false."""
+    new_lines, done = [], False
     for line in lines:
         fields = parse(line)
-        if not is_ours(fields, wanted):
-            kept.append(line)
+        if not is_same_mount(fields, wanted):
+            new_lines.append(line)
         elif present:
-            kept.append(line if fields == wanted else " ".join(escape(wanted[name]) for name in FIELDS))
+            new_lines.append(line if fields == wanted else " ".join(escape(wanted[name]) for name in FIELDS))
             done = True
     if present and not done:
-        kept.append(" ".join(escape(wanted[name]) for name in FIELDS))
-    return kept
+        new_lines.append(" ".join(escape(wanted[name]) for name in FIELDS))
+    return new_lines
 
 
 class Mounts:
@@ -129,32 +132,32 @@ def is_bind(args):
     return bool({"bind", "rbind"} & set((args["opts"] or "").split(",")))
 
 
-def same_source(args, mounted):
+def has_same_source(args, mounted):
     """Whether the mounted source is the one that the task names."""
     if is_bind(args):
-        there, here = os.stat(args["src"]), os.stat(args["path"])
-        return (there.st_dev, there.st_ino) == (here.st_dev, here.st_ino)
+        source, mount_point = os.stat(args["src"]), os.stat(args["path"])
+        return (source.st_dev, source.st_ino) == (mount_point.st_dev, mount_point.st_ino)
     src = args["src"]
     match = re.match(r"(UUID|LABEL|PARTUUID|PARTLABEL)=\"?([^\"]*)", src)
     if match:
         src = "/dev/disk/by-%s/%s" % (match.group(1).lower(), match.group(2))
     if os.path.isfile(src) or mounted["src"].startswith("/dev/loop"):
-        return True  # a loop device stands for the file; its name says nothing
+        return True  # a file is mounted through a loop device, whose name does not identify the file
     return os.path.realpath(src) == os.path.realpath(mounted["src"]) or src.rstrip("/") == mounted["src"].rstrip("/")
 
 
-def call(module, words):
-    """Run mount or umount; a failure ends the module."""
+def run_or_fail(module, words):
+    """Run mount or umount, and fail if it does."""
     program = module.find_program(words[0], required=True)
     rc, out, err = module.run_command([program] + words[1:])
     if rc != 0:
         module.fail("%s failed for %s: %s" % (words[0], module.args["path"], (err or out).strip()), rc=rc)
 
 
-def mount(module, direct):
+def mount(module, without_fstab):
     """Mount using the fstab entry, or using the task's options."""
     args = module.args
-    if direct:
+    if without_fstab:
         words = ["mount", "-t", args["fstype"], args["src"], args["path"]]
         if args["opts"]:
             words[1:1] = ["-o", args["opts"]]
@@ -164,7 +167,7 @@ def mount(module, direct):
         words = ["mount", args["path"]]
         if args["fstab"] not in (None, "/etc/fstab"):
             words[1:1] = ["-T", args["fstab"]]
-    call(module, words)
+    run_or_fail(module, words)
 
 
 def remount(module):
@@ -176,12 +179,12 @@ def remount(module):
         words[1:1] = ["-T", args["fstab"]]
     program = module.find_program("mount", required=True)
     if module.run_command([program] + words[1:])[0] != 0:
-        call(module, ["umount", args["path"]])
+        run_or_fail(module, ["umount", args["path"]])
         mount(module, args["src"] is not None and args["fstype"] is not None)
 
 
-class Task:
-    """The state and actions of one call: fstab, the mount and its directory."""
+class MountTask:
+    """The state of one module call. Changes fstab, the mount and the mount point, and collects the result."""
 
     def __init__(self, module):
         """Read fstab and the list of mounts."""
@@ -191,12 +194,12 @@ class Task:
         self.result = {"changed": False, "name": self.args["path"], "fstab": self.fstab, "backup_file": ""}
         self.line_changed = False
 
-    def write(self, present):
+    def write_fstab(self, present):
         """Set or remove the line; return whether that changes the file."""
         args, path = self.args, self.fstab
         original = files.Original(path)
         before = original.text()
-        wanted = wanted_line(args)
+        wanted = wanted_fields(args)
         lines = edit(before.splitlines(), wanted, present)
         after = "".join(line + "\n" for line in lines)
         if self.module.diff:
@@ -213,7 +216,7 @@ class Task:
         self.line_changed = self.result["changed"] = True
         return True
 
-    def directory(self):
+    def make_mount_point(self):
         """Make the mount point; return whether it was missing."""
         if os.path.isdir(self.args["path"]):
             return False
@@ -225,47 +228,47 @@ class Task:
                 self.module.fail("cannot create %s: %s" % (self.args["path"], error.strerror or error))
         return True
 
-    def attach(self, direct):
+    def ensure_mounted(self, without_fstab):
         """Mount if not yet mounted; remount if the fstab options changed."""
-        made = self.directory()
-        right = self.mounted is not None and (made or same_source(self.args, self.mounted))
-        if right and not (direct and self.options_differ()) and not self.line_changed:
+        created = self.make_mount_point()
+        source_matches = self.mounted is not None and (created or has_same_source(self.args, self.mounted))
+        if source_matches and not (without_fstab and self.options_differ()) and not self.line_changed:
             return
         self.result["changed"] = True
         if self.module.check_mode:
             return
         try:
             if self.mounted is None:
-                mount(self.module, direct)
-            elif right:
+                mount(self.module, without_fstab)
+            elif source_matches:
                 remount(self.module)
-            elif direct:
+            elif without_fstab:
                 self.module.fail("%s is already mounted from %s" % (self.args["path"], self.mounted["src"]))
             else:
-                call(self.module, ["umount", self.args["path"]])
-                mount(self.module, direct)
+                run_or_fail(self.module, ["umount", self.args["path"]])
+                mount(self.module, without_fstab)
         except BaseException:
-            if made and not os.path.ismount(self.args["path"]):
+            if created and not os.path.ismount(self.args["path"]):
                 os.rmdir(self.args["path"])
             raise
 
     def options_differ(self):
-        """Whether a mount that is not in fstab lacks an option that the kernel shows."""
-        shown = {"ro", "rw", "nosuid", "nodev", "noexec", "noatime", "relatime", "sync"}
-        wanted = set((self.args["opts"] or "").split(",")) & shown
+        """Whether the current mount lacks a wanted option. Only options that the kernel lists are compared."""
+        visible_options = {"ro", "rw", "nosuid", "nodev", "noexec", "noatime", "relatime", "sync"}
+        wanted = set((self.args["opts"] or "").split(",")) & visible_options
         return self.mounted is not None and not wanted <= self.mounted["opts"]
 
-    def detach(self):
+    def ensure_unmounted(self):
         """Unmount."""
         if self.mounted is not None:
             self.result["changed"] = True
             if not self.module.check_mode:
-                call(self.module, ["umount", self.args["path"]])
+                run_or_fail(self.module, ["umount", self.args["path"]])
 
-    def leave(self):
-        """Remove line, mount and directory."""
-        self.write(False)
-        self.detach()
+    def ensure_absent(self):
+        """Remove the fstab line, unmount, and remove the mount point."""
+        self.write_fstab(False)
+        self.ensure_unmounted()
         path = self.args["path"]
         if os.path.isdir(path) and not os.path.islink(path):
             self.result["changed"] = True
@@ -277,32 +280,32 @@ class Task:
 
 
 def run(module):
-    """Bring line and mount into the wanted state."""
+    """Bring the fstab line and the mount into the wanted state."""
     args = module.args
     state = args["state"]
     if args["opts_no_log"] and args["opts"]:
         for option in args["opts"].split(","):
             module.hide(option.partition("=")[2])
-    task = Task(module)
+    task = MountTask(module)
     if state in ("mounted", "present"):
-        task.write(True)
+        task.write_fstab(True)
     if state in ("mounted", "ephemeral"):
-        task.attach(state == "ephemeral")
+        task.ensure_mounted(state == "ephemeral")
     elif state == "absent":
-        task.leave()
+        task.ensure_absent()
     elif state == "absent_from_fstab":
-        task.write(False)
+        task.write_fstab(False)
     elif state == "unmounted":
-        task.detach()
+        task.ensure_unmounted()
     elif state == "remounted":
         if task.mounted is None:
             module.fail("%s is not mounted" % args["path"])
         task.result["changed"] = True
         if not module.check_mode:
             remount(module)
-    shown = wanted_line(args)
+    fields = wanted_fields(args)
     reported_keys = ("src", "fstype", "opts", "dump", "passno")
-    task.result.update({name: shown[name] for name in reported_keys if shown[name] is not None})
+    task.result.update({name: fields[name] for name in reported_keys if fields[name] is not None})
     task.result["boot"] = "yes" if args["boot"] else "no"
     return task.result
 

@@ -47,23 +47,23 @@ OPTIONS = {
     "returns": {"ansible_facts": "mount_points by path, and aggregate_mounts."},
 }
 
-DYNAMIC = ("/etc/mtab", "/proc/mounts", "/etc/mnttab")
-STATIC = ("/etc/fstab", "/etc/vfstab", "/etc/filesystems")
-_LINUX = re.compile(r"^(?P<device>.+?) on (?P<mount>.+) type (?P<fstype>\S+) \((?P<options>.*)\)")
-_BSD = re.compile(r"^(?P<device>.+?) on (?P<mount>.+) \((?P<fstype>[^,)]+)(?:, ?(?P<options>.*))?\)")
-_AIX = re.compile(
+DYNAMIC_SOURCES = ("/etc/mtab", "/proc/mounts", "/etc/mnttab")
+STATIC_SOURCES = ("/etc/fstab", "/etc/vfstab", "/etc/filesystems")
+_LINUX_LINE = re.compile(r"^(?P<device>.+?) on (?P<mount>.+) type (?P<fstype>\S+) \((?P<options>.*)\)")
+_BSD_LINE = re.compile(r"^(?P<device>.+?) on (?P<mount>.+) \((?P<fstype>[^,)]+)(?:, ?(?P<options>.*))?\)")
+_AIX_LINE = re.compile(
     r"^(?:(?P<node>\S+)\s+)??(?P<device>\S+)\s+(?P<mount>/\S*)\s+(?P<fstype>\S+)"
     r"\s+\w{3} \d+ \d\d:\d\d(?:\s+(?P<options>\S+))?$"
 )
 
 
 def unescape(text):
-    r"""Return a field of fstab or mtab with its \040 read."""
+    r"""Return a field of fstab or mtab with its octal escapes decoded, such as \040 for a space."""
     return re.sub(r"\\([0-7]{3})", lambda match: chr(int(match.group(1), 8)), text)
 
 
-def table(text):
-    """Read the lines of fstab, mtab and /proc/mounts. Source: fstab(5)."""
+def parse_fstab(text):
+    """Yield (line, mount) for each entry of fstab, mtab or /proc/mounts. Source: fstab(5)."""
     for line in text.splitlines():
         words = line.split()
         if len(words) < 3 or line.lstrip().startswith("#"):
@@ -75,7 +75,7 @@ def table(text):
         yield line.strip(), info
 
 
-def vfstab(text):
+def parse_vfstab(text):
     """Read the lines of Solaris's vfstab: device, device to check, mount point, type, pass, at boot, options."""
     for line in text.splitlines():
         words = line.split()
@@ -86,7 +86,7 @@ def vfstab(text):
         yield line.strip(), dict(info, **{"mount at boot": words[5]})
 
 
-def mnttab(text):
+def parse_mnttab(text):
     """Read the lines of Solaris's mnttab: device, mount point, type, options, time."""
     for line in text.splitlines():
         words = line.split()
@@ -101,8 +101,11 @@ def mnttab(text):
             yield line.strip(), info
 
 
-def filesystems(text):
-    """Read AIX's /etc/filesystems: stanzas headed by the mount point. Linux's file of that name has none."""
+def parse_aix_filesystems(text):
+    """Yield (stanza, mount) for each entry of AIX's /etc/filesystems.
+
+    Each stanza starts with a mount point. Linux has an unrelated file of the same name, which yields nothing.
+    """
     for block in re.findall(r"^(/[^\n:]*:(?:\n[ \t]+[^\n]*)+)", text, re.MULTILINE):
         head, _, body = block.partition(":")
         pairs = dict(re.findall(r"^\s+(\w+)\s*=\s*(.*?)\s*$", body, re.MULTILINE))
@@ -113,10 +116,10 @@ def filesystems(text):
             yield block, dict(info, options=pairs.pop("options", ""), attributes=pairs)
 
 
-def listing(text):
+def parse_mount_output(text):
     """Read the output of the program mount, as Linux, the BSDs and AIX print it."""
     for line in text.splitlines():
-        match = _LINUX.match(line) or _BSD.match(line) or _AIX.match(line)
+        match = _LINUX_LINE.match(line) or _BSD_LINE.match(line) or _AIX_LINE.match(line)
         if match is None:
             continue
         info = {name: match.group(name) or "" for name in ("device", "mount", "fstype", "options")}
@@ -126,21 +129,25 @@ def listing(text):
         yield line, info
 
 
-READERS = {"/etc/vfstab": vfstab, "/etc/mnttab": mnttab, "/etc/filesystems": filesystems}
+PARSERS = {"/etc/vfstab": parse_vfstab, "/etc/mnttab": parse_mnttab, "/etc/filesystems": parse_aix_filesystems}
 
 
 def wanted_sources(module):
-    """Return the sources in order, with group names expanded; None represents the mount program."""
+    """Return the files to read in order, with `all`, `dynamic` and `static` expanded.
+
+    Two special entries stand for the mount program. None means that it always runs. False means that it runs only if
+    none of the dynamic files had entries.
+    """
     program = module.args["mount_binary"]
     names = module.args["sources"]
     chosen = []
     for name in ["all"] if names is None else names:
         if name in ("all", "dynamic"):
-            chosen += DYNAMIC
+            chosen += DYNAMIC_SOURCES
             if program is not None:
                 chosen.append(False)  # use the program if none of the files exists
         if name in ("all", "static"):
-            chosen += STATIC
+            chosen += STATIC_SOURCES
         elif name in ("mount", program) and program is not None:
             chosen.append(None)
         elif name != "dynamic":
@@ -152,10 +159,10 @@ def wanted_sources(module):
 
 def collect(module):
     """Yield (source, line, mount) for every entry of the sources."""
-    seen, dynamic = set(), False
+    seen, has_dynamic_entries = set(), False
     for source in wanted_sources(module):
-        if source is None or (source is False and not dynamic):
-            for line, info in listing(program_output(module)):
+        if source is None or (source is False and not has_dynamic_entries):
+            for line, info in parse_mount_output(program_output(module)):
                 yield "mount", line, info
             continue
         if source is False or not os.path.isfile(source) or os.path.realpath(source) in seen:
@@ -163,13 +170,13 @@ def collect(module):
         seen.add(os.path.realpath(source))
         with open(source, "rb") as stream:
             text = stream.read().decode("utf-8", "surrogateescape")
-        entries = list(READERS.get(source, table)(text))
-        dynamic = dynamic or (bool(entries) and source in DYNAMIC)
+        entries = list(PARSERS.get(source, parse_fstab)(text))
+        has_dynamic_entries = has_dynamic_entries or (bool(entries) and source in DYNAMIC_SOURCES)
         for line, info in entries:
             yield source, line, info
 
 
-def late(module, text):
+def handle_timeout(module, text):
     """Handle a timeout as `on_timeout` says: fail, warn or continue."""
     if module.args["on_timeout"] == "error":
         module.fail(text)
@@ -179,7 +186,7 @@ def late(module, text):
 
 def program_output(module):
     """Return the output of the mount program."""
-    from pyplay.remote.module_utils import process  # noqa: PLC0415  # most hosts have the files
+    from pyplay.remote.module_utils import process  # noqa: PLC0415  # rarely needed, because most hosts have the files
 
     argv = module.args["mount_binary"]
     if not isinstance(argv, str):
@@ -188,7 +195,7 @@ def program_output(module):
     try:
         rc, out, err = process.run([program], timeout=module.args["timeout"])
     except process.TimedOut:
-        late(module, "%s did not finish within %s seconds" % (program, module.args["timeout"]))
+        handle_timeout(module, "%s did not finish within %s seconds" % (program, module.args["timeout"]))
         return ""
     if rc != 0:
         module.warn("%s failed: %s" % (program, err.strip()))
@@ -209,51 +216,51 @@ def uuids():
     return {os.path.realpath(os.path.join(top, name)): name for name in os.listdir(top)}
 
 
-def uuid_of(device, known):
+def uuid_of(device, uuids_by_device):
     """Return the UUID of a device, from its name or from udev."""
     if device.upper().startswith("UUID="):
         return device[5:].strip('"')
-    return known.get(os.path.realpath(device)) if device.startswith("/") else None
+    return uuids_by_device.get(os.path.realpath(device)) if device.startswith("/") else None
 
 
 def run(module):
-    """Collect mounts, the first of each mount point and maybe all."""
+    """Return the first mount of each mount point and, with `include_aggregate_mounts`, a list of all mounts."""
     args = module.args
     if args["timeout"] is not None and args["timeout"] <= 0:
         module.fail("timeout must be a positive number of seconds or null, not %s" % args["timeout"])
-    known = uuids()
-    every = []
+    uuids_by_device = uuids()
+    mounts = []
     for source, line, info in collect(module):
         if args["devices"] and not any(fnmatch.fnmatch(info["device"], glob) for glob in args["devices"]):
             continue
         if args["fstypes"] and not any(fnmatch.fnmatch(info["fstype"], glob) for glob in args["fstypes"]):
             continue
         info["ansible_context"] = {"source": source, "source_data": line}
-        every.append(info)
-    complete(module, every, known)
+        mounts.append(info)
+    add_sizes_and_uuids(module, mounts, uuids_by_device)
     points = {}
-    for info in every:
+    for info in mounts:
         points.setdefault(info["mount"], info)
-    if len(points) < len(every) and args["include_aggregate_mounts"] is None:
+    if len(points) < len(mounts) and args["include_aggregate_mounts"] is None:
         module.warn(
             "several mounts share a mount point: set include_aggregate_mounts to true to list them all, or to "
             "false to hide this warning"
         )
-    facts = {"mount_points": points, "aggregate_mounts": every if args["include_aggregate_mounts"] else []}
+    facts = {"mount_points": points, "aggregate_mounts": mounts if args["include_aggregate_mounts"] else []}
     return {"ansible_facts": facts}
 
 
-def complete(module, every, known):
+def add_sizes_and_uuids(module, mounts, uuids_by_device):
     """Add sizes and UUIDs to the mounts; each mount point is queried once."""
-    asked = {}
-    for info in every:
+    sizes_by_path = {}
+    for info in mounts:
         path = info["mount"]
-        if path not in asked:
-            asked[path] = sizes(module, path)
-            if asked[path] is None:
+        if path not in sizes_by_path:
+            sizes_by_path[path] = sizes(module, path)
+            if sizes_by_path[path] is None:
                 text = "the file system at %s (%s) did not answer within %s seconds"
-                late(module, text % (path, info["fstype"], module.args["timeout"]))
-        info.update(asked[path] or {}, uuid=uuid_of(info["device"], known))
+                handle_timeout(module, text % (path, info["fstype"], module.args["timeout"]))
+        info.update(sizes_by_path[path] or {}, uuid=uuid_of(info["device"], uuids_by_device))
 
 
 if __name__ == "__main__":

@@ -42,7 +42,7 @@ OPTIONS = {
 
 
 def run(module):
-    """Ask the package managers."""
+    """Query the package managers, and return the `packages` fact."""
     args = module.args
     names = args["manager"]
     if "auto" in names:

@@ -30,27 +30,27 @@ OPTIONS = {
 
 
 class Patch:
-    """GNU patch with the task's options and patch file."""
+    """Runs GNU patch with the task's options and patch file."""
 
     def __init__(self, module, source, name):
-        """Initialize with the patch file, and the name of the file to patch: None for those that the patch names."""
+        """`source` is the patch file. `name` is the file to patch, or None to use the names in the patch."""
         self.module, self.source, self.name = module, source, name
         self.program = module.find_program("patch", required=True)
         self.reverse = module.args["state"] == "absent"
 
-    def _run(self, directory, reverse, *more, **how):
+    def _run(self, directory, reverse, *more, **options):
         args = self.module.args
         words = [self.program, "--reject-file=-", "--strip=%d" % args["strip"], "--input=" + self.source, *more]
         words += ["--force", "--reverse"] if reverse else ["--forward", "--batch"]  # --batch may reverse a patch
         words += ["--" + name.replace("_", "-") for name in ("binary", "ignore_whitespace") if args[name]]
         words += [] if self.name is None else ["--", self.name]
-        return self.module.run_command(words, cwd=directory, **how)
+        return self.module.run_command(words, cwd=directory, **options)
 
     def is_applied(self, directory):
         """Whether the patch is already applied, judging by whether it can be reversed."""
         return self._run(directory, not self.reverse, "--quiet", "--dry-run")[0] == 0
 
-    def touched(self, directory):
+    def affected_files(self, directory):
         """Return the names of the files that the patch reads or writes."""
         if self.name is not None:
             return [self.name]
@@ -60,12 +60,12 @@ class Patch:
             if line.startswith((b"checking ", b"patching ")):
                 target, *sources = re.split(rb'(?<=") \((?:already renamed|renamed|copied|read) from ', line)
                 names += quoted.names_in(target)
-                for source in sources:  # not every version quotes these
+                for source in sources:  # some versions of patch do not quote these names
                     names += quoted.names_in(source) if source.startswith(b'"') else [os.fsdecode(source[:-1])]
         return sorted({os.path.normpath(name) for name in names})
 
     def apply(self, directory):
-        """Patch the files in a directory, or only try in check mode. Raises ModuleFailed."""
+        """Patch the files in `directory`. In check mode, only test that the patch applies. Raises ModuleFailed."""
         more = ["--backup", "--version-control=numbered"] if self.module.args["backup"] else []
         rc, out, err = self._run(directory, self.reverse, "--quiet", *["--dry-run"] if self.module.check_mode else more)
         if rc != 0:
@@ -77,16 +77,17 @@ def locate(args):
     if args["dest"] is None:
         return args["basedir"], None
     directory, name = os.path.split(os.path.join(args["basedir"] or "", args["dest"]))
-    while directory and not os.path.isdir(directory):  # the patch may make it
+    while directory and not os.path.isdir(directory):  # the patch may create the directory
         directory, parent = os.path.split(directory)
         name = os.path.join(parent, name)
     return directory or ".", name
 
 
 def apply_staged(patch, tree, names):
-    """Patch copies of the files and move the results in. Raises OSError, ModuleFailed.
+    """Patch copies of the files in a private directory, and move them into place. Raises OSError, ModuleFailed.
 
-    patch sets the owner and mode of its temporary file by name; the owner of the directory could swap it for a link.
+    Patching in place would be unsafe. GNU patch sets the owner and mode of its temporary file by name, and the owner of
+    the directory could swap that file for a link.
     """
     staging.remove_abandoned(tree.descriptor)
     with staging.Stage(tree) as stage:
@@ -104,10 +105,10 @@ def apply_staged(patch, tree, names):
 
 
 def numbered_backups(tree, parent):
-    """Return the paths of earlier backups in a directory, by which patch chooses the next number."""
+    """Return the paths of earlier backups in a directory. GNU patch needs them to number the next backup."""
     try:
-        with trees.Subdirectory(tree, parent) as held:
-            return [os.path.join(parent, name) for name in os.listdir(held) if re.search(r"\.~\d+~$", name)]
+        with trees.Subdirectory(tree, parent) as directory_fd:
+            return [os.path.join(parent, name) for name in os.listdir(directory_fd) if re.search(r"\.~\d+~$", name)]
     except FileNotFoundError:
         return []
 
@@ -115,20 +116,20 @@ def numbered_backups(tree, parent):
 def delete(tree, path):
     """Remove a file and, as patch does, the directories that this leaves empty."""
     parent, name = os.path.split(path)
-    with trees.Subdirectory(tree, parent) as held:
-        os.unlink(name, dir_fd=held)
+    with trees.Subdirectory(tree, parent) as directory_fd:
+        os.unlink(name, dir_fd=directory_fd)
     while parent:
         parent, name = os.path.split(parent)
-        with trees.Subdirectory(tree, parent) as held:
+        with trees.Subdirectory(tree, parent) as directory_fd:
             try:
-                os.rmdir(name, dir_fd=held)
+                os.rmdir(name, dir_fd=directory_fd)
             except OSError:
                 return
 
 
-def received(module):
+def receive_patch(module):
     """Return the path of a temporary file with the patch that the controller sends."""
-    import tempfile  # noqa: PLC0415  # only for patches of the controller
+    import tempfile  # noqa: PLC0415  # needed only if the controller sends the patch
 
     handle, path = tempfile.mkstemp(prefix=".pyplay-patch-")
     with os.fdopen(handle, "wb") as stream:
@@ -143,13 +144,13 @@ def apply(module, source):
     patch = Patch(module, source, name)
     try:
         with trees.Tree(directory, strict=True) as tree:
-            held = files.descriptor_path(tree.descriptor, directory)
-            if patch.is_applied(held):
+            directory_path = files.descriptor_path(tree.descriptor, directory)
+            if patch.is_applied(directory_path):
                 return False
             if module.check_mode:
-                patch.apply(held)
+                patch.apply(directory_path)
             else:
-                apply_staged(patch, tree, patch.touched(held))
+                apply_staged(patch, tree, patch.affected_files(directory_path))
     except OSError as error:
         module.fail(
             "cannot patch files in %s: %s" % (directory, error.strerror or error), lacks=missing_path(error, directory)
@@ -161,7 +162,7 @@ def run(module):
     """Apply the patch where it is not applied yet."""
     args = module.args
     if args["_content"] is not None:
-        source = received(module)
+        source = receive_patch(module)
         try:
             return {"changed": apply(module, source)}
         finally:

@@ -67,7 +67,10 @@ _REQUIREMENT = re.compile(r"\s*([A-Za-z0-9][\w.-]*)\s*(\[[^\]]*\])?\s*(.*)$")
 
 
 def split_names(names):
-    """Return requirements one by one: a comma splits names too, but not conditions (`a>=1,<2`) or extras."""
+    """Rejoin the requirements that were split at a comma when the `name` option became a list.
+
+    For example, `["a>=1", "<2", "b[x", "y]"]` becomes `["a>=1,<2", "b[x,y]"]`.
+    """
     requirements = []
     for text in names:
         if (requirements and re.match(r"\s*([<>=!~]=?|===)\s*[\w.*+!-]+\s*$", text)) or (
@@ -80,12 +83,12 @@ def split_names(names):
 
 
 def canonical(name):
-    """Return a package's name as it is compared. Source: PEP 503."""
+    """Return a package's normalized name: `Foo_Bar` becomes `foo-bar`. Source: PEP 503."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
 
-def numbers(version):
-    """Return a version as something that can be compared, pre-releases before their release."""
+def version_key(version):
+    """Return a sort key for a version. Pre-releases sort before their release."""
 
     def part(word):
         return (1, int(word)) if word.isdigit() else (2, 0) if word == "post" else (0, ord(word[0]))
@@ -104,13 +107,15 @@ def satisfies(version, conditions):
             return None
         operator, wanted = match.groups()
         if wanted.endswith(".*"):
-            inside = (version + ".").startswith(wanted[:-1])
-            good = inside if operator == "==" else not inside
+            has_prefix = (version + ".").startswith(wanted[:-1])
+            is_satisfied = has_prefix if operator == "==" else not has_prefix
         elif operator == "~=":
-            good = numbers(version) >= numbers(wanted) and (version + ".").startswith(wanted.rpartition(".")[0] + ".")
+            is_satisfied = version_key(version) >= version_key(wanted) and (version + ".").startswith(
+                wanted.rpartition(".")[0] + "."
+            )
         else:
-            one, other = numbers(version), numbers(wanted)
-            good = {
+            one, other = version_key(version), version_key(wanted)
+            is_satisfied = {
                 "===": version == wanted,
                 "==": one == other,
                 "!=": one != other,
@@ -119,13 +124,13 @@ def satisfies(version, conditions):
                 ">": one > other,
                 "<": one < other,
             }[operator]
-        if not good:
+        if not is_satisfied:
             return False
     return True
 
 
 class Pip:
-    """pip with the options of one call."""
+    """Finds and runs pip for one module call, and collects its output."""
 
     def __init__(self, module):
         """Store the module."""
@@ -134,18 +139,18 @@ class Pip:
         self.cwd = module.args["chdir"]
         self.command = None
         self.output = []
-        self.asked = {}  # the command that listed the installed packages, and its output
+        self.listing_result = {}  # the command that listed the installed packages, and its output
 
     def find(self):
         """Find pip, making the virtual environment if it is missing; returns whether one was (or would be) made."""
         args = self.args
         if args["virtualenv"]:
-            made = not os.path.exists(os.path.join(args["virtualenv"], "bin", "activate"))
-            if made and not self.module.check_mode:
+            created = not os.path.exists(os.path.join(args["virtualenv"], "bin", "activate"))
+            if created and not self.module.check_mode:
                 self.make_environment()
             pips = [os.path.join(args["virtualenv"], "bin", name) for name in ("pip3", "pip")]
             self.command = [next((path for path in pips if os.path.exists(path)), pips[1])]
-            return made
+            return created
         if args["executable"]:
             path = args["executable"]
             pip_path = path if os.path.isabs(path) else self.module.find_program(path)
@@ -176,7 +181,7 @@ class Pip:
         self.run(words + [args["virtualenv"]])
 
     def run(self, argv):
-        """Run a program that makes a change; fail if it does."""
+        """Run a program that makes a change, and return its stdout. Fails if the program does."""
         rc, out, err = self.module.run_command(argv, cwd=self.cwd, environment={"PIP_DISABLE_PIP_VERSION_CHECK": "1"})
         self.output.append((out, err))
         if rc != 0:
@@ -199,14 +204,18 @@ class Pip:
         )
         if rc != 0:
             self.module.fail("pip cannot list the packages: %s" % err.strip(), rc=rc)
-        self.asked = {"cmd": " ".join(self.command + ["list", "--format=freeze"]), "stdout": out, "stderr": err}
+        self.listing_result = {
+            "cmd": " ".join(self.command + ["list", "--format=freeze"]),
+            "stdout": out,
+            "stderr": err,
+        }
         rows = (line.partition("==") for line in out.splitlines())
         versions = {canonical(name): version for name, equals, version in rows if equals}
         self.module.notes.setdefault("listings", []).append(versions)
         return versions
 
 
-def words_for(args, names):
+def pip_arguments(args, names):
     """Return pip's arguments for the requested action."""
     words = ["uninstall", "-y"] if args["state"] == "absent" else ["install"]
     if args["state"] == "latest":
@@ -223,25 +232,25 @@ def words_for(args, names):
     return words
 
 
-def is_met(name, have):
+def is_met(name, installed):
     """Whether a requirement is met by what is installed; None if that cannot be determined."""
     match = _REQUIREMENT.match(name)
     if match is None or "://" in name or os.sep in name or match.group(3).startswith("@"):
         return None
-    version = have.get(canonical(match.group(1)))
+    version = installed.get(canonical(match.group(1)))
     if version is None:
         return False
     conditions = match.group(3).split(";")[0].strip()
     return satisfies(version, conditions) if conditions else True
 
 
-def needed(args, names, have):
-    """Whether anything has to be done, without running pip; None if only pip can tell."""
+def is_change_needed(args, names, installed):
+    """Whether pip has anything to do, judging by the installed versions. None if only pip can find out."""
     if args["requirements"] or args["state"] == "latest":
         return None
     if args["state"] == "forcereinstall":
         return True
-    met = [is_met(name, have) for name in names]
+    met = [is_met(name, installed) for name in names]
     if args["state"] == "absent":
         return any(item is not False for item in met)
     if None in met:
@@ -264,20 +273,20 @@ def run(module):
     if args["state"] == "latest" and args["version"]:
         module.fail("state=latest cannot be combined with version")
     pip = Pip(module)
-    made = pip.find()
+    created = pip.find()
     if args["state"] == "absent":
         names = [_REQUIREMENT.match(name).group(1) if _REQUIREMENT.match(name) else name for name in names]
-    have = pip.installed()
-    todo = needed(args, names, have)
-    argv = module.notes["command"] = pip.command + words_for(args, names)
+    installed = pip.installed()
+    needs_change = is_change_needed(args, names, installed)
+    argv = module.notes["command"] = pip.command + pip_arguments(args, names)
     result = {"name": named or None, "requirements": args["requirements"], "state": args["state"], "cmd": argv}
-    result.update(version=args["version"], virtualenv=args["virtualenv"], changed=made)
+    result.update(version=args["version"], virtualenv=args["virtualenv"], changed=created)
     if module.check_mode:
-        asked = {} if args["extra_args"] or todo is None else pip.asked  # as in Ansible
-        return {"changed": bool(made or todo is None or todo), **asked}
-    if todo is not False:
+        listing_result = {} if args["extra_args"] or needs_change is None else pip.listing_result  # as in Ansible
+        return {"changed": bool(created or needs_change is None or needs_change), **listing_result}
+    if needs_change is not False:
         pip.run(argv)
-        result["changed"] = made or args["state"] == "forcereinstall" or pip.installed() != have
+        result["changed"] = created or args["state"] == "forcereinstall" or pip.installed() != installed
     result["stdout"] = "".join(out for out, _ in pip.output)
     result["stderr"] = "".join(err for _, err in pip.output)
     return result

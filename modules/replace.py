@@ -29,17 +29,17 @@ OPTIONS = {
 _FLAGS = re.compile(r"(?:\(\?[aiLmsux]+\))*")
 
 
-def parted(pattern):
+def split_flags(pattern):
     """Split a pattern into its body and its leading flags, which Python requires at the very start."""
     flags = _FLAGS.match(pattern or "").group()
     return pattern and pattern[len(flags) :], flags
 
 
-def section(text, after, before):
+def find_section(text, after, before):
     """Return start and end of the part between the patterns, or None if they are not found."""
     if after is None and before is None:
         return 0, len(text)
-    (after, first), (before, second) = parted(after), parted(before)
+    (after, first), (before, second) = split_flags(after), split_flags(before)
     pattern = "(?P<part>.*)"
     if after is not None:
         pattern = after + (pattern if before is None else "(?P<part>.*?)")
@@ -67,7 +67,7 @@ def run(module):
     except (LookupError, UnicodeError) as error:
         module.fail("cannot read %s as %s: %s" % (path, args["encoding"], error))
     try:
-        span = section(text, args["after"], args["before"])
+        span = find_section(text, args["after"], args["before"])
         if span is None:
             return {
                 "changed": False,

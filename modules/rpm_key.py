@@ -27,11 +27,11 @@ OPTIONS = {
 }
 
 
-def content_of(module):
+def load_key(module):
     """Return the key's file as bytes, or None if the option names a key by its id."""
     key = module.args["key"]
     if "://" in key:
-        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most keys are files
+        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs
 
         try:
             request = urls.Request(key, validate_certs=module.args["validate_certs"])
@@ -46,7 +46,7 @@ def content_of(module):
     return None
 
 
-def id_of(module):
+def parse_key_id(module):
     """Return the key id that the option names."""
     text = re.sub(r"^0X", "", module.args["key"].replace(" ", "").upper())
     if not re.match(r"[0-9A-F]{8,}$", text):
@@ -55,13 +55,16 @@ def id_of(module):
     return text
 
 
-def installed(module, rpm, wanted):
-    """Return the names of rpm's packages that hold a key; rpm names them after its id or (6.0) its fingerprint."""
+def installed_key_packages(module, rpm, wanted):
+    """Return the names of the gpg-pubkey packages that hold the key `wanted`.
+
+    rpm names such a package after the key's id or, since rpm 6.0, after its fingerprint.
+    """
     rc, out, _ = module.run_command([rpm, "-q", "gpg-pubkey", "--qf", "%{NAME}-%{VERSION}-%{RELEASE}\\n"])
     keys = []
     for line in out.splitlines() if rc == 0 else []:
-        have = line.split("-")[2].upper() if line.count("-") > 2 else ""
-        if have and (wanted.endswith(have) or have.endswith(wanted)):
+        package_id = line.split("-")[2].upper() if line.count("-") > 2 else ""
+        if package_id and (wanted.endswith(package_id) or package_id.endswith(wanted)):
             keys.append(line)
     return keys
 
@@ -70,9 +73,9 @@ def run(module):
     """Bring the key into the wanted state."""
     args = module.args
     rpm = module.find_program("rpm", required=True)
-    data = content_of(module)
+    data = load_key(module)
     if data is None:
-        wanted, keys = id_of(module), []
+        wanted, keys = parse_key_id(module), []
     else:
         try:
             keys = openpgp.keys_in(data)
@@ -80,22 +83,22 @@ def run(module):
             module.fail("%s is not a public key: %s" % (args["key"], error))
         wanted = keys[0].fingerprint if keys[0].version > 4 else keys[0].key_id
     module.notes["key"] = wanted
-    have = installed(module, rpm, wanted)
+    packages = installed_key_packages(module, rpm, wanted)
     if args["state"] == "absent":
-        if have and not module.check_mode:
-            module.run_command([rpm, "--erase", "--allmatches"] + have, check=True)
-        return {"changed": bool(have)}
-    if have:
+        if packages and not module.check_mode:
+            module.run_command([rpm, "--erase", "--allmatches"] + packages, check=True)
+        return {"changed": bool(packages)}
+    if packages:
         return {"changed": False}
     if data is None:
         module.fail("the key %s is not installed; to import it, set key to a URL or a file" % args["key"])
     if args["fingerprint"]:
-        asked = {text.replace(" ", "").upper() for text in args["fingerprint"]}
-        if not asked & {key.fingerprint for key in keys}:
+        expected = {text.replace(" ", "").upper() for text in args["fingerprint"]}
+        if not expected & {key.fingerprint for key in keys}:
             fingerprints = ", ".join(key.fingerprint for key in keys if not key.subkey)
-            module.fail("the key's fingerprint is %s, not %s" % (fingerprints, ", ".join(sorted(asked))))
+            module.fail("the key's fingerprint is %s, not %s" % (fingerprints, ", ".join(sorted(expected))))
     if not module.check_mode:
-        import tempfile  # noqa: PLC0415  # only to import
+        import tempfile  # noqa: PLC0415  # needed only to import a key
 
         with tempfile.NamedTemporaryFile(prefix=".pyplay-") as stream:
             stream.write(data)

@@ -36,7 +36,7 @@ def running(module):
 
 
 def kept(module):
-    """Return the value that the policy keeps, or None if it has none of its own."""
+    """Return the boolean's persistent value, or None if semanage does not list the boolean."""
     _, out, _ = module.run_command([module.find_program("semanage", required=True), "boolean", "-l", "-n"], check=True)
     for line in out.splitlines():
         match = re.match(r"(\S+)\s+\(\s*(on|off)\s*,\s*(on|off)\s*\)", line)
@@ -51,13 +51,13 @@ def run(module):
     if not files.selinux_enabled() and not args["ignore_selinux_state"]:
         module.fail("SELinux is disabled on this host (use ignore_selinux_state to set booleans anyway)")
     state = args["state"]
-    have = running(module)
-    changed = have is not None and have != state
+    current = running(module)
+    changed = current is not None and current != state
     if args["persistent"]:
         changed = changed or kept(module) != state
     if changed and not module.check_mode:
         value = "%s=%s" % (args["name"], "on" if state else "off")
-        if have is None:
+        if current is None:
             module.run_command(
                 ["semanage", "boolean", "-N", "-m", "--on" if state else "--off", args["name"]], check=True
             )

@@ -44,7 +44,7 @@ OPTIONS = {
 ENFORCE = "/sys/fs/selinux/enforce"
 
 
-def running():
+def running_mode():
     """Return the mode of the running kernel."""
     try:
         with open(ENFORCE) as stream:
@@ -68,7 +68,7 @@ def with_setting(text, name, value):
     return text + ("" if not text or text.endswith("\n") else "\n") + line + "\n"
 
 
-def kernel_words(module):
+def read_kernel_arguments(module):
     """Return (grubby, whether every kernel has the argument selinux=0)."""
     grubby = module.find_program("grubby", required=True)
     _, out, _ = module.run_command([grubby, "--info=ALL"], check=True)
@@ -87,35 +87,35 @@ def run(module):
     policy = args["policy"] or setting(text, "SELINUXTYPE")
     if policy and not os.path.isdir(os.path.join(os.path.dirname(path), policy)) and state != "disabled":
         module.fail("the policy %s is not installed in %s" % (policy, os.path.dirname(path)))
-    done, after, now = [], text, running()
+    changes, after, current_mode = [], text, running_mode()
     if policy and setting(text, "SELINUXTYPE") != policy:
         after = with_setting(after, "SELINUXTYPE", policy)
-        done.append("policy in the file changed from %s to %s" % (setting(text, "SELINUXTYPE"), policy))
+        changes.append("policy in the file changed from %s to %s" % (setting(text, "SELINUXTYPE"), policy))
     if setting(text, "SELINUX") != state:
         after = with_setting(after, "SELINUX", state)
-        done.append("mode in the file changed from %s to %s" % (setting(text, "SELINUX"), state))
+        changes.append("mode in the file changed from %s to %s" % (setting(text, "SELINUX"), state))
     reboot = False
-    if now != state:
-        if "disabled" in (now, state):
+    if current_mode != state:
+        if "disabled" in (current_mode, state):
             reboot = True
-        if state == "disabled" and now == "enforcing":
-            done.append("running mode changed from enforcing to permissive until the next boot")
-        elif "disabled" not in (now, state):
-            done.append("running mode changed from %s to %s" % (now, state))
+        if state == "disabled" and current_mode == "enforcing":
+            changes.append("running mode changed from enforcing to permissive until the next boot")
+        elif "disabled" not in (current_mode, state):
+            changes.append("running mode changed from %s to %s" % (current_mode, state))
     if not module.check_mode:
         if after != text:
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
-        if now not in ("disabled", state):
+        if current_mode not in ("disabled", state):
             module.run_command(["setenforce", "1" if state == "enforcing" else "0"], check=True)
     if args["update_kernel_param"]:
-        grubby, off = kernel_words(module)
-        if off != (state == "disabled"):
+        grubby, disabled_at_boot = read_kernel_arguments(module)
+        if disabled_at_boot != (state == "disabled"):
             reboot = True
-            done.append("the kernel's command line changed to selinux=%d" % (state != "disabled"))
+            changes.append("the kernel's command line changed to selinux=%d" % (state != "disabled"))
             if not module.check_mode:
                 change = "--args" if state == "disabled" else "--remove-args"
                 module.run_command([grubby, "--update-kernel=ALL", change, "selinux=0"], check=True)
-    result = {"changed": bool(done), "msg": ", ".join(done), "configfile": path, "policy": policy, "state": state}
+    result = {"changed": bool(changes), "msg": ", ".join(changes), "configfile": path, "policy": policy, "state": state}
     return dict(result, reboot_required=reboot)
 
 

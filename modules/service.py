@@ -34,8 +34,11 @@ OPTIONS = {
 }
 
 
-def plain(module, result):
-    """Return the systemd result without the unit's properties; in check mode, only that something would change."""
+def trim_result(module, result):
+    """Return the systemd module's result without the unit's properties.
+
+    If something would change in check mode, the result reports only that.
+    """
     if result["changed"] and module.check_mode:
         message = {"msg": "service state changed"} if module.args["enabled"] is None else {}
         return dict(message, changed=True)
@@ -47,7 +50,7 @@ def run(module):
     if os.path.isdir("/run/systemd/system"):
         for name in ("scope", "masked", "force", "daemon_reload", "daemon_reexec", "no_block"):
             module.args[name] = "system" if name == "scope" else None
-        return plain(module, systemd.run(module))
+        return trim_result(module, systemd.run(module))
     service = initscripts.choose(module)
     args = module.args
     result = {"name": args["name"], "changed": False}

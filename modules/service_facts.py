@@ -12,11 +12,11 @@ OPTIONS = {
 }
 
 
-def systemd(module):
+def systemd_services(module):
     """Return the services of systemd: those loaded, and those that have a unit file."""
     services = {}
-    how = ["--no-pager", "--type", "service", "--all", "--plain", "--no-legend"]
-    _, out, _ = module.run_command(["systemctl", "list-units"] + how)
+    options = ["--no-pager", "--type", "service", "--all", "--plain", "--no-legend"]
+    _, out, _ = module.run_command(["systemctl", "list-units"] + options)
     for line in out.splitlines():
         words = line.lstrip("● *").split()
         if len(words) < 4 or not words[0].endswith(".service"):
@@ -25,7 +25,7 @@ def systemd(module):
         status = "failed" if "failed" in (active, sub) else load if load in ("not-found", "masked") else active
         state = "running" if sub == "running" else "stopped"
         services[name] = {"name": name, "state": state, "status": status, "source": "systemd"}
-    _, out, _ = module.run_command(["systemctl", "list-unit-files"] + how[:3] + ["--no-legend"])
+    _, out, _ = module.run_command(["systemctl", "list-unit-files"] + options[:3] + ["--no-legend"])
     unloaded = []
     for line in out.splitlines():
         words = line.split()
@@ -44,14 +44,14 @@ def systemd(module):
 
 
 def active_states(module, names):
-    """Return the state of each unit, asked for in one call."""
+    """Return the ActiveState of each unit, using a single call of systemctl."""
     if not names:
         return []
     _, out, _ = module.run_command(["systemctl", "show", "--property", "ActiveState", "--"] + names)
     return [line.partition("=")[2] for line in out.splitlines() if line.startswith("ActiveState=")]
 
 
-def init_scripts(module):
+def init_script_services(module):
     """Return the services that service(8) lists."""
     services = {}
     program = module.find_program("service")
@@ -66,7 +66,7 @@ def init_scripts(module):
     return services
 
 
-def openrc(module):
+def openrc_services(module):
     """Return the services of OpenRC."""
     services = {}
     if module.find_program("rc-status") is None:
@@ -87,12 +87,12 @@ def run(module):
     """Query the host's service managers."""
     services = {}
     if os.path.isdir("/run/systemd/system"):
-        services.update(init_scripts(module))
-        services.update(systemd(module))
+        services.update(init_script_services(module))
+        services.update(systemd_services(module))
     elif os.path.exists("/sbin/openrc"):
-        services.update(openrc(module))
+        services.update(openrc_services(module))
     else:
-        services.update(init_scripts(module))
+        services.update(init_script_services(module))
     if not services:
         module.skip("no supported service manager was found")
     return {"ansible_facts": {"services": services}}

@@ -34,7 +34,7 @@ OPTIONS = {
 
 
 def run(module):
-    """Run the command line unless creates/removes say that it is not needed."""
+    """Run the command line, unless `creates` or `removes` shows that it is not needed."""
     args = module.args
     line = args["_raw_params"] if args["_raw_params"] is not None else args["cmd"]
     if not line.strip():

@@ -63,7 +63,7 @@ def basic_facts(path, status):
     return facts
 
 
-_NO_FILE = (
+_SPECIAL_MIME_TYPES = (
     ("isdir", "inode/directory"),
     ("islnk", "inode/symlink"),
     ("isfifo", "inode/fifo"),
@@ -73,17 +73,17 @@ _NO_FILE = (
 )
 
 
-def mime_facts(path, follow, known):
-    """Return the mimetype and charset, or `unknown` if the program `file` is missing or cannot tell.
+def mime_facts(path, follow, stat_facts):
+    """Return the MIME type and charset. Both are `unknown` if the `file` program is missing or fails.
 
-    `known` holds the file's facts. For files without content, the program always gives the same answer and takes 6 ms,
-    so it is skipped. Dangling links are the exception.
+    `stat_facts` is the result of `basic_facts`. For directories, links and special files, the program's answer depends
+    only on the file type, so it is not run, which saves 6 ms. It is still run for a dangling link.
     """
-    from pyplay.remote.module_utils import process  # noqa: PLC0415  # not where get_mime is off
+    from pyplay.remote.module_utils import process  # noqa: PLC0415  # needed only with get_mime
 
     facts = {"mimetype": "unknown", "charset": "unknown"}
     program = process.find("file")
-    mime_types = [name for key, name in _NO_FILE if known[key]]
+    mime_types = [name for key, name in _SPECIAL_MIME_TYPES if stat_facts[key]]
     if program and mime_types and os.path.exists(path):
         facts = {"mimetype": mime_types[0], "charset": "binary"}
     elif program:
@@ -95,7 +95,7 @@ def mime_facts(path, follow, known):
     return facts
 
 
-def look(args):
+def collect_facts(args):
     """Return the requested facts. Raises OSError, or FileNotFoundError if the file is missing or has vanished."""
     path = args["path"]
     facts = basic_facts(path, os.stat(path) if args["follow"] else os.lstat(path))
@@ -118,9 +118,9 @@ def look(args):
 
 
 def run(module):
-    """Look at the file."""
+    """Return the file's facts, or `exists: false` if it is missing."""
     try:
-        return {"stat": look(module.args)}
+        return {"stat": collect_facts(module.args)}
     except FileNotFoundError:
         return {"stat": {"exists": False}}
     except OSError as error:

@@ -42,7 +42,7 @@ _URL = re.compile(r"^URL\s?:.*$", re.MULTILINE)
 
 
 class Svn:
-    """The svn program with the task's credentials, and the working copy."""
+    """Runs svn on the working copy, with the task's credentials."""
 
     def __init__(self, module):
         """Find the program; raises ModuleFailed."""
@@ -50,22 +50,25 @@ class Svn:
         args = module.args
         self.repo, self.dest, self.revision = args["repo"], args["dest"], args["revision"]
         self.program = args["executable"] or module.find_program("svn", required=True)
-        self.old, self.view = None, None
+        self.is_old_version, self.view = None, None
         if self.dest:
-            self.hold(pinning.Pin(self.dest))
+            self.enforce_pin(pinning.Pin(self.dest))
 
-    def hold(self, pin):
-        """Keep other users from redirecting svn away from the directory of `pin`."""
+    def enforce_pin(self, pin):
+        """Make later svn commands run so that other users cannot redirect the directory that `pin` keeps open.
+
+        This matters when root works in a place that another user can write to; see `module_utils.pinning`.
+        """
         pin.blocks_links = pin.shared or (pin.complete and pin.is_shared_below())
         self.pin, self.view = pin, pinning.enforcer([pin])
 
-    def by_stdin(self):
+    def reads_password_from_stdin(self):
         """Whether svn reads the password from stdin, where no other process can see it (1.10 and newer)."""
-        if self.old is None:
+        if self.is_old_version is None:
             _, out, _ = self.module.run_command([self.program, "--version", "--quiet"], check=True)
             numbers = [int(number) for number in re.findall(r"\d+", out)[:2]]
-            self.old = numbers < [1, 10]
-        return not self.old
+            self.is_old_version = numbers < [1, 10]
+        return not self.is_old_version
 
     def call(self, words, check=True):
         """Run svn and return (rc, stdout); a failure ends the module unless `check` is off."""
@@ -77,7 +80,7 @@ class Svn:
         if args["username"]:
             argv += ["--username", args["username"]]
         if args["password"]:
-            if self.by_stdin():
+            if self.reads_password_from_stdin():
                 argv.append("--password-from-stdin")
                 stdin = args["password"]
             else:
@@ -93,11 +96,11 @@ class Svn:
         return self.pin.complete and self.call(["info", self.dest], check=False)[0] == 0
 
     def checkout(self, force):
-        """Check out; over an existing directory with `force`."""
+        """Check out the revision. With `force`, the directory may already contain files."""
         self.call(["checkout"] + (["--force"] if force else []) + ["-r", self.revision, self.repo, self.dest])
 
     def export(self, force):
-        """Export; over an existing directory with `force`."""
+        """Export the revision. With `force`, the directory may already exist."""
         self.call(["export"] + (["--force"] if force else []) + ["-r", self.revision, self.repo, self.dest])
 
     def switch(self):
@@ -115,23 +118,23 @@ class Svn:
 
     def state(self):
         """Return [revision, URL] of the working copy."""
-        return picked(self.call(["info", self.dest])[1])
+        return parse_info(self.call(["info", self.dest])[1])
 
     def has_local_changes(self):
         """Whether versioned files were changed."""
         _, out = self.call(["status", "--quiet", "--ignore-externals", self.dest])
         return any(line and not line.startswith(("?", "X")) for line in out.splitlines())
 
-    def newest(self):
-        """Return (current, wanted) revision lines and whether the working copy is behind."""
-        _, here = self.call(["info", self.dest])
-        _, there = self.call(["info", "-r", self.revision, self.repo])
-        have, want = picked(here)[0], picked(there)[0]
-        return have, want, number(have) != number(want)
+    def compare_revisions(self):
+        """Return the current revision line, the wanted one, and whether their numbers differ."""
+        _, local_info = self.call(["info", self.dest])
+        _, remote_info = self.call(["info", "-r", self.revision, self.repo])
+        current, wanted = parse_info(local_info)[0], parse_info(remote_info)[0]
+        return current, wanted, number(current) != number(wanted)
 
     def remote(self):
-        """Return the repository's revision line."""
-        return picked(self.call(["info", "-r", self.revision, self.repo])[1])[0]
+        """Return the repository's revision line from svn info, such as `Revision: 42`."""
+        return parse_info(self.call(["info", "-r", self.revision, self.repo])[1])[0]
 
 
 def changes_files(out):
@@ -140,11 +143,11 @@ def changes_files(out):
 
 
 def number(line):
-    """Return the number of a revision line."""
+    """Return the number in a line such as `Revision: 42`."""
     return int(re.search(r"\d+", line).group())
 
 
-def picked(out):
+def parse_info(out):
     """Return the revision and URL lines of svn info."""
     revision, url = _REVISION.search(out), _URL.search(out)
     return [
@@ -165,7 +168,7 @@ def create(svn, module):
         return {"changed": True}
     if svn.view is not None:
         svn.remote()  # a wrong address must not leave an empty directory behind
-        svn.hold(pinning.pin_or_create(svn.dest))
+        svn.enforce_pin(pinning.pin_or_create(svn.dest))
     svn.checkout(False)
     return {"changed": True, "before": None, "after": svn.state()}
 
@@ -176,22 +179,22 @@ def refresh(svn, module):
     if not args["update"]:
         return {"changed": False}
     if module.check_mode:
-        have, want, behind = svn.newest()
+        current, wanted, behind = svn.compare_revisions()
         dirty = svn.has_local_changes()
         if dirty and not args["force"]:
             module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
-        return {"changed": behind or dirty, "before": have, "after": want}
+        return {"changed": behind or dirty, "before": current, "after": wanted}
     before = svn.state()
-    touched = False
+    files_changed = False
     if svn.has_local_changes():
         if not args["force"]:
             module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
-        touched = svn.revert()
+        files_changed = svn.revert()
     if args["switch"]:
-        touched = svn.switch() or touched
-    touched = svn.update() or touched
+        files_changed = svn.switch() or files_changed
+    files_changed = svn.update() or files_changed
     after = svn.state()
-    return {"changed": touched or before != after, "before": before, "after": after}
+    return {"changed": files_changed or before != after, "before": before, "after": after}
 
 
 def run(module):

@@ -57,9 +57,12 @@ OPTIONS = {
     },
 }
 
-MARK = "<<CHANGED>>"
-_FOLLOWS = re.compile(r"--(keep-dirlinks|(link|copy|compare)-dest|backup-dir)|-[A-Za-z]*K")  # may need links in dest
-MOST_OUTPUT = 1 << 27  # bytes: rsync passes on whatever the other side writes, and this may be the controller
+CHANGE_MARKER = "<<CHANGED>>"
+# With these options, rsync may have to follow links inside `dest`.
+_OPTION_NEEDING_LINKS = re.compile(r"--(keep-dirlinks|(link|copy|compare)-dest|backup-dir)|-[A-Za-z]*K")
+# rsync prints whatever the other side sends. This module may run on the controller, so a host must not be able to fill
+# its memory.
+MAX_OUTPUT_BYTES = 1 << 27
 
 
 def is_remote(path):
@@ -83,7 +86,7 @@ def ssh_words(args):
     return line + (" " + args["ssh_args"] if args["ssh_args"] else "")
 
 
-def attributes(args):
+def attribute_arguments(args):
     """Return the arguments that select which file attributes are preserved."""
     words = ["--archive"] if args["archive"] else []
     for name in ("recursive", "links", "perms", "times", "owner", "group"):
@@ -94,7 +97,7 @@ def attributes(args):
     return words
 
 
-def command(args, program, check):
+def build_argv(args, program, check):
     """Return the arguments for rsync."""
     words = [program]
     if args["delay_updates"]:
@@ -113,7 +116,7 @@ def command(args, program, check):
     words += [word for name, word in flags if args[name]]
     if args["rsync_timeout"]:
         words.append("--timeout=%d" % args["rsync_timeout"])
-    words += attributes(args)
+    words += attribute_arguments(args)
     if is_remote(args["src"]) or is_remote(args["dest"]):
         words.append("--rsh=" + ssh_words(args))
     if args["rsync_path"]:
@@ -122,43 +125,51 @@ def command(args, program, check):
     words += args["rsync_opts"]
     if args["quiet"]:
         words.append("--quiet")
-    paths = ["./" + path if path.startswith("-") else path for path in (args["src"], args["dest"])]  # never options
-    return words + ["--out-format=" + MARK + "%i %n%L"] + paths
+    # A path that starts with "-" must not be read as an option.
+    paths = ["./" + path if path.startswith("-") else path for path in (args["src"], args["dest"])]
+    return words + ["--out-format=" + CHANGE_MARKER + "%i %n%L"] + paths
 
 
-def spell(word):
+def quote_argument(word):
     """Quote an argument for a shell line; an option's value is quoted separately."""
     name, equals, value = word.partition("=")
     return name + equals + shlex.quote(value) if word.startswith("--") and equals else shlex.quote(word)
 
 
-def view_of(args):
-    """Return what keeps other users from redirecting a `dest` on this machine, or None."""
+def protect_destination(args):
+    """Return the `prepare` hook for running rsync so that other users cannot redirect a local `dest`.
+
+    Returns None if `dest` is remote or needs no protection. See `module_utils.pinning`.
+    """
     if ":" in args["dest"].split("/", 1)[0]:
         return None
     pin = pinning.Pin(args["dest"])
     source = os.path.join(os.path.abspath(args["src"]), "")
-    follows = source.startswith(pin.path + "/") or args["link_dest"] or any(map(_FOLLOWS.match, args["rsync_opts"]))
-    pin.blocks_links = not follows and (pin.shared or (pin.complete and pin.is_shared_below()))
+    needs_links = (
+        source.startswith(pin.path + "/")
+        or args["link_dest"]
+        or any(map(_OPTION_NEEDING_LINKS.match, args["rsync_opts"]))
+    )
+    pin.blocks_links = not needs_links and (pin.shared or (pin.complete and pin.is_shared_below()))
     return pinning.enforcer([pin])
 
 
 def run(module):
-    """Copy, and tell from rsync's list whether anything changed."""
+    """Run rsync, and use its list of transferred files to decide whether anything changed."""
     args = module.args
     if any(map(is_remote, args["link_dest"] or ())):
         module.fail("link_dest must name directories on the receiving side, without a host")
     program = module.find_program(args["_local_rsync_path"], required=True)
-    words = command(args, program, module.check_mode)
-    shown = " ".join(spell(word) for word in words)
-    rc, out, err = module.run_command(words, max_output=MOST_OUTPUT, prepare=view_of(args))
+    words = build_argv(args, program, module.check_mode)
+    command_line = " ".join(quote_argument(word) for word in words)
+    rc, out, err = module.run_command(words, max_output=MAX_OUTPUT_BYTES, prepare=protect_destination(args))
     if rc != 0:
-        module.fail((err or out).strip(), rc=rc, cmd=shown, stdout=out, stderr=err)
-    clean = out.replace(MARK, "")
-    result = {"changed": MARK in out, "msg": clean, "rc": rc, "cmd": shown}
-    result["stdout_lines"] = [line for line in clean.splitlines() if line]
+        module.fail((err or out).strip(), rc=rc, cmd=command_line, stdout=out, stderr=err)
+    output = out.replace(CHANGE_MARKER, "")
+    result = {"changed": CHANGE_MARKER in out, "msg": output, "rc": rc, "cmd": command_line}
+    result["stdout_lines"] = [line for line in output.splitlines() if line]
     if module.diff:
-        result["diff"] = {"prepared": clean}
+        result["diff"] = {"prepared": output}
     return result
 
 

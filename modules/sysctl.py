@@ -44,7 +44,8 @@ def plain(text):
 def proc_path(name):
     """Return the parameter's file in /proc/sys.
 
-    Source: sysctl(8): the first separator decides between dots and slashes.
+    If the first separator is a dot, dots and slashes are swapped: `net.ipv4.conf.eth0/1.rp_filter` becomes
+    `net/ipv4/conf/eth0.1/rp_filter`. Source: sysctl(8).
     """
     first = re.search(r"[./]", name)
     if first and first.group() == ".":
@@ -52,28 +53,28 @@ def proc_path(name):
     return os.path.join("/proc/sys", name)
 
 
-def same_name(one, other):
-    """Whether two names mean one parameter."""
+def is_same_name(one, other):
+    """Whether two names refer to the same parameter."""
     return proc_path(one) == proc_path(other)
 
 
 def edit(text, name, value):
-    """Return the file's text with the parameter set to `value` (see `plain`), or without it where that is None."""
-    kept, done = [], False
+    """Return the file's text with the parameter set to the normalized `value`, or removed if `value` is None."""
+    new_lines, done = [], False
     for line in text.splitlines():
         key, equals, old = line.partition("=")
-        if not equals or line.lstrip().startswith(("#", ";")) or not same_name(key.strip().lstrip("-"), name):
-            kept.append(line)
+        if not equals or line.lstrip().startswith(("#", ";")) or not is_same_name(key.strip().lstrip("-"), name):
+            new_lines.append(line)
         elif value is not None and not done:
             done = True
-            kept.append(line if old.strip() == value else "%s=%s" % (key.strip(), value))
+            new_lines.append(line if old.strip() == value else "%s=%s" % (key.strip(), value))
     if value is not None and not done:
-        kept.append("%s=%s" % (name, value))
-    return "".join(line + "\n" for line in kept)
+        new_lines.append("%s=%s" % (name, value))
+    return "".join(line + "\n" for line in new_lines)
 
 
-def current(name):
-    """Return the kernel's value, or None if it knows no such parameter."""
+def read_kernel_value(name):
+    """Return the parameter's current value, or None if the kernel has no such parameter."""
     try:
         with open(proc_path(name)) as stream:
             return stream.read()
@@ -96,23 +97,25 @@ def run(module):
         module.fail("cannot read %s: %s" % (path, error.strerror or error))
     before = original.text()
     after = edit(before, name, value)
-    written = before.splitlines() != after.splitlines()
-    module.notes["content"] = after if written else before
-    live = False
+    file_changed = before.splitlines() != after.splitlines()
+    module.notes["content"] = after if file_changed else before
+    kernel_changed = False
     if args["sysctl_set"] and value is not None:
-        have = current(name)
-        if have is None and not args["ignoreerrors"]:
+        current = read_kernel_value(name)
+        if current is None and not args["ignoreerrors"]:
             module.fail("the kernel has no parameter %s" % name)
-        live = have is not None and have.split() != value.split()  # the kernel writes tabs between numbers
+        kernel_changed = (
+            current is not None and current.split() != value.split()
+        )  # the kernel writes tabs between numbers
     if not module.check_mode:
-        if written:
+        if file_changed:
             files.replace_content(path, after.encode("utf-8", "surrogateescape"), original=original)
         ignore = ["-e"] if args["ignoreerrors"] else []
-        if live:
+        if kernel_changed:
             module.run_command(["sysctl"] + ignore + ["-w", "%s=%s" % (name, value)], check=not ignore)
-        if written and args["reload"]:
+        if file_changed and args["reload"]:
             module.run_command(["sysctl"] + ignore + ["-p", path], check=not ignore)
-    result = {"changed": written or live}
+    result = {"changed": file_changed or kernel_changed}
     if module.diff:
         result["diff"] = {"before": before, "after": after, "before_header": path, "after_header": path}
     return result

@@ -37,7 +37,7 @@ class Script(initscripts.InitScript):
     """An init script with the options of this module."""
 
     def enable(self, wanted):
-        """Enable it in the requested runlevels, or in the script's default ones."""
+        """Enable or disable the service in the requested runlevels, or in the script's default ones."""
         levels = self.module.args["runlevels"]
         if not levels:
             initscripts.InitScript.enable(self, wanted)
@@ -54,13 +54,13 @@ class Script(initscripts.InitScript):
         self.module.run_command([tool, "--level", "".join(levels), self.name, word], check=True)
 
     def enabled(self):
-        """Whether it starts in the requested runlevels, or in any if none are requested."""
+        """Whether the service starts in all requested runlevels, or in any runlevel if none are requested."""
         levels = set(self.module.args["runlevels"] or ())
         return levels <= self.runlevels() if levels else bool(self.runlevels())
 
     def _call(self, verb):
-        apart = ["setsid", "-f"] if self.module.args["daemonize"] and verb in ("start", "restart") else []
-        return self.module.run_command(apart + [self.script, verb] + self._words())
+        detach_prefix = ["setsid", "-f"] if self.module.args["daemonize"] and verb in ("start", "restart") else []
+        return self.module.run_command(detach_prefix + [self.script, verb] + self._words())
 
 
 def run(module):

@@ -20,7 +20,7 @@ OPTIONS = {
 
 
 def run(module):
-    """Create it, readable only by its owner."""
+    """Create the file or directory, accessible only to its owner."""
     args = module.args
     for option in ("prefix", "suffix"):
         if "/" in args[option]:

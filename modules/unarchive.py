@@ -3,7 +3,8 @@
 The archive comes from the controller unless `remote_src` is set.
 """
 
-# The action on the controller offers the archive under the name `src` unless `remote_src` is set; `_name` is its name.
+# Unless `remote_src` is set, the unarchive action offers the archive as a blob named `src`, and passes its file name as
+# `_name`.
 
 import bisect
 import errno
@@ -74,13 +75,13 @@ class Member:
     __slots__ = ("checksum", "gid", "group", "kind", "link", "mode", "mtime", "name", "offset", "owner", "size", "uid")
 
     def __init__(self, name, kind, mode, size, mtime):
-        """Take path, kind (file, directory, link, hard, other), permissions (None: unknown), size and time."""
+        """`kind` is file, directory, link, hard or other. `mode` is None if the archive stores no permissions."""
         self.name, self.kind, self.mode, self.size, self.mtime = name, kind, mode, size, mtime
         self.link = self.owner = self.group = self.uid = self.gid = self.checksum = self.offset = None
 
 
 class Tar:
-    """A tar archive, packed in whatever way the host's tar knows."""
+    """A tar archive: uncompressed, or compressed with gzip, bzip2, xz or zstd."""
 
     handler = "TarArchive"
 
@@ -88,20 +89,20 @@ class Tar:
         """Initialize with the archive's path."""
         self.module = module
         self.path = path
-        self.pack = None
+        self.compression_flag = None
         self.directory, self.options = tar_options.split_directory(module.args["extra_opts"])
         self.in_place = tar_options.works_in_place(self.options)
 
-    def opens(self):
-        """Whether this is such an archive."""
+    def can_open(self):
+        """Detect the compression, and return whether the host's tar can list the archive."""
         with open(self.path, "rb") as stream:
             magic = stream.read(6)
         for head, word in ((b"\x1f\x8b", "-z"), (b"BZh", "-j"), (b"\xfd7zXZ", "-J"), (b"\x28\xb5\x2f\xfd", "--zstd")):
             if magic.startswith(head):
-                self.pack = word
-        if self.pack is None:
-            self.pack = ""
-        if self.pack == "-z":
+                self.compression_flag = word
+        if self.compression_flag is None:
+            self.compression_flag = ""
+        if self.compression_flag == "-z":
             self.handler = "TgzArchive"
         program = self.module.find_program("tar")
         if program is None:
@@ -110,16 +111,16 @@ class Tar:
         return rc == 0
 
     def _argv(self, verb):
-        return ["tar", verb] + ([self.pack] if self.pack else []) + ["-f", self.path]
+        return ["tar", verb] + ([self.compression_flag] if self.compression_flag else []) + ["-f", self.path]
 
     def members(self):
-        """Return the archive's entries, decompressing as a stream if Python lacks the compression format."""
+        """Return the archive's entries. Python cannot read zstd, so the zstd program decompresses such an archive."""
         modes = {"-z": "r:gz", "-j": "r:bz2", "-J": "r:xz", "": "r:"}
-        if self.pack in modes:
-            with tarfile.open(self.path, modes[self.pack]) as archive:
+        if self.compression_flag in modes:
+            with tarfile.open(self.path, modes[self.compression_flag]) as archive:
                 return [self._member(info) for info in archive]
         _, data, _ = process.run(["zstd", "-dcq", self.path], binary=True)
-        import io  # noqa: PLC0415  # for zstd alone
+        import io  # noqa: PLC0415  # needed only for zstd
 
         with tarfile.open(fileobj=io.BytesIO(data)) as archive:
             return [self._member(info) for info in archive]
@@ -135,18 +136,18 @@ class Tar:
         member.offset = info.offset
         return member
 
-    def selected(self, names, excluded):
-        """Return the members to unpack, under the names that the extra options give them (--strip-components …)."""
+    def select_members(self, names, excluded):
+        """Return the members to unpack, renamed as options such as --strip-components will rename them."""
         members = self.members()
         offsets = [member.offset for member in members]
-        chosen = {member.offset: member for member in members if wanted(member.name, names, excluded)}
+        chosen = {member.offset: member for member in members if is_selected(member.name, names, excluded)}
         if not self.options:
             return list(chosen.values())
         rc, out, _ = self.module.run_command(
             self._argv("-t") + list(tar_options.LIST_OPTIONS) + self.options, binary=True
         )
         listed = tar_options.parse_listing(out)
-        if rc != 0 or not listed:  # not GNU tar, or options that unpacking will complain of
+        if rc != 0 or not listed:  # not GNU tar, or invalid options, which `unpack` will report
             return list(chosen.values())
         renamed = []
         for offset, name, link in listed:
@@ -162,14 +163,16 @@ class Tar:
         words = ["--keep-newer-files"] if args["keep_newer"] else []
         words += self.options + ["--exclude=" + pattern for pattern in excluded]
         words += ["--"] + names if names else []
-        begin = self._argv("-x")
-        rc, out, err = self.module.run_command(begin + words, cwd=top)
-        shown = begin + ["-C", args["dest"]] + (["-C", self.directory] if self.directory else []) + words
+        argv = self._argv("-x")
+        rc, out, err = self.module.run_command(argv + words, cwd=top)
+        shown_argv = argv + ["-C", args["dest"]] + (["-C", self.directory] if self.directory else []) + words
         if rc != 0:
             lines = (err or out).strip().splitlines() or ["tar exited with status %d" % rc]
             reason = next((line for line in lines if "annot" in line), lines[0])  # the last line is only a summary
-            self.module.fail("cannot unpack %s: %s" % (args["src"], reason), cmd=shown, rc=rc, stdout=out, stderr=err)
-        return {"cmd": shown, "rc": rc, "out": out, "err": err}
+            self.module.fail(
+                "cannot unpack %s: %s" % (args["src"], reason), cmd=shown_argv, rc=rc, stdout=out, stderr=err
+            )
+        return {"cmd": shown_argv, "rc": rc, "out": out, "err": err}
 
 
 class Zip:
@@ -184,8 +187,8 @@ class Zip:
         self.module = module
         self.path = path
 
-    def opens(self):
-        """Whether this is such an archive."""
+    def can_open(self):
+        """Whether the file is a zip archive."""
         return zipfile.is_zipfile(self.path)
 
     def members(self):
@@ -196,32 +199,31 @@ class Zip:
                 unix = info.external_attr >> 16
                 kind = "directory" if info.filename.endswith("/") else "link" if stat.S_ISLNK(unix) else "file"
                 moment = time.mktime(info.date_time + (0, 0, -1))
-                member = Member(
-                    info.filename, kind, unix & 0o777 or None, info.file_size, moment
-                )  # no setuid, as unzip
+                # Like unzip, drop the setuid, setgid and sticky bits.
+                member = Member(info.filename, kind, unix & 0o777 or None, info.file_size, moment)
                 member.checksum = info.CRC
                 if kind == "link":
                     member.link = archive.read(info).decode("utf-8", "surrogateescape")
                 listed.append(member)
         return listed
 
-    def selected(self, names, excluded):
+    def select_members(self, names, excluded):
         """Return the members to unpack."""
-        return [member for member in self.members() if wanted(member.name, names, excluded)]
+        return [member for member in self.members() if is_selected(member.name, names, excluded)]
 
     def unpack(self, names, excluded, args, top):
         """Unpack into the directory `top`, with the permissions that the archive has; return unzip's result."""
         if args["extra_opts"]:
-            begin = [self.module.find_program("unzip", required=True), "-o", *args["extra_opts"], self.path, *names]
-            begin += ["-x"] + excluded if excluded else []
-            rc, out, err = self.module.run_command(begin, cwd=top)
+            argv = [self.module.find_program("unzip", required=True), "-o", *args["extra_opts"], self.path, *names]
+            argv += ["-x"] + excluded if excluded else []
+            rc, out, err = self.module.run_command(argv, cwd=top)
             if rc > 1:
                 self.module.fail("unzip failed: %s" % (err or out).strip(), rc=rc)
-            return {"cmd": begin + ["-d", args["dest"]], "rc": rc, "out": out, "err": err}
+            return {"cmd": argv + ["-d", args["dest"]], "rc": rc, "out": out, "err": err}
         directories = []
         with zipfile.ZipFile(self.path) as archive:
             for info, member in zip(archive.infolist(), self.members()):
-                if wanted(member.name, names, excluded):
+                if is_selected(member.name, names, excluded):
                     directories += self._put(archive, info, member, args, top)
         for path, member in reversed(directories):  # last, because their modes may forbid writing
             self._apply_attributes(path, member)
@@ -229,13 +231,13 @@ class Zip:
 
     def _put(self, archive, info, member, args, top):
         """Unpack one member. For a new directory, return [(path, member)]."""
-        path = inside(self.module, top, member.name)
+        path = path_inside(self.module, top, member.name)
         if member.kind == "directory":
-            path = inside(self.module, top, os.path.relpath(os.path.realpath(path), os.path.realpath(top)))
+            path = path_inside(self.module, top, os.path.relpath(os.path.realpath(path), os.path.realpath(top)))
             made = files.make_directories(path)
-            return [(path, member)] if made else []  # as unzip: one that was there stays as it was
-        there = files.lstat(path)
-        if args["keep_newer"] and member.kind == "file" and there is not None and there.st_mtime > member.mtime:
+            return [(path, member)] if made else []  # like unzip, leave an existing directory as it is
+        existing = files.lstat(path)
+        if args["keep_newer"] and member.kind == "file" and existing is not None and existing.st_mtime > member.mtime:
             return []
         files.make_directories(os.path.dirname(path))
         if os.path.islink(path) or os.path.isfile(path):
@@ -243,140 +245,145 @@ class Zip:
         if member.kind == "link":
             files.replace_with_link(path, os.symlink, member.link)
             return []
-        held = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o666)
-        with archive.open(info) as source, open(held, "wb") as target:
+        descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW, 0o666)
+        with archive.open(info) as source, open(descriptor, "wb") as target:
             shutil.copyfileobj(source, target, args["io_buffer_size"])
         self._apply_attributes(path, member)
         return []
 
     @staticmethod
     def _apply_attributes(path, member):
-        with files.FileHandle(path) as held:
+        with files.FileHandle(path) as descriptor:
             if member.mode is not None:
-                os.chmod(held.name, member.mode)
-            os.utime(held.name, (member.mtime, member.mtime))
+                os.chmod(descriptor.name, member.mode)
+            os.utime(descriptor.name, (member.mtime, member.mtime))
 
 
-def inside(module, top, name):
+def path_inside(module, top, name):
     """Return the path of a member below `top`; fail if it would land outside."""
     path = os.path.normpath(os.path.join(top, name))
     real = os.path.realpath(os.path.dirname(path))
     base = os.path.realpath(top)
     if os.path.isabs(name) or not (real + "/").startswith(base.rstrip("/") + "/"):
-        refuse(module, name)
+        fail_outside(module, name)
     return path
 
 
-def refuse(module, name):
-    """Fail if a member would land outside the destination."""
+def fail_outside(module, name):
+    """Fail because the member `name` would be unpacked outside the destination."""
     module.fail("the archive member %r is outside %s" % (name, module.args["dest"]))
 
 
 class Destination:
-    """The destination directory, held open so that members are checked and changed through descriptors."""
+    """The directory to unpack into; a context manager.
+
+    Members are checked and changed through descriptors, so that another user cannot redirect a change with a link.
+    """
 
     def __init__(self, module, directory):
         """Open `dest`, or its subdirectory `directory` from tar's -C. Raises ModuleFailed."""
         self.module = module
         dest = module.args["dest"]
         path = os.path.join(dest, directory)
-        below = not os.path.isabs(directory) and trees.Tree.stays(directory, 0)
+        is_below_dest = not os.path.isabs(directory) and trees.Tree.stays(directory, 0)
         try:
-            with trees.Tree(dest if below else path) as top, trees.Subdirectory(
-                top, directory if below else ""
-            ) as held:
-                self.tree = trees.Tree(path, True, held)
+            with trees.Tree(dest if is_below_dest else path) as top, trees.Subdirectory(
+                top, directory if is_below_dest else ""
+            ) as descriptor:
+                self.tree = trees.Tree(path, True, descriptor)
         except OSError as error:
             module.fail("cannot unpack into %s: %s" % (path, error.strerror or error), lacks=missing_path(error, path))
-        self.above, self.place = None, -1  # the directory that was entered last
+        self.parent_path, self.parent_fd = None, -1  # the directory that `find` opened last
 
     def __enter__(self):
         return self
 
     def __exit__(self, *about):
-        self.forget()
+        self.close_parent()
         self.tree.close()
 
-    def forget(self):
-        """Close the last entered directory, whose contents may have changed."""
-        if self.place >= 0:
-            os.close(self.place)
-        self.above, self.place = None, -1
+    def close_parent(self):
+        """Close the directory that `find` opened last, so that the next call opens it again."""
+        if self.parent_fd >= 0:
+            os.close(self.parent_fd)
+        self.parent_path, self.parent_fd = None, -1
 
     def find(self, name):
-        """Return (descriptor of the directory, base name) of a member; -1 if there is no such directory."""
-        plain = os.path.normpath(name)
-        if os.path.isabs(name) or plain == ".." or plain.startswith("../"):
-            refuse(self.module, name)
-        above, base = os.path.split(plain)
-        if above != self.above:
-            self.forget()
+        """Return a descriptor of a member's directory (-1 if that is missing), and the member's base name."""
+        normalized = os.path.normpath(name)
+        if os.path.isabs(name) or normalized == ".." or normalized.startswith("../"):
+            fail_outside(self.module, name)
+        parent_path, base = os.path.split(normalized)
+        if parent_path != self.parent_path:
+            self.close_parent()
             try:
-                self.place = self.tree.enter(above)
+                self.parent_fd = self.tree.enter(parent_path)
             except (FileNotFoundError, NotADirectoryError):
-                self.place = -1
+                self.parent_fd = -1
             except OSError as error:
                 if error.errno == errno.EXDEV:
-                    refuse(self.module, name)
+                    fail_outside(self.module, name)
                 raise
-            self.above = above
-        return self.place, base
+            self.parent_path = parent_path
+        return self.parent_fd, base
 
     def status(self, name):
         """Return the status of a member's destination, or None if it does not exist."""
-        place, base = self.find(name)
-        return None if place < 0 else files.lstat(base, place)
+        parent_fd, base = self.find(name)
+        return None if parent_fd < 0 else files.lstat(base, parent_fd)
 
     def link(self, name):
-        """Return where a link leads."""
-        place, base = self.find(name)
-        return os.readlink(base, dir_fd=place)
+        """Return the target of the link `name`."""
+        parent_fd, base = self.find(name)
+        return os.readlink(base, dir_fd=parent_fd)
 
     def crc(self, name):
-        """Return the CRC-32 of a file, as zip has it."""
-        place, base = self.find(name)
+        """Return the CRC-32 of the file `name`, for comparison with the one in a zip archive."""
+        parent_fd, base = self.find(name)
         value = 0
         flags = os.O_RDONLY | os.O_NOFOLLOW | os.O_NONBLOCK
-        with open(os.open(base, flags, dir_fd=place), "rb") as stream:
+        with open(os.open(base, flags, dir_fd=parent_fd), "rb") as stream:
             for block in iter(lambda: stream.read(files.CHUNK), b""):
                 value = zlib.crc32(block, value)
         return value & 0xFFFFFFFF
 
-    def settle(self, names):
+    def set_attributes(self, names):
         """Apply the wanted attributes to `names`; return whether anything changed."""
         attributes = files.WantedAttributes.from_args(self.module.args)
         changed = False
         for name in names:
-            place, base = self.find(name)
-            if place >= 0:
-                shown = os.path.join(self.tree.path, name)
-                changed = bool(files.apply(base, attributes, self.module.check_mode, shown, place)) or changed
+            parent_fd, base = self.find(name)
+            if parent_fd >= 0:
+                shown_path = os.path.join(self.tree.path, name)
+                changed = bool(files.apply(base, attributes, self.module.check_mode, shown_path, parent_fd)) or changed
         return changed
 
 
-def wanted(name, names, excluded):
-    """Whether a member is to be unpacked."""
-    plain = name.rstrip("/")
+def is_selected(name, names, excluded):
+    """Whether the member `name` passes the `include` list (`names`) and the `exclude` list."""
+    normalized = name.rstrip("/")
     for pattern in excluded:
-        if fnmatch.fnmatch(plain, pattern) or plain.startswith(pattern.rstrip("/") + "/"):
+        if fnmatch.fnmatch(normalized, pattern) or normalized.startswith(pattern.rstrip("/") + "/"):
             return False
     if not names:
         return True
     return any(
-        plain == item.rstrip("/") or plain.startswith(item.rstrip("/") + "/") or fnmatch.fnmatch(plain, item)
+        normalized == item.rstrip("/")
+        or normalized.startswith(item.rstrip("/") + "/")
+        or fnmatch.fnmatch(normalized, item)
         for item in names
     )
 
 
-def differs(member, there, args):
-    """Whether the file in the destination `there` differs from the archive's member."""
-    status = there.status(member.name)
+def differs(member, destination, args):
+    """Whether the file in `destination` differs from the archive's member."""
+    status = destination.status(member.name)
     if status is None:
         return True
     if member.kind == "directory":
         return not stat.S_ISDIR(status.st_mode)
     if member.kind == "link":
-        return not stat.S_ISLNK(status.st_mode) or there.link(member.name) != member.link
+        return not stat.S_ISLNK(status.st_mode) or destination.link(member.name) != member.link
     if member.kind != "file":
         return False
     if not stat.S_ISREG(status.st_mode):
@@ -386,24 +393,24 @@ def differs(member, there, args):
     if status.st_size != member.size:
         return True
     if member.checksum is not None:
-        if there.crc(member.name) != member.checksum:
+        if destination.crc(member.name) != member.checksum:
             return True
     elif int(status.st_mtime) != int(member.mtime):
         return True
-    if args["mode"] is None and member.mode is not None and stat.S_IMODE(status.st_mode) != masked(member.mode):
+    if args["mode"] is None and member.mode is not None and stat.S_IMODE(status.st_mode) != apply_umask(member.mode):
         return True
-    return os.geteuid() == 0 and _owned_otherwise(member, status, args)
+    return os.geteuid() == 0 and _has_other_owner(member, status, args)
 
 
-def itemized(member, there):
-    """Return the line of a diff for a member that differs, in the form of rsync's lists."""
-    status = there.status(member.name)
+def diff_line(member, destination):
+    """Return the diff line for a member that differs, in the format of rsync's --itemize-changes."""
+    status = destination.status(member.name)
     kind = {"directory": "d", "link": "L"}.get(member.kind, "f")
     if status is None:
         return ">%s++++++.?? %s\n" % (kind, member.name)
     regular = stat.S_ISREG(status.st_mode)
     marks = (
-        ("c", member.checksum is not None and regular and there.crc(member.name) != member.checksum),
+        ("c", member.checksum is not None and regular and destination.crc(member.name) != member.checksum),
         ("s", member.kind == "file" and status.st_size != member.size),
         ("t", int(status.st_mtime) != int(member.mtime)),
         ("p", member.mode is not None and stat.S_IMODE(status.st_mode) != member.mode),
@@ -411,32 +418,35 @@ def itemized(member, there):
     return ">%s%s...?? %s\n" % (kind, "".join(mark if differs else "." for mark, differs in marks), member.name)
 
 
-def masked(mode):
+def apply_umask(mode):
     """Return the mode that an unpacked file gets: tar honours the umask except for root."""
     return mode if os.geteuid() == 0 else mode & ~current_umask()
 
 
-def _owned_otherwise(member, status, args):
+def _has_other_owner(member, status, args):
     if member.uid is None:
         return False
-    if args["owner"] is None and status.st_uid != _number(pwd.getpwnam, member.owner, member.uid, "pw_uid"):
+    if args["owner"] is None and status.st_uid != _resolve_id(pwd.getpwnam, member.owner, member.uid, "pw_uid"):
         return True
-    return args["group"] is None and status.st_gid != _number(grp.getgrnam, member.group, member.gid, "gr_gid")
+    return args["group"] is None and status.st_gid != _resolve_id(grp.getgrnam, member.group, member.gid, "gr_gid")
 
 
-def _number(look, name, number, field):
+def _resolve_id(find_entry, name, number, field):
     try:
-        return getattr(look(name), field) if name else number
+        return getattr(find_entry(name), field) if name else number
     except KeyError:
         return number
 
 
-class Source:
-    """The archive as a file of this host; a context manager that removes what it fetched."""
+class LocalArchive:
+    """Provides the archive as a file on this host, at `path`; a context manager.
+
+    An archive that was downloaded or received from the controller is removed on exit.
+    """
 
     def __init__(self, module):
         """Obtain the archive from the source that the options name."""
-        self.path, self.fetched = module.args["src"], None
+        self.path, self.temporary = module.args["src"], None
         remote = module.args["remote_src"] or not module.args["copy"]
         if remote and "://" in self.path:
             self._download(module)
@@ -447,18 +457,18 @@ class Source:
         self.path = os.path.abspath(self.path)
 
     def _download(self, module):
-        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # most archives are files
+        from pyplay.remote.module_utils import urls  # noqa: PLC0415  # needed only for URLs
 
         request = urls.Request(self.path, timeout=60, validate_certs=module.args["validate_certs"], decompress=False)
         try:
-            self.fetched = urls.Download(self.path, request=request)
+            self.temporary = urls.Download(self.path, request=request)
         except (urls.RequestFailed, OSError) as error:
             module.fail("cannot fetch %s: %s" % (self.path, error))
-        self.path = self.fetched.path
+        self.path = self.temporary.path
 
     def _receive(self, module):
         handle, self.path = tempfile.mkstemp("", ".pyplay-")
-        self.fetched = self
+        self.temporary = self
         with os.fdopen(handle, "wb") as stream:
             try:
                 for piece in channel.request_blob("src"):
@@ -476,41 +486,47 @@ class Source:
         return self
 
     def __exit__(self, *about):
-        if self.fetched is not None:
-            self.fetched.close()
+        if self.temporary is not None:
+            self.temporary.close()
 
 
-def choose(module, path):
+def choose_handler(module, path):
     """Return the handler for the archive's format; fail if it is not an archive."""
     for kind in (Zip, Tar):
         archive = kind(module, path)
-        if archive.opens():
+        if archive.can_open():
             return archive
     return module.fail("%s is not an archive that the host can unpack (tar, zip)" % module.args["src"])
 
 
-def unpack(module, archive, members, there):
-    """Unpack into a stage and move complete files into place; return the program's result."""
+def unpack(module, archive, members, destination):
+    """Unpack into a staging directory and move the complete files into place. Return the program's result.
+
+    If the tar options only work in the real destination, the archive is unpacked there directly.
+    """
     args = module.args
     if archive.in_place:
-        top = files.descriptor_path(there.tree.descriptor, there.tree.path)
+        top = files.descriptor_path(destination.tree.descriptor, destination.tree.path)
         return archive.unpack(args["include"], args["exclude"], args, top)
-    keep = bool(args["keep_newer"] or args["extra_opts"])
+    keeps_existing = bool(args["keep_newer"] or args["extra_opts"])
     names = {member.name for member in members}
-    with staging.Stage(there.tree) as stage:
+    with staging.Stage(destination.tree) as stage:
         for member in members:
-            stage.mirror(member.name, keep and member.kind != "directory")
+            stage.mirror(member.name, keeps_existing and member.kind != "directory")
             if member.kind == "hard" and member.link not in names:
                 stage.mirror_file(os.path.normpath(member.link))
-        stage.copy_attributes(keep)
-        how = archive.unpack(args["include"], args["exclude"], args, stage.path)
-        give_attributes(module, members, stage.path)
+        stage.copy_attributes(keeps_existing)
+        result = archive.unpack(args["include"], args["exclude"], args, stage.path)
+        set_staged_attributes(module, members, stage.path)
         stage.move()
-    return how
+    return result
 
 
-def give_attributes(module, members, top):
-    """Set the wanted attributes on files before they become visible; directories get them afterwards."""
+def set_staged_attributes(module, members, top):
+    """Set the task's attributes on the files in the staging directory `top`, before they are moved.
+
+    Directories get their attributes after the move.
+    """
     attributes = files.WantedAttributes.from_args(module.args)
     for member in members:
         path = os.path.join(top, member.name)
@@ -519,32 +535,33 @@ def give_attributes(module, members, top):
             files.apply(path, attributes, False, os.path.join(module.args["dest"], member.name))
 
 
-def attributed(members):
+def names_for_attributes(members):
     """Return the names that get the task's owner and mode.
 
-    As in Ansible these are the members, their top directories, and `dest` itself ("") where tar stripped a whole name.
+    As in Ansible, these are the members and their top-level directories. If tar stripped a member's whole name, the
+    list also contains "", which stands for `dest` itself.
     """
     names = [member.name.rstrip("/") for member in members]
     return [name for name in dict.fromkeys(names + [name.split("/")[0] for name in names]) if name != "."]
 
 
-def bring(module, archive, members, there):
+def update_destination(module, archive, members, destination):
     """Unpack the members that differ and set attributes; return whether anything changed, and a partial result."""
-    below = [member for member in members if member.name not in ("", ".", "./")]
-    different = [member for member in below if differs(member, there, module.args)]
+    real_members = [member for member in members if member.name not in ("", ".", "./")]
+    different = [member for member in real_members if differs(member, destination, module.args)]
     if module.terms is not None:
         module.notes.update(
-            directory=there.tree.path,
-            members={os.path.normpath(member.name) for member in below},
-            different={os.path.normpath(member.name): there.status(member.name) for member in different},
+            directory=destination.tree.path,
+            members={os.path.normpath(member.name) for member in real_members},
+            different={os.path.normpath(member.name): destination.status(member.name) for member in different},
         )
     result = {}
     if module.diff and different:
-        result["diff"] = {"prepared": "".join(itemized(member, there) for member in different)}
+        result["diff"] = {"prepared": "".join(diff_line(member, destination) for member in different)}
     if different and not module.check_mode:
-        result["extract_results"] = unpack(module, archive, members, there)
-        there.forget()
-    changed = there.settle(attributed(members))
+        result["extract_results"] = unpack(module, archive, members, destination)
+        destination.close_parent()
+    changed = destination.set_attributes(names_for_attributes(members))
     return changed or bool(different), result
 
 
@@ -556,19 +573,19 @@ def run(module):
         module.skip("skipped, since %s exists" % args["creates"])
     if not os.path.isdir(dest):
         module.fail("the destination %s is not a directory" % dest, lacks=("path", dest))
-    with Source(module) as source:
+    with LocalArchive(module) as source:
         if os.path.getsize(source.path) == 0:
             module.fail("the archive %s is empty" % args["src"])
-        archive = choose(module, source.path)
+        archive = choose_handler(module, source.path)
         try:
-            members = archive.selected(args["include"], args["exclude"])
+            members = archive.select_members(args["include"], args["exclude"])
         except (tarfile.TarError, zipfile.BadZipFile, OSError) as error:
             module.fail("the archive %s cannot be read: %s" % (args["src"], error))
-        with Destination(module, archive.directory) as there:
+        with Destination(module, archive.directory) as destination:
             if not module.check_mode:
-                staging.remove_abandoned(there.tree.descriptor)
+                staging.remove_abandoned(destination.tree.descriptor)
             try:
-                changed, result = bring(module, archive, members, there)
+                changed, result = update_destination(module, archive, members, destination)
             except OSError as error:
                 module.fail("cannot unpack %s: %s" % (args["src"], error.strerror or error))
     result.update(files.describe(dest), changed=changed, dest=dest, src=args["src"], handler=archive.handler)

@@ -10,7 +10,7 @@ from email.utils import formatdate
 
 from pyplay.remote.module_utils import channel, files, forms, urls
 
-OLD_FOLLOWS = {"yes": "all", "no": "none"}
+DEPRECATED_FOLLOW_VALUES = {"yes": "all", "no": "none"}
 OPTIONS = {
     "options": {
         "url": {"type": "str", "required": True, "doc": "The URL."},
@@ -92,7 +92,7 @@ OPTIONS = {
 
 
 NOT_MODIFIED = 304
-_OURS = {
+_RESERVED_KEYS = {
     "changed",
     "failed",
     "skipped",
@@ -105,26 +105,26 @@ _OURS = {
     "exception",
     "diff",
 }
-_OURS |= {"invocation", "results", "deprecations", "redirected", "elapsed", "status", "url", "path"}
+_RESERVED_KEYS |= {"invocation", "results", "deprecations", "redirected", "elapsed", "status", "url", "path"}
 
 
-def outgoing(module, headers):
-    """Return the content to send; adds its type to `headers`."""
+def build_body(module, headers):
+    """Return the request's body as bytes, or None. Adds the matching Content-Type to `headers`."""
     args = module.args
     if args["src"] is not None:
-        return source(module)
+        return read_source(module)
     body = args["body"]
     if body is None:
         return None
     kind = args["body_format"]
-    named = {name.lower() for name in headers}
+    header_names = {name.lower() for name in headers}
     if kind == "json":
         text = body if isinstance(body, str) else json.dumps(body)
-        headers.update({} if "content-type" in named else {"Content-Type": "application/json"})
+        headers.update({} if "content-type" in header_names else {"Content-Type": "application/json"})
         return text.encode("utf-8")
     if kind == "form-urlencoded":
-        headers.update({} if "content-type" in named else {"Content-Type": "application/x-www-form-urlencoded"})
-        return form(body).encode("utf-8")
+        headers.update({} if "content-type" in header_names else {"Content-Type": "application/x-www-form-urlencoded"})
+        return encode_form(body).encode("utf-8")
     if kind == "form-multipart":
         try:
             headers["Content-Type"], data = forms.multipart(body)
@@ -134,8 +134,8 @@ def outgoing(module, headers):
     return body.encode("utf-8") if isinstance(body, str) else json.dumps(body).encode("utf-8")
 
 
-def form(body):
-    """Return a mapping or pairs as a form's text; text stays."""
+def encode_form(body):
+    """URL-encode a mapping or a list of pairs. A string is returned unchanged."""
     if isinstance(body, str):
         return body
     pairs = body.items() if isinstance(body, dict) else body
@@ -145,7 +145,7 @@ def form(body):
     return urllib.parse.urlencode(flat)
 
 
-def source(module):
+def read_source(module):
     """Return the content of the file to send."""
     path = module.args["src"]
     if not module.args["remote_src"] and channel.connected():
@@ -173,15 +173,18 @@ def store(module, data, response, status):
     return path, True
 
 
-def answer(module, response, status, result):
-    """Return the result for an answer."""
+def read_response(module, response, status, result):
+    """Add the response's headers and content to `result`, and store the content if `dest` is set.
+
+    Returns whether the status is one of those in `status_code`.
+    """
     args = module.args
     data = urls.body(response, args["decompress"]).read()
     if "Location" in response.headers:
         result["location"] = urllib.parse.urljoin(response.geturl(), response.headers["Location"])
     for name, value in response.headers.items():
         key = name.lower().replace("-", "_")
-        if key not in _OURS:  # a server must not override the module's own keys
+        if key not in _RESERVED_KEYS:  # a server must not override the module's own keys
             result.setdefault(key, value)
     result.update(status=status, url=response.geturl())
     kind = response.headers.get_content_type()
@@ -209,22 +212,22 @@ def answer(module, response, status, result):
 def run(module):
     """Send the request and check the response."""
     args = module.args
-    for name, there in (("creates", True), ("removes", False)):
-        if args[name] and os.path.exists(args[name]) == there:
-            word = "exists" if there else "does not exist"
+    for name, skip_if_exists in (("creates", True), ("removes", False)):
+        if args[name] and os.path.exists(args[name]) == skip_if_exists:
+            word = "exists" if skip_if_exists else "does not exist"
             return {"changed": False, "skipped": True, "stdout": "skipped, since %s %s" % (args[name], word)}
     if args["use_gssapi"]:
         module.fail("use_gssapi is not supported: it needs the Python package gssapi on the host")
     headers = {str(name): str(value) for name, value in args["headers"].items()}
     if args["force"]:
         headers["Cache-Control"] = "no-cache"
-    if args["follow_redirects"] in OLD_FOLLOWS:
-        instead = OLD_FOLLOWS[args["follow_redirects"]]
+    if args["follow_redirects"] in DEPRECATED_FOLLOW_VALUES:
+        instead = DEPRECATED_FOLLOW_VALUES[args["follow_redirects"]]
         text = "the follow_redirects value '%s' is deprecated; write %s" % (args["follow_redirects"], instead)
         module.deprecate(text, version="2.22", collection="ansible.builtin")
     if args["dest"] and os.path.isfile(args["dest"]) and not args["force"]:
         headers.setdefault("If-Modified-Since", formatdate(os.path.getmtime(args["dest"]), usegmt=True))
-    data = outgoing(module, headers)
+    data = build_body(module, headers)
     jar = http.cookiejar.CookieJar()
     request = urls.request_of(
         args,
@@ -247,7 +250,7 @@ def run(module):
             module.fail("cannot reach %s: %s" % (args["url"], error), status=-1, url=args["url"], **result)
         response, status, msg = error.answer, error.status, str(error)
     with response:
-        accepted = answer(module, response, status, result)
+        accepted = read_response(module, response, status, result)
     result.update(elapsed=int(time.monotonic() - start), msg=msg)
     if status < 300:
         result["cookies"] = {cookie.name: cookie.value for cookie in jar}

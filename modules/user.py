@@ -109,8 +109,8 @@ OPTIONS = {
     },
 }
 
-_FOREIGN = {"hidden": "macOS", "profile": "Solaris", "authorization": "Solaris", "role": "Solaris"}
-_AGES = (
+_OTHER_PLATFORM_OPTIONS = {"hidden": "macOS", "profile": "Solaris", "authorization": "Solaris", "role": "Solaris"}
+_PASSWORD_AGE_OPTIONS = (
     ("password_expire_min", "-m", "minimum"),
     ("password_expire_max", "-M", "maximum"),
     ("password_expire_warn", "-W", "warn"),
@@ -119,7 +119,10 @@ _AGES = (
 
 
 class Account:
-    """One call: the options, the current passwd entry, and the programs' output."""
+    """The state of one module call: the options, the user's passwd and shadow entries, and the account programs.
+
+    The account programs are the host's tools for changing users, such as useradd and usermod.
+    """
 
     def __init__(self, module):
         """Look the user up."""
@@ -128,22 +131,25 @@ class Account:
         self.name = module.args["name"]
         self.changed = False
         self.programs = account_programs.choose(module)
-        self.look()
+        self.reload()
 
-    def look(self):
-        """Read the user's entry again."""
+    def reload(self):
+        """Read the user's passwd and shadow entries. They are None if the user does not exist."""
         self.entry = accounts.find_user(self.name, self.args["local"])
         self.shadow = accounts.find_shadow(self.name) if self.entry is not None else None
 
-    def do(self, change, *words, **how):
-        """Record a change and, outside check mode, make it by calling a method of the account programs."""
+    def apply_change(self, change, *words, **options):
+        """Record a change. Outside check mode, make it by calling `change`, a method of `self.programs`."""
         self.changed = True
         if not self.module.check_mode:
             self.programs.view = pinning.enforcer(self.pins())
-            change(*words, **how)
+            change(*words, **options)
 
     def pins(self):
-        """Return the pins of the directories that the present and the wanted home lie in. Raises ModuleFailed."""
+        """Open and return the parent directories of the current and the wanted home. Raises ModuleFailed.
+
+        The account programs run so that other users cannot redirect these directories; see `module_utils.pinning`.
+        """
         homes = (self.args["home"], self.entry and self.entry.pw_dir)
         return [pinning.Pin(path) for path in sorted({os.path.dirname(home.rstrip("/")) for home in homes if home})]
 
@@ -159,7 +165,7 @@ class Account:
             names.add(group.gr_name)
         return names
 
-    def primary(self):
+    def primary_group(self):
         """Return the entry of the requested primary group; fail if it is missing."""
         group = accounts.find_group(self.args["group"], self.args["local"])
         if group is None:
@@ -168,39 +174,39 @@ class Account:
 
 
 def create(account):
-    """Make the user."""
+    """Create the user."""
     args = account.args
     change = {key: args[key] for key in ("comment", "home", "shell", "seuser", "login_class", "expires")}
     change = {key: value for key, value in change.items() if value is not None}
     if args["group"] is not None:
-        change["group"] = account.primary().gr_name
+        change["group"] = account.primary_group().gr_name
     groups = account.wanted_groups()
     if groups:
         change.update(groups=groups, append=False)
     own_group = accounts.find_group(account.name, args["local"]) is None
-    account.do(account.programs.add_user, account.name, change, own_group)
+    account.apply_change(account.programs.add_user, account.name, change, own_group)
     if args["password"] is not None:
         set_password(account, args["password"])
     if args["password_lock"]:
-        account.do(account.programs.change_user, account.name, {"lock": True})
+        account.apply_change(account.programs.change_user, account.name, {"lock": True})
     set_ages(account)
 
 
 def set_password(account, hashed):
     """Store a password's hash."""
-    account.do(account.programs.set_password, account.name, hashed)
+    account.apply_change(account.programs.set_password, account.name, hashed)
 
 
 def set_ages(account):
-    """Set the ages of the password if they differ."""
+    """Set the password aging fields (see chage(1)) that differ."""
     words = []
-    for option, letter, field in _AGES:
+    for option, letter, field in _PASSWORD_AGE_OPTIONS:
         value = account.args[option]
-        have = getattr(account.shadow, field, None)
-        if value is not None and value != (-1 if have is None else have):
+        current = getattr(account.shadow, field, None)
+        if value is not None and value != (-1 if current is None else current):
             words += [letter, str(value)]
     if words:
-        account.do(account.programs.set_ages, account.name, words)
+        account.apply_change(account.programs.set_ages, account.name, words)
 
 
 def modify(account):
@@ -209,11 +215,11 @@ def modify(account):
     change = {}
     if args["uid"] is not None and args["uid"] != entry.pw_uid:
         change["uid"] = args["uid"]
-    if args["group"] is not None and account.primary().gr_gid != entry.pw_gid:
-        change["group"] = str(account.primary().gr_gid)
+    if args["group"] is not None and account.primary_group().gr_gid != entry.pw_gid:
+        change["group"] = str(account.primary_group().gr_gid)
     change.update(group_change(account))
-    for key, have in (("comment", entry.pw_gecos), ("shell", entry.pw_shell)):
-        if args[key] is not None and args[key] != have:
+    for key, current in (("comment", entry.pw_gecos), ("shell", entry.pw_shell)):
+        if args[key] is not None and args[key] != current:
             change[key] = args[key]
     if args["home"] is not None and args["home"] != entry.pw_dir:
         change.update(home=args["home"], move_home=args["move_home"])
@@ -224,39 +230,39 @@ def modify(account):
     change.update(expiry_change(account))
     change.update(lock_change(account))
     if change:
-        account.do(account.programs.change_user, account.name, change)
+        account.apply_change(account.programs.change_user, account.name, change)
     change_password(account)
     set_ages(account)
 
 
 def group_change(account):
-    """Return the change of the supplementary groups, {} for none."""
+    """Return the keys for `change_user` that update the supplementary groups, or {} if they are correct."""
     if account.args["groups"] is None:
         return {}
-    have = set(accounts.groups_of(account.name, account.entry.pw_gid, account.args["local"]))
+    current = set(accounts.groups_of(account.name, account.entry.pw_gid, account.args["local"]))
     wanted, append = account.wanted_groups(), account.args["append"]
     primary = accounts.find_group(account.entry.pw_gid, account.args["local"])
     if primary is not None:
         wanted.discard(primary.gr_name)
-    missing, surplus = wanted - have, set() if append else have - wanted
+    missing, surplus = wanted - current, set() if append else current - wanted
     if not missing and not surplus:
         return {}
-    return {"groups": wanted, "have": have, "add_groups": missing, "drop_groups": surplus, "append": append}
+    return {"groups": wanted, "have": current, "add_groups": missing, "drop_groups": surplus, "append": append}
 
 
 def expiry_change(account):
-    """Return the change of the day on which the account expires."""
+    """Return the key for `change_user` that updates the account's expiry date, or {} if it is correct."""
     seconds = account.args["expires"]
     if seconds is None:
         return {}
-    have = account.shadow.expires if account.shadow is not None else None
+    current = account.shadow.expires if account.shadow is not None else None
     if seconds < 0:
-        return {"expires": seconds} if have is not None and have >= 0 else {}
-    return {"expires": seconds} if have != int(seconds // 86400) else {}
+        return {"expires": seconds} if current is not None and current >= 0 else {}
+    return {"expires": seconds} if current != int(seconds // 86400) else {}
 
 
 def lock_change(account):
-    """Return the change that locks or unlocks."""
+    """Return the key for `change_user` that locks or unlocks the password, or {} if nothing changes."""
     wanted = account.args["password_lock"]
     if wanted is None or account.shadow is None or wanted == account.shadow.locked:
         return {}
@@ -268,8 +274,8 @@ def change_password(account):
     wanted = account.args["password"]
     if wanted is None or account.args["update_password"] == "on_create" or not accounts.may_read_shadow():
         return
-    have = account.shadow.hashed if account.shadow is not None else ""
-    if have == wanted.lstrip("!"):
+    current = account.shadow.hashed if account.shadow is not None else ""
+    if current == wanted.lstrip("!"):
         return
     locked = account.args["password_lock"] or (account.args["password_lock"] is None and wanted.startswith("!"))
     set_password(account, ("!" if locked else "") + wanted.lstrip("!"))
@@ -285,7 +291,7 @@ def login_seuser(account):
     return None
 
 
-def home_directory(account):
+def ensure_home(account):
     """Make the home directory of a user if it is missing."""
     args = account.args
     if not args["create_home"]:
@@ -299,25 +305,25 @@ def home_directory(account):
     skeleton = args["skeleton"] or "/etc/skel"
     try:
         mask = int(args["umask"], 8) if args["umask"] else login_umask()
-        above, name = os.path.split(home.rstrip("/"))
-        parent = pinning.pin_or_create(above)
+        parent_path, name = os.path.split(home.rstrip("/"))
+        parent = pinning.pin_or_create(parent_path)
         if not parent.complete:
-            files.make_directories(above)
-            parent = pinning.Pin(above)
-        held = directories.make_private(name, parent.descriptor)
+            files.make_directories(parent_path)
+            parent = pinning.Pin(parent_path)
+        directory_fd = directories.make_private(name, parent.descriptor)
         try:
             if os.path.isdir(skeleton):
-                fill(files.descriptor_path(held, home), skeleton)
-            give_away(held, account.entry.pw_uid, account.entry.pw_gid)
-            os.fchmod(held, 0o777 & ~mask)
+                copy_skeleton(files.descriptor_path(directory_fd, home), skeleton)
+            chown_tree(directory_fd, account.entry.pw_uid, account.entry.pw_gid)
+            os.fchmod(directory_fd, 0o777 & ~mask)
         finally:
-            os.close(held)
+            os.close(directory_fd)
     except (OSError, ValueError, shutil.Error) as error:
         account.module.fail("cannot create the home directory %s: %s" % (home, error))
 
 
 def login_umask():
-    """Return the umask that /etc/login.defs has for homes."""
+    """Return the umask for home directories from /etc/login.defs; the default is 022."""
     try:
         with open("/etc/login.defs") as stream:
             match = re.search(r"^\s*UMASK\s+(\d+)", stream.read(), re.MULTILINE)
@@ -326,7 +332,7 @@ def login_umask():
     return int(match.group(1), 8) if match else 0o22
 
 
-def fill(home, skeleton):
+def copy_skeleton(home, skeleton):
     """Copy a skeleton's contents into a home that other users cannot enter yet."""
     for name in sorted(os.listdir(skeleton)):
         source, target = os.path.join(skeleton, name), os.path.join(home, name)
@@ -336,15 +342,15 @@ def fill(home, skeleton):
             shutil.copy2(source, target, follow_symlinks=False)
 
 
-def give_away(directory, uid, gid):
+def chown_tree(directory, uid, gid):
     """Recursively change the owner of the contents of the open `directory`, and then of the directory itself."""
-    for _, subdirectories, names, held in os.fwalk(".", topdown=False, dir_fd=directory):
+    for _, subdirectories, names, directory_fd in os.fwalk(".", topdown=False, dir_fd=directory):
         for name in subdirectories + names:
-            os.chown(name, uid, gid, dir_fd=held, follow_symlinks=False)
+            os.chown(name, uid, gid, dir_fd=directory_fd, follow_symlinks=False)
     os.fchown(directory, uid, gid)
 
 
-def ssh_key(account, result):
+def ensure_ssh_key(account, result):
     """Create the user's SSH key if it is missing, and add its details to `result`."""
     args = account.args
     home = account.entry.pw_dir if account.entry is not None else args["home"] or "/home/" + account.name
@@ -367,8 +373,8 @@ def ssh_key(account, result):
 def public_key(account, path):
     """Return the text of the user's public key. Raises ModuleFailed if it links to a file that the user cannot read."""
     try:
-        with directories.UserDirectory(os.path.dirname(path)) as held:
-            data = None if held is None else directories.read_for(account.entry, path, held)[1]
+        with directories.UserDirectory(os.path.dirname(path)) as directory_fd:
+            data = None if directory_fd is None else directories.read_for(account.entry, path, directory_fd)[1]
     except OSError as error:
         account.module.fail("cannot read %s: %s" % (path, error.strerror or error))
     return None if data is None else data.decode("utf-8", "replace").strip()
@@ -381,16 +387,16 @@ def make_key(account, home, path):
         account.module.fail(
             "cannot create an SSH key: the home directory %s does not exist" % home, lacks=("path", home)
         )
-    scratch = tempfile.mkdtemp()  # not where the user could put links in the way
+    scratch = tempfile.mkdtemp()  # outside the home, where the user could plant links
     try:
-        generate(account, os.path.join(scratch, "key"))
+        run_ssh_keygen(account, os.path.join(scratch, "key"))
         with directories.UserDirectory(
             os.path.dirname(path), files.WantedAttributes(entry.pw_uid, entry.pw_gid)
-        ) as held:
-            for made, name, mode in (("key", path, 0o600), ("key.pub", path + ".pub", 0o644)):
+        ) as directory_fd:
+            for scratch_name, name, mode in (("key", path, 0o600), ("key.pub", path + ".pub", 0o644)):
                 wanted = files.WantedAttributes(entry.pw_uid, entry.pw_gid, mode)
-                with files.Replacement(name, wanted, follow=False, directory=held) as new:
-                    files.copy_into(os.path.join(scratch, made), new)
+                with files.Replacement(name, wanted, follow=False, directory=directory_fd) as new:
+                    files.copy_into(os.path.join(scratch, scratch_name), new)
                     new.commit()
     except OSError as error:
         account.module.fail("cannot write %s: %s" % (path, error.strerror or error))
@@ -398,7 +404,7 @@ def make_key(account, home, path):
         shutil.rmtree(scratch)
 
 
-def generate(account, path):
+def run_ssh_keygen(account, path):
     """Run ssh-keygen."""
     args = account.args
     comment = args["ssh_key_comment"].replace("$HOSTNAME", os.uname().nodename)
@@ -407,12 +413,12 @@ def generate(account, path):
         words += ["-b", str(args["ssh_key_bits"])]
     if args["ssh_key_passphrase"]:
         secret = args["ssh_key_passphrase"] + "\n"
-        account.do(account.programs.run, "ssh-keygen", *words, stdin=secret + secret)
+        account.apply_change(account.programs.run, "ssh-keygen", *words, stdin=secret + secret)
     else:
-        account.do(account.programs.run, "ssh-keygen", *words + ["-N", ""])
+        account.apply_change(account.programs.run, "ssh-keygen", *words + ["-N", ""])
 
 
-def absent(account):
+def ensure_absent(account):
     """Remove the user."""
     args = account.args
     result = {"name": account.name, "state": "absent"}
@@ -420,13 +426,13 @@ def absent(account):
         account.changed = True
         return {}
     if account.entry is not None:
-        account.do(account.programs.remove_user, account.name)
+        account.apply_change(account.programs.remove_user, account.name)
         result.update(force=args["force"], remove=args["remove"])
     return result
 
 
-def present(account):
-    """Make or change the user."""
+def ensure_present(account):
+    """Create or update the user, and return the result."""
     args = account.args
     result = {"name": account.name, "state": "present"}
     if account.entry is None:
@@ -440,23 +446,23 @@ def present(account):
     if args["password"] is not None:
         result["password"] = "NOT_LOGGING_PASSWORD"
     if not account.module.check_mode:
-        account.look()
+        account.reload()
     if account.entry is not None:
-        home_directory(account)
+        ensure_home(account)
         entry = account.entry
         result.update(uid=entry.pw_uid, group=entry.pw_gid, comment=entry.pw_gecos, home=entry.pw_dir)
         result["shell"] = entry.pw_shell
         result["groups"] = ",".join(accounts.groups_of(account.name, entry.pw_gid, args["local"]))
     if args["generate_ssh_key"]:
-        ssh_key(account, result)
+        ensure_ssh_key(account, result)
     return result
 
 
 def run(module):
     """Bring the user into the wanted state."""
     args = module.args
-    for name in [name for name in _FOREIGN if args[name] is not None]:
-        module.warn("%s has no effect: it applies only to %s" % (name, _FOREIGN[name]))
+    for name in [name for name in _OTHER_PLATFORM_OPTIONS if args[name] is not None]:
+        module.warn("%s has no effect: it applies only to %s" % (name, _OTHER_PLATFORM_OPTIONS[name]))
     if args["password"] is not None and not re.match(r"[!*]*$|!?\$\w+\$|!?[./0-9A-Za-z]{13}$|!?_", args["password"]):
         module.warn("the password does not look hashed: use the password_hash filter")
     if args["seuser"] is not None and os.uname().sysname == "Linux" and not files.selinux_enabled():
@@ -466,10 +472,10 @@ def run(module):
     if args["login_class"] is not None and not account.programs.login_classes:
         module.warn("login_class has no effect: it applies only to BSD")
         args["login_class"] = None
-    ages = [option for option, _, _ in _AGES if args[option] is not None]
+    ages = [option for option, _, _ in _PASSWORD_AGE_OPTIONS if args[option] is not None]
     if ages and not account.programs.ages:
         module.fail("%s needs chage, which is not installed: install the shadow package" % ", ".join(ages))
-    result = absent(account) if args["state"] == "absent" else present(account)
+    result = ensure_absent(account) if args["state"] == "absent" else ensure_present(account)
     for key, text in (("stdout", account.programs.out), ("stderr", account.programs.err)):
         if text:
             result[key] = text

@@ -45,8 +45,8 @@ OPTIONS = {
     },
 }
 
-# /proc/net/tcp's numbers: include/net/tcp_states.h
-_STATES = {
+# The state numbers in /proc/net/tcp. Source: Linux's include/net/tcp_states.h.
+_TCP_STATES = {
     "ESTABLISHED": "01",
     "SYN_SENT": "02",
     "SYN_RECV": "03",
@@ -57,14 +57,14 @@ _STATES = {
 
 
 class Wait:
-    """One call, with its clock."""
+    """The state of one module call: its deadline, the conditions that it can poll, and the last pattern match."""
 
     def __init__(self, module):
         """Start the clock and compile the pattern."""
         self.module = module
         self.args = module.args
-        self.begin = time.monotonic()
-        self.limit = self.begin + self.args["timeout"]
+        self.start_time = time.monotonic()
+        self.deadline = self.start_time + self.args["timeout"]
         self.match = None
         pattern = self.args["search_regex"]
         try:
@@ -73,29 +73,31 @@ class Wait:
             module.fail("Invalid regular expression in search_regex: %s" % error)
 
     def elapsed(self):
-        """Return the seconds since the start, whole."""
-        return int(time.monotonic() - self.begin)
+        """Return the whole seconds since the start."""
+        return int(time.monotonic() - self.start_time)
 
-    def left(self):
+    def seconds_left(self):
         """Return the seconds that are left."""
-        return self.limit - time.monotonic()
+        return self.deadline - time.monotonic()
 
-    def until(self, test, what):
-        """Poll until `test()` is true; on timeout, fail with the message `what`."""
+    def until(self, test, description):
+        """Poll until `test()` is true. On timeout, fail with a message that includes `description`."""
         while not test():
-            if self.left() <= 0:
-                self.module.fail(self.args["msg"] or "Timeout when waiting for %s" % what, elapsed=self.elapsed())
-            time.sleep(max(0, min(self.args["sleep"], self.left())))
+            if self.seconds_left() <= 0:
+                self.module.fail(
+                    self.args["msg"] or "Timeout when waiting for %s" % description, elapsed=self.elapsed()
+                )
+            time.sleep(max(0, min(self.args["sleep"], self.seconds_left())))
 
     def connect(self):
         """Open a connection to the port; returns the socket, or None if it is refused or does not answer."""
-        patience = max(0.1, min(self.args["connect_timeout"], self.left() or 0.1))
+        timeout = max(0.1, min(self.args["connect_timeout"], self.seconds_left() or 0.1))
         try:
-            return socket.create_connection((self.args["host"], self.args["port"]), patience)
+            return socket.create_connection((self.args["host"], self.args["port"]), timeout)
         except OSError:
             return None
 
-    def port_open(self):
+    def is_port_open(self):
         """Whether the port accepts a connection and, if there is a pattern, sends matching data."""
         connection = self.connect()
         if connection is None:
@@ -107,13 +109,15 @@ class Wait:
                 except OSError:
                     pass
                 return True
-            return self.port_says(connection)
+            return self.receives_pattern(connection)
 
-    def port_says(self, connection):
-        """Read from a connection until the pattern is found or it ends."""
+    def receives_pattern(self, connection):
+        """Read until the pattern matches, the connection closes or time is up. Return whether it matched."""
         data = b""
-        while self.left() > 0:
-            ready, _, _ = select.select([connection], [], [], max(0.0, min(self.args["connect_timeout"], self.left())))
+        while self.seconds_left() > 0:
+            ready, _, _ = select.select(
+                [connection], [], [], max(0.0, min(self.args["connect_timeout"], self.seconds_left()))
+            )
             if not ready:
                 continue
             try:
@@ -128,14 +132,14 @@ class Wait:
                 return True
         return False
 
-    def port_closed(self):
-        """Whether the port refuses."""
+    def is_port_closed(self):
+        """Whether connecting to the port fails."""
         connection = self.connect()
         if connection is not None:
             connection.close()
         return connection is None
 
-    def file_there(self):
+    def is_file_present(self):
         """Whether the file exists and, if there is a pattern, contains it."""
         path = self.args["path"]
         if self.pattern is None:
@@ -154,13 +158,13 @@ class Wait:
             return False
         return self.match is not None
 
-    def file_gone(self):
+    def is_file_absent(self):
         """Whether the file is gone or no longer contains the pattern."""
-        return not self.file_there() if self.pattern is not None else not os.path.exists(self.args["path"])
+        return not self.is_file_present() if self.pattern is not None else not os.path.exists(self.args["path"])
 
-    def drained(self):
+    def is_drained(self):
         """Whether no connection to the port is left."""
-        return connections(self.args) == 0
+        return count_connections(self.args) == 0
 
     def groups(self):
         """Return the groups of the match, numbered and named."""
@@ -174,8 +178,11 @@ def _text(group):
     return None if group is None else group.decode("utf-8", "backslashreplace")
 
 
-def _address(text):
-    """Read an address of /proc/net/tcp: words of 4 bytes in the host's order."""
+def _parse_address(text):
+    """Return the bytes of an address from /proc/net/tcp, which prints little-endian 32-bit words in hex.
+
+    An IPv4-mapped IPv6 address is returned as the IPv4 address.
+    """
     data = b"".join(bytes(reversed(bytes.fromhex(text[at : at + 8]))) for at in range(0, len(text), 8))
     if len(data) == 16 and data[:12] == b"\0" * 10 + b"\xff\xff":
         data = data[12:]
@@ -194,12 +201,12 @@ def _resolve(names):
     return addresses
 
 
-def connections(args):
+def count_connections(args):
     """Return the number of connections to the port in an active state, ignoring excluded peers."""
-    states = {_STATES[name] for name in args["active_connection_states"] if name in _STATES}
+    states = {_TCP_STATES[name] for name in args["active_connection_states"] if name in _TCP_STATES}
     excluded = _resolve(args["exclude_hosts"] or ())
-    anywhere = args["host"] in ("0.0.0.0", "::", "")  # compared, not bound
-    mine = _resolve([args["host"]])
+    is_any_address = args["host"] in ("0.0.0.0", "::", "")
+    local_addresses = _resolve([args["host"]])
     count = 0
     for path in ("/proc/net/tcp", "/proc/net/tcp6"):
         try:
@@ -211,15 +218,19 @@ def connections(args):
             words = row.split()
             local, remote, state = words[1], words[2], words[3]
             address, _, port = local.partition(":")
-            if state not in states or int(port, 16) != args["port"] or _address(remote.partition(":")[0]) in excluded:
+            if (
+                state not in states
+                or int(port, 16) != args["port"]
+                or _parse_address(remote.partition(":")[0]) in excluded
+            ):
                 continue
-            if anywhere or _address(address) in mine or not any(_address(address)):
+            if is_any_address or _parse_address(address) in local_addresses or not any(_parse_address(address)):
                 count += 1
     return count
 
 
 def run(module):
-    """Wait."""
+    """Wait until the condition holds, or fail after `timeout` seconds."""
     args = module.args
     wait = Wait(module)
     state = args["state"]
@@ -227,12 +238,12 @@ def run(module):
         module.fail("state=%s applies only to ports, not to files" % state)
     if args["port"] is None and state == "drained":
         module.fail("state=drained needs a port")
-    unknown = [name for name in args["active_connection_states"] if name not in _STATES]
+    unknown = [name for name in args["active_connection_states"] if name not in _TCP_STATES]
     if args["exclude_hosts"] and state != "drained":
         module.fail("exclude_hosts needs state=drained")
     if unknown:
-        known = ", ".join(sorted(_STATES))
-        module.fail("unknown active_connection_state (%s); choose from: %s" % (unknown[0], known), elapsed=0)
+        state_names = ", ".join(sorted(_TCP_STATES))
+        module.fail("unknown active_connection_state (%s); choose from: %s" % (unknown[0], state_names), elapsed=0)
     if args["delay"]:
         time.sleep(args["delay"])
     where = args["path"] or "%s:%s" % (args["host"], args["port"])
@@ -242,12 +253,12 @@ def run(module):
     if args["port"] is None and args["path"] is None:
         time.sleep(args["timeout"])  # with nothing to poll, this is in addition to `delay`
     elif state in ("absent", "stopped"):
-        test = wait.file_gone if args["path"] else wait.port_closed
+        test = wait.is_file_absent if args["path"] else wait.is_port_closed
         wait.until(test, "%s to %s" % (where, "be absent" if args["path"] else "stop"))
     elif state == "drained":
-        wait.until(wait.drained, "%s to drain" % where)
+        wait.until(wait.is_drained, "%s to drain" % where)
     else:
-        test = wait.file_there if args["path"] else wait.port_open
+        test = wait.is_file_present if args["path"] else wait.is_port_open
         wait.until(test, wanted)
     numbered, named = wait.groups()
     result = {"state": state, "port": args["port"], "search_regex": args["search_regex"], "path": args["path"]}

@@ -106,27 +106,27 @@ OPTIONS = {
 }
 
 # options that are not repository settings
-_OWN = (
+_NON_SETTING_OPTIONS = (
     *("name", "description", "state", "file", "reposdir"),
     *("owner", "group", "mode", "attributes", "seuser", "serole", "setype", "selevel", "unsafe_writes"),
 )
-_BY_LINE = ("baseurl", "gpgkey")
+_ONE_VALUE_PER_LINE = ("baseurl", "gpgkey")
 _OBSOLETE = (
     *("async", "gpgcakey", "keepalive", "mirrorlist_expire", "protect"),
     *("ssl_check_cert_permissions", "ui_repoid_vars"),
 )
 
 
-def settings(args):
+def section_values(args):
     """Return {key: text} of the repository's section."""
     values = {}
     for name, value in args.items():
-        if name in _OWN or value is None:
+        if name in _NON_SETTING_OPTIONS or value is None:
             continue
         if isinstance(value, bool):
             values[name] = "1" if value else "0"
         elif isinstance(value, list):
-            values[name] = ("\n" if name in _BY_LINE else " ").join(value)
+            values[name] = ("\n" if name in _ONE_VALUE_PER_LINE else " ").join(value)
         else:
             values[name] = value
     if args["description"] is not None:
@@ -135,7 +135,10 @@ def settings(args):
 
 
 def read(path, module):
-    """Return the file, and a parser that holds it, empty if there is none."""
+    """Return the file as `files.Original`, and a parser with its content.
+
+    The parser is empty if the file is missing.
+    """
     parser = configparser.RawConfigParser()
     try:
         original = files.Original(path)
@@ -168,7 +171,7 @@ def edit(parser, args):
             parser.remove_option(name, key)
     else:
         parser.add_section(name)
-    for key, value in sorted(settings(args).items()):
+    for key, value in sorted(section_values(args).items()):
         parser.set(name, key, value)
 
 
@@ -189,7 +192,8 @@ def run(module):
     module.notes["content"] = after if changed else original.data
     result = {"repo": args["name"], "state": args["state"]}
     if module.diff:
-        contents = {"before": before.replace("\n\t", "\n"), "after": after.replace("\n\t", "\n")}  # as values are given
+        # Show multi-line values without the indentation that configparser adds.
+        contents = {"before": before.replace("\n\t", "\n"), "after": after.replace("\n\t", "\n")}
         result["diff"] = dict(contents, before_header=path, after_header=path)
     wanted = files.WantedAttributes.from_args(args)
     if changed and not module.check_mode:

@@ -176,7 +176,7 @@ def test_mounts_are_filtered(
 def test_the_output_of_mount_on_several_systems(
     load: Any, line: str, device: str, mount: str, fstype: str, options: str
 ) -> None:
-    ((shown, info),) = load("mount_facts").listing(line.strip() + "\n")
+    ((shown, info),) = load("mount_facts").parse_mount_output(line.strip() + "\n")
     assert shown == line.strip()
     assert info == {"device": device, "mount": mount, "fstype": fstype, "options": options}
 
