@@ -24,9 +24,9 @@ from pyplay.diagnostics.errors import PlaybookError
 from pyplay.inventory.model import Inventory
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.callbacks.console import Console
-from pyplay.report.callbacks.modules import offer_modules
+from pyplay.report.callbacks.modules import register_modules
 from pyplay.report.callbacks.run_access import RunAccess
-from pyplay.report.names import LOOKALIKES, is_ours
+from pyplay.report.names import LOOKALIKES, has_builtin_reporter
 from pyplay.report.output import Output
 from pyplay.source.collections import Collections
 from pyplay.source.options import RunOptions
@@ -82,7 +82,7 @@ def main() -> None:
         tasks={},
         mask=str,
     )
-    offer_modules(plugins, Console(Output(print, print), run.settings, print), run, {}, print)
+    register_modules(plugins, Console(Output(print, print), run.settings, print), run, {}, print)
     core, ours = (json.loads(path.read_text()) for path in (options.core, options.ours))
     verdicts = {name: verdict(core[name], ours.get(name, [])) for name in core}
     files = [file for kind in KINDS for file in plugins.classes.in_collections(kind)]
@@ -101,7 +101,7 @@ def is_built_in(file: PluginFile) -> bool:
         "action": bool(traits_of(file.name).file),
         "become": file.name == "community.general.doas",
         "connection": file.name in ENGINES or file.name in CONNECTIONS,
-        "callback": is_ours(file.name) and file.name not in LOOKALIKES,
+        "callback": has_builtin_reporter(file.name) and file.name not in LOOKALIKES,
         "shell": True,
     }
     return built_in.get(file.kind, False)

@@ -10,7 +10,7 @@ import sys
 from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from pyplay.report.masking import masked
+from pyplay.report.masking import mask_value
 
 if TYPE_CHECKING:
     from conftest import CommandLine
@@ -93,8 +93,8 @@ def test_secrets_in_keys_are_masked_like_others() -> None:
     def mask(text: str) -> str:
         return text.replace("wombat", "*")
 
-    assert masked({"wombat": "a", "wombat_lines": ["a"]}, mask) == {"*": "a", "*_lines": ["a"]}
-    assert masked({"*": "a", "*_lines": ["a"], "wombat": 1}, mask) == {"*": 1, "*_lines": ["a"]}
+    assert mask_value({"wombat": "a", "wombat_lines": ["a"]}, mask) == {"*": "a", "*_lines": ["a"]}
+    assert mask_value({"*": "a", "*_lines": ["a"], "wombat": 1}, mask) == {"*": 1, "*_lines": ["a"]}
 
 
 def test_rsync_is_bounded_and_reveals_no_environment_to_a_host(pyplay: CommandLine) -> None:

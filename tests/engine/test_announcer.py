@@ -12,7 +12,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.engine.announcer import Announcer
 from pyplay.playbook.model import Task
 from pyplay.report.events import EVENTS, Fanout, PlayOutcome, PlayStart, Reporter, TaskStart
-from pyplay.report.masking import masked_event
+from pyplay.report.masking import mask_event
 from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult
 
 
@@ -22,7 +22,7 @@ def every_event(text: str) -> dict[str, Any]:
     methods = {name: lambda _, event, name=name: events.update({name: event}) for name in EVENTS}
     fanout = Fanout(
         [type("Keeps", (Reporter,), methods)()],
-        lambda event: masked_event(event, lambda s: s.replace("hunter2", "***")),
+        lambda event: mask_event(event, lambda s: s.replace("hunter2", "***")),
     )
     task = Task(id=7, play_id=3, action="ping", resolved_action="ping", origin=Origin("x"), address=text)
     announcer, values = Announcer(fanout, {7: task}, detailed=True), {"item": text, "ansible_loop_var": "item"}
@@ -90,4 +90,4 @@ def test_reporters_get_no_values_of_a_task_under_no_log() -> None:
 
 
 def test_the_file_of_a_task_can_be_read_even_if_its_path_holds_a_secret() -> None:
-    assert masked_event(TaskStart(name="a", path="/a/site.yml:1:1"), lambda _: "***").path == "/a/site.yml:1:1"
+    assert mask_event(TaskStart(name="a", path="/a/site.yml:1:1"), lambda _: "***").path == "/a/site.yml:1:1"

@@ -7,7 +7,7 @@ from typing import Any
 import pytest
 
 from pyplay.report.diffs import diff_text
-from pyplay.report.shown import exact
+from pyplay.report.shown import escape_for_file
 
 
 @pytest.mark.parametrize(
@@ -26,13 +26,13 @@ def test_a_diff_cannot_control_the_terminal(diff: Any) -> None:
 @pytest.mark.parametrize("separator", ["\r", "\x0b", "\x0c", "\x1c", "\x85", "\u2028", "\u2029"])
 def test_only_a_newline_ends_a_line(separator: str) -> None:
     diff = {"before": f"a{separator}b\n", "after": f"a{separator}c\n"}
-    assert diff_text(diff, exact) == f"--- before\n+++ after\n@@ -1 +1 @@\n-a{separator}b\n+a{separator}c\n\n"
-    assert diff_text({"prepared": f"+a{separator}b\n"}, exact) == f"+a{separator}b\n"
+    assert diff_text(diff, escape_for_file) == f"--- before\n+++ after\n@@ -1 +1 @@\n-a{separator}b\n+a{separator}c\n\n"
+    assert diff_text({"prepared": f"+a{separator}b\n"}, escape_for_file) == f"+a{separator}b\n"
 
 
 def test_other_line_ends_are_a_difference() -> None:
     diff = {"before": "a\n", "after": "a\r\n"}
-    assert diff_text(diff, exact).endswith("\n-a\n+a\r\n\n")
+    assert diff_text(diff, escape_for_file).endswith("\n-a\n+a\r\n\n")
     assert diff_text(diff).endswith("\n-a\n+a\\x0d\n\n")
 
 

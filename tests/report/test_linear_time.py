@@ -13,16 +13,16 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from pyplay.engine.announcer import Announcer
+from pyplay.report.display_options import ResultFormat
 from pyplay.report.events import PlayStart
-from pyplay.report.look import ResultFormat
-from pyplay.report.masking import masked_event
+from pyplay.report.masking import mask_event
 from pyplay.report.output import Output
 from pyplay.report.reporters.json_document import JsonReporter
 from pyplay.report.reporters.json_lines import JsonLinesReporter
 from pyplay.report.reporters.junit import JunitOptions, JunitReporter
 from pyplay.report.reporters.tree import TreeReporter
 from pyplay.report.result_text import result_text
-from pyplay.report.shown import exact, printable
+from pyplay.report.shown import escape_for_file, printable
 from pyplay.shipping.result import CallResult, parse_result
 from pyplay.templating.secrets import SecretTexts
 from pyplay.variables.facts import may_be_injected
@@ -95,13 +95,13 @@ def _facts(text: str) -> object:
     found = {f"ansible_{text[:20]}{number}": {text[:20]: [line]} for number, line in enumerate(text.splitlines())}
     facts = {**found, "ansible_local": {"a": text}, "ansible_mounts": [{"mount": line} for line in text.splitlines()]}
     assert parse_result(CallResult(0, json.dumps({"ansible_facts": facts}).encode(), b""))
-    return namespaced(facts), [may_be_injected(name) for name in facts], masked_event(facts, printable)
+    return namespaced(facts), [may_be_injected(name) for name in facts], mask_event(facts, printable)
 
 
 OUTPUT = Output(str, str, mask=str)
 WAYS: dict[str, Callable[[str], object]] = {
     "printable": printable,
-    "exact": exact,
+    "exact": escape_for_file,
     "masked": _masked,
     "json": _shown(ResultFormat()),
     "yaml": _shown(ResultFormat(yaml=True)),

@@ -4,9 +4,15 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.report.assembly import Assembly
-from pyplay.report.look import OutputOptions
-from pyplay.report.names import BESIDE, LIVE, SHOWING, choose, is_ours
+from pyplay.report.assembly import ReporterFactory
+from pyplay.report.display_options import OutputOptions
+from pyplay.report.names import (
+    ADDITIONAL_REPORTERS,
+    PROGRESS_LINE_REPORTERS,
+    STDOUT_REPORTERS,
+    has_builtin_reporter,
+    select_reporters,
+)
 from pyplay.report.output import Output
 from pyplay.source.settings import Settings
 
@@ -24,37 +30,37 @@ from pyplay.source.settings import Settings
     ],
 )
 def test_names_short_and_full(stdout: str, enabled: tuple[str, ...], shows: str, beside: tuple[str, ...]) -> None:
-    choice = choose(stdout, enabled)
+    choice = select_reporters(stdout, enabled)
     old = ["deprecation"] if "tree" in beside else []
-    assert (choice.stdout, choice.beside) == (shows, beside)
+    assert (choice.stdout, choice.additional) == (shows, beside)
     assert [warning.severity.value for warning in choice.warnings] == old
 
 
 @pytest.mark.parametrize("name", ["nothing", "foo.bar.json", "awx_display", "community.general.selective"])
 def test_a_third_party_stdout_callback_is_left_to_the_plugins(name: str) -> None:
-    choice = choose(name, ())
+    choice = select_reporters(name, ())
     assert choice.stdout == "default"
-    assert (name in choice.names, is_ours(name), choice.warnings) == (True, False, ())
+    assert (name in choice.names, has_builtin_reporter(name), choice.warnings) == (True, False, ())
 
 
 @pytest.mark.parametrize("name", ["ara_default", "community.general.slack", "mail", "logstash", "foo.bar.tree"])
 def test_an_enabled_third_party_callback_is_left_to_the_plugins(name: str) -> None:
-    choice = choose("default", (name, "timer", name))
-    assert choice.beside == ("timer",)
-    assert (name in choice.names, is_ours(name), choice.warnings) == (True, False, ())
+    choice = select_reporters("default", (name, "timer", name))
+    assert choice.additional == ("timer",)
+    assert (name in choice.names, has_builtin_reporter(name), choice.warnings) == (True, False, ())
 
 
 def test_an_exclusive_reporter_is_not_combined_with_others() -> None:
-    choice = choose("default", ("json",))
-    assert choice.beside == ()
+    choice = select_reporters("default", ("json",))
+    assert choice.additional == ()
     assert "stdout_callback = json" in str(choice.warnings[0].help)
 
 
-@pytest.mark.parametrize("name", sorted(SHOWING | BESIDE))
+@pytest.mark.parametrize("name", sorted(STDOUT_REPORTERS | ADDITIONAL_REPORTERS))
 def test_every_name_can_be_made(name: str) -> None:
     output = Output(str, str)
-    assert Assembly(output, OutputOptions(), Settings(), lambda _: None).make(name)
+    assert ReporterFactory(output, OutputOptions(), Settings(), lambda _: None).make(name)
 
 
 def test_only_reporters_that_display_a_run_have_a_progress_line() -> None:
-    assert LIVE < SHOWING
+    assert PROGRESS_LINE_REPORTERS < STDOUT_REPORTERS

@@ -39,7 +39,7 @@ def profile(**options: Any) -> list[str]:
     out: list[str] = []
     ran(
         Announcer(
-            ProfileTasksReporter(Output(out.append, out.append), ProfileOptions(day_time="DAY", **options), watch())
+            ProfileTasksReporter(Output(out.append, out.append), ProfileOptions(time_format="DAY", **options), watch())
         )
     )
     return "".join(out).splitlines()

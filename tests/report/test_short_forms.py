@@ -7,8 +7,8 @@ from typing import Any
 import pytest
 
 from pyplay.engine.announcer import Announcer
+from pyplay.report.display_options import OutputOptions
 from pyplay.report.events import HostStats, PlayStart
-from pyplay.report.look import OutputOptions
 from pyplay.report.output import Output
 from pyplay.report.reporters.dense import DenseReporter
 from pyplay.report.reporters.text import TextReporter

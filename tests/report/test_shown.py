@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from pyplay.report.shown import clean, is_gathered, printable
+from pyplay.report.shown import clean, is_gathered_facts, printable
 
 
 @pytest.mark.parametrize(
@@ -36,7 +36,7 @@ def test_what_is_not_printable_is_escaped(text: str, shown: str) -> None:
     ],
 )
 def test_gathered_facts_are_not_shown(action: str, result: dict[str, object], *, expected: bool) -> None:
-    assert is_gathered(result, action) is expected
+    assert is_gathered_facts(result, action) is expected
 
 
 def test_a_modules_traceback_is_shown_on_request() -> None:

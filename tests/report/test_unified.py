@@ -43,7 +43,7 @@ def _applied(before: list[str], diff: list[str]) -> list[str]:
 def test_an_abandoned_diff_is_one_change_that_produces_the_other_text(
     before: list[str], after: list[str], context: int
 ) -> None:
-    diff = list(unified_diff(before, after, "old", "new", context, most=-1))
+    diff = list(unified_diff(before, after, "old", "new", context, max_comparisons=-1))
     assert _applied(before, diff) == after
     assert sum(line.startswith("@@") for line in diff) == (before != after)
 

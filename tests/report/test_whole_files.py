@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from pyplay.report.whole_files import write_whole
+from pyplay.report.whole_files import write_atomically
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -24,7 +24,7 @@ def cut_short() -> Iterator[str]:
 
 def test_a_file_is_written_and_replaced(tmp_path: Path) -> None:
     for text in ("one", "two"):
-        write_whole(tmp_path / "report", [text, "\n"])
+        write_atomically(tmp_path / "report", [text, "\n"])
         assert (tmp_path / "report").read_text() == f"{text}\n"
     assert [file.name for file in tmp_path.iterdir()] == ["report"]
 
@@ -35,13 +35,13 @@ def test_a_full_disk_leaves_what_was_there(tmp_path: Path, before: str | None) -
     if before is not None:
         path.write_text(before)
     with pytest.raises(OSError, match="No space left"):
-        write_whole(path, cut_short())
+        write_atomically(path, cut_short())
     assert [file.read_text() for file in tmp_path.iterdir()] == ([] if before is None else [before])
 
 
 def test_a_link_stays_a_link(tmp_path: Path) -> None:
     (tmp_path / "link").symlink_to("target")
-    write_whole(tmp_path / "link", ["text"])
+    write_atomically(tmp_path / "link", ["text"])
     assert (tmp_path / "link").is_symlink()
     assert (tmp_path / "target").read_text() == "text"
 
@@ -51,11 +51,11 @@ def test_a_pipe_is_written_to(tmp_path: Path) -> None:
     os.mkfifo(pipe)
     reader = threading.Thread(target=lambda: read.append(pipe.read_text()))
     reader.start()
-    write_whole(pipe, ["text"])
+    write_atomically(pipe, ["text"])
     reader.join(10)
     assert read == ["text"]
 
 
 def test_binary_bytes_are_written_as_escapes(tmp_path: Path) -> None:
-    write_whole(tmp_path / "report", ['{"name": "a\udc80"}'])
+    write_atomically(tmp_path / "report", ['{"name": "a\udc80"}'])
     assert json.loads((tmp_path / "report").read_bytes()) == {"name": "a\udc80"}

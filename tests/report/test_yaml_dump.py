@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from pyplay.report.look import ResultFormat
+from pyplay.report.display_options import ResultFormat
 from pyplay.report.yaml_dump import dump_yaml
 
 

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 from pyplay.playset.compare import Action
 from pyplay.playset.rollout.state import DRIFT_UNKNOWN
 from pyplay.playset.sync.events import Event, timestamp
-from pyplay.report.plan_text import counted
+from pyplay.report.plan_text import pluralize
 
 Document = Mapping[str, Any]
 
@@ -50,10 +50,10 @@ def event_line(event: Event) -> Line:
 
 def reconcile_lines(document: Document) -> Iterator[Line]:
     """Yield a line for each stage, and one for each application that differs."""
-    generated = ", ".join(f"{counted(each['sets'], 'set')} from {each['kind']}" for each in document["generate"])
+    generated = ", ".join(f"{pluralize(each['sets'], 'set')} from {each['kind']}" for each in document["generate"])
     yield Line(f"Playset {document['playset']}")
     yield Line(f"  generate  {generated}")
-    yield Line(f"  render    {counted(document['render']['applications'], 'application')}")
+    yield Line(f"  render    {pluralize(document['render']['applications'], 'application')}")
     if unmatched := document["render"]["in_no_step"]:
         yield Line(f"    not in any step, so not synced: {', '.join(unmatched)}", "warn")
     counts = Counter(

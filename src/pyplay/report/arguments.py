@@ -1,4 +1,4 @@
-"""The arguments of a task as its banner shows them."""
+"""Format a task's arguments for its banner and for JUnit test names."""
 
 from __future__ import annotations
 

@@ -1,11 +1,14 @@
-"""Create reporters by name, configured from the settings."""
+"""Create the built-in reporters by name, configured from the settings.
+
+`cli.running.screen` calls this in the controller, with the names that `report.names` has selected.
+"""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.look import OutputOptions, ResultFormat
-from pyplay.report.names import FOR_PROGRAMS
+from pyplay.report.display_options import OutputOptions, ResultFormat
+from pyplay.report.names import MACHINE_READABLE
 from pyplay.startup.dataclass import dataclass, replace
 
 if TYPE_CHECKING:
@@ -16,18 +19,20 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
     from pyplay.source.settings import Settings
 
-_NO_BREAK = 1_000_000  # columns
+_UNLIMITED_WIDTH = 1_000_000  # columns
 
 # Reporter modules are imported on demand, because most runs need only one.
 
 
-def look_of(settings: Settings, output: Output, *, check: bool) -> OutputOptions:
+def display_options_of(settings: Settings, output: Output, *, check: bool) -> OutputOptions:
     """Return the display options from the settings; `check` means that the run is in check mode."""
     form = ResultFormat(
         yaml=settings.callback_result_format == "yaml",
         pretty=settings.callback_format_pretty,
         indent=max(1, settings.callback_result_indentation),
-        yaml_width={"default": 80, "no-break": _NO_BREAK}.get(settings.callback_result_yaml_line_width, output.width),
+        yaml_width={"default": 80, "no-break": _UNLIMITED_WIDTH}.get(
+            settings.callback_result_yaml_line_width, output.width
+        ),
     )
     return OutputOptions(
         format=form,
@@ -45,41 +50,44 @@ def look_of(settings: Settings, output: Output, *, check: bool) -> OutputOptions
 
 
 @dataclass(frozen=True, slots=True)
-class Assembly:
+class ReporterFactory:
     """Creates reporters that write to `output`. Reporters that write files report errors to `warn`."""
 
     output: Output
-    look: OutputOptions
+    display_options: OutputOptions
     settings: Settings
     warn: Callable[[Diagnostic], None]
 
-    def beside(self, shows: str) -> Assembly:
-        """Return the assembly for reporters that accompany `shows`; they use stderr if programs read its output."""
+    def for_additional(self, stdout_reporter: str) -> ReporterFactory:
+        """Return the factory for the reporters that run in addition to `stdout_reporter`.
+
+        If `stdout_reporter` writes machine-readable output, the additional reporters write to standard error.
+        """
         output = self.output
-        if shows not in FOR_PROGRAMS:
+        if stdout_reporter not in MACHINE_READABLE:
             return self
-        aside = replace(output, out=output.err, colour=output.colour_err, exact=output.exact_err)
-        return replace(self, output=aside)
+        stderr_output = replace(output, out=output.err, colour=output.colour_err, exact=output.exact_err)
+        return replace(self, output=stderr_output)
 
     def make(self, name: str) -> Reporter:
-        """Return the reporter `name`, one of `names.SHOWING` and `names.BESIDE`."""
+        """Return a new reporter. `name` must be in `names.STDOUT_REPORTERS` or `names.ADDITIONAL_REPORTERS`."""
         return getattr(self, f"_{name}")()
 
     def _default(self, **changes: Any) -> Reporter:
         from pyplay.report.reporters.text import TextReporter  # noqa: PLC0415
 
-        return TextReporter(self.output, replace(self.look, **changes))
+        return TextReporter(self.output, replace(self.display_options, **changes))
 
     def _yaml(self) -> Reporter:
-        return self._default(format=replace(self.look.format, yaml=True))
+        return self._default(format=replace(self.display_options.format, yaml=True))
 
     def _debug(self) -> Reporter:
-        return self._default(format=replace(self.look.format, sections=True))
+        return self._default(format=replace(self.display_options.format, sections=True))
 
     def _unixy(self) -> Reporter:
         from pyplay.report.reporters.unixy import UnixyReporter  # noqa: PLC0415
 
-        return UnixyReporter(self.output, self.look)
+        return UnixyReporter(self.output, self.display_options)
 
     def _dense(self) -> Reporter:
         from pyplay.report.reporters.dense import DenseReporter  # noqa: PLC0415
@@ -101,12 +109,12 @@ class Assembly:
     def _minimal(self) -> Reporter:
         from pyplay.report.reporters.minimal import MinimalReporter  # noqa: PLC0415
 
-        return MinimalReporter(self.output, self.look)
+        return MinimalReporter(self.output, self.display_options)
 
     def _oneline(self) -> Reporter:
         from pyplay.report.reporters.oneline import OneLineReporter  # noqa: PLC0415
 
-        return OneLineReporter(self.output, self.look)
+        return OneLineReporter(self.output, self.display_options)
 
     def _null(self) -> Reporter:
         from pyplay.report.reporters.quiet import QuietReporter  # noqa: PLC0415
@@ -116,12 +124,14 @@ class Assembly:
     def _json(self) -> Reporter:
         from pyplay.report.reporters.json_document import JsonReporter  # noqa: PLC0415
 
-        return JsonReporter(self.output, indent=max(1, self.settings.json_indent), custom_stats=self.look.custom_stats)
+        return JsonReporter(
+            self.output, indent=max(1, self.settings.json_indent), custom_stats=self.display_options.custom_stats
+        )
 
     def _jsonl(self) -> Reporter:
         from pyplay.report.reporters.json_lines import JsonLinesReporter  # noqa: PLC0415
 
-        return JsonLinesReporter(self.output, custom_stats=self.look.custom_stats)
+        return JsonLinesReporter(self.output, custom_stats=self.display_options.custom_stats)
 
     def _tree(self) -> Reporter:
         from pyplay.report.reporters.tree import TreeReporter  # noqa: PLC0415
@@ -139,7 +149,7 @@ class Assembly:
         settings = self.settings
         limit = settings.profile_tasks_output_limit
         options = ProfileOptions(
-            day_time=settings.profile_tasks_datetime_format,
+            time_format=settings.profile_tasks_datetime_format,
             limit=int(limit) if limit.isdecimal() else None,
             order=settings.profile_tasks_sort_order,
             summary_only=settings.profile_tasks_summary_only,

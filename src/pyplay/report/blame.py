@@ -1,4 +1,7 @@
-"""Show the location of a failed task, once per task and message."""
+"""Format the message, source line and hint of a failed task.
+
+When a task fails in the same way on many hosts, the text reporters show these details only for the first host.
+"""
 
 from __future__ import annotations
 
@@ -9,78 +12,84 @@ from pyplay.report.places import excerpt, origin_at
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
-_LINES = 12
-"""The number of message lines shown; the rest are only counted."""
+_MAX_MESSAGE_LINES = 12
+"""How many lines of a failure message are shown. The rest are replaced by "(N more lines)"."""
 
 
-class Blame:
-    """Formats a failure and its location; `safe` escapes host data for the output stream.
+class FailureFormatter:
+    """Formats the details of failures, and remembers which details were already shown.
 
-    With `core_form`, messages begin as ansible-core's do.
+    `safe` escapes text from hosts for the output stream. With `core_form`, messages start with ansible-core's prefix
+    `[ERROR]:` instead of `error[task-failed]`.
     """
 
     def __init__(self, safe: Callable[[str], str], *, core_form: bool = False) -> None:
         self._safe = safe
-        self._head = "[ERROR]: Task failed" if core_form else "error[task-failed]"
-        self._blamed: set[str] = set()
-        self._hinted: set[str] = set()
+        self._prefix = "[ERROR]: Task failed" if core_form else "error[task-failed]"
+        self._shown_failures: set[str] = set()
+        self._shown_hints: set[str] = set()
         self._path = ""
 
     def start(self, path: str) -> None:
         """Record that the task at `path` has started."""
         self._path = path
-        self._blamed.clear()
+        self._shown_failures.clear()
 
     def text(self, result: Mapping[str, Any], *, private: bool) -> str:
         """Return the message and source excerpt of a failed `result`, or "" if already shown for another host."""
-        message = "" if private else why(result)
-        if message in self._blamed or not self._path:
+        message = "" if private else failure_reason(result)
+        if message in self._shown_failures or not self._path:
             return ""
-        self._blamed.add(message)
-        summary = self._short(message.strip().removeprefix("Task failed: "))
-        head = f"{self._head}: {summary}" if summary else f"{self._head}: the task failed"
-        below = (self._where(result, private=private), self.hint(result, private=private))
+        self._shown_failures.add(message)
+        summary = self._truncate(message.strip().removeprefix("Task failed: "))
+        head = f"{self._prefix}: {summary}" if summary else f"{self._prefix}: the task failed"
+        below = (self._source_excerpt(result, private=private), self.hint(result, private=private))
         return "\n".join([head, *(part for part in below if part)])
 
     def place(self, result: Mapping[str, Any], *, private: bool) -> str:
-        """Return the source excerpt to show below a failed `result`, whose line already has the message.
+        """Return the source excerpt and hint to print below the output line of a failed `result`.
 
-        A multi-line message, which is hard to read inside a result, is repeated above it. Returns "" if the same was
-        shown for another host.
+        That line already contains the failure message. The message is repeated above the excerpt only if it has several
+        lines, which are hard to read inside JSON, or if it differs from the result's `msg`. Text that was already shown
+        for another host is left out.
         """
-        message = "" if private else why(result).strip()
+        message = "" if private else failure_reason(result).strip()
         repeats = "\n" not in message and message == str(result.get("msg") or "").strip()  # the result line has it
-        lines = [] if repeats or private else self._short(message.removeprefix("Task failed: ")).split("\n")
-        where = self._where(result, private=private)
+        lines = [] if repeats or private else self._truncate(message.removeprefix("Task failed: ")).split("\n")
+        where = self._source_excerpt(result, private=private)
         text = "\n".join([*(f"  {line}" for line in lines), *([where] if where else [])])
-        new_text = "" if text in self._blamed else text
-        self._blamed.add(text)
+        new_text = "" if text in self._shown_failures else text
+        self._shown_failures.add(text)
         return "\n".join(part for part in (new_text, self.hint(result, private=private)) if part)
 
     def hint(self, result: Mapping[str, Any], *, private: bool) -> str:
         """Return the hint for a failed `result`, or "" if there is none or it was already shown in this run."""
         text = "" if private else str(result.get("_ansible_hint") or "")
-        if not text or text in self._hinted:
+        if not text or text in self._shown_hints:
             return ""
-        self._hinted.add(text)
+        self._shown_hints.add(text)
         return f"  = help: {self._safe(text)}"
 
-    def _where(self, result: Mapping[str, Any], *, private: bool) -> str:
+    def _source_excerpt(self, result: Mapping[str, Any], *, private: bool) -> str:
         return excerpt(origin_at(str(result.get("_ansible_origin") or self._path)), private=private)
 
-    def _short(self, message: str) -> str:
-        """Return `message`, truncated if long; the result contains all of it."""
+    def _truncate(self, message: str) -> str:
+        """Return `message` escaped and cut to `_MAX_MESSAGE_LINES`. The printed result still has the full message."""
         lines = message.split("\n")
-        more = [f"({len(lines) - _LINES} more lines)"] if len(lines) > _LINES else []
-        return "\n".join(self._safe(line.rstrip()) for line in [*lines[:_LINES], *more])
+        more = [f"({len(lines) - _MAX_MESSAGE_LINES} more lines)"] if len(lines) > _MAX_MESSAGE_LINES else []
+        return "\n".join(self._safe(line.rstrip()) for line in [*lines[:_MAX_MESSAGE_LINES], *more])
 
 
-def why(result: Mapping[str, Any]) -> str:
-    """Return why a result failed. If a condition caused the failure, the module's message does not explain it."""
+def failure_reason(result: Mapping[str, Any]) -> str:
+    """Return why `result` failed: normally its `msg`.
+
+    If `failed_when` was true or a condition raised an error, that is returned instead, because `msg` would not explain
+    it.
+    """
     if result.get("failed_when_result") is True:
         return "failed_when is true"
     for keyword in ("failed_when", "changed_when", "break_when"):
-        fault = result.get(f"{keyword}_result")
-        if isinstance(fault, str) and f"{keyword}_suppressed_exception" not in result:
-            return fault
+        error = result.get(f"{keyword}_result")
+        if isinstance(error, str) and f"{keyword}_suppressed_exception" not in result:
+            return error
     return str(result.get("msg") or "")

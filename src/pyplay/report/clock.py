@@ -1,4 +1,4 @@
-"""The time, as reports write it."""
+"""Format timestamps for the JSON reporters."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ PALETTE: Mapping[str, str] = {
     "ok": "0;32", "changed": "0;33", "skip": "0;36", "error": "0;31", "unreachable": "1;31", "warn": "1;35",
     "deprecate": "0;35", "diff-": "0;31", "diff+": "0;32", "diff@": "0;36", "verbose": "0;34", "highlight": "1;37",
 }  # fmt: skip
-"""The parameters of the terminal's colour for each kind of text."""
+"""The default ANSI colour code for each kind of text."""
 
 COLOUR_CODES: Mapping[str, str] = {
     "black": "0;30", "bright gray": "0;37", "blue": "0;34", "white": "1;37", "green": "0;32", "bright blue": "1;34",
@@ -25,7 +25,7 @@ _NUMBERED = late_pattern(r"color(\d{1,3})|gr[ae]y(\d{1,2})|rgb([0-5])([0-5])([0-
 
 
 def palette(named: Mapping[str, str]) -> Mapping[str, str]:
-    """Return the palette in which `named` kinds of text have the colours of these names.
+    """Return the default palette with overrides from `named`, which maps kinds of text to colour names.
 
     Colour names are as in Ansible's settings: `bright red`, `color9`, `gray3`, `rgb512`. Unknown names are ignored.
     """
@@ -34,19 +34,19 @@ def palette(named: Mapping[str, str]) -> Mapping[str, str]:
 
 
 def colour_code(name: str) -> str:
-    """Return the terminal's parameters for a named colour, or "" if there is no such colour."""
+    """Return the ANSI code of a named colour (`red` → `0;31`), or "" if the name is unknown."""
     match = _NUMBERED.fullmatch(name)
     if match is None:
         return COLOUR_CODES.get(name, "")
     number, gray, *rgb = match.groups()
     if number:
-        return f"38;5;{number}" if int(number) < 256 else ""  # colours of a terminal
+        return f"38;5;{number}" if int(number) < 256 else ""  # the 256-colour palette
     if gray:
-        return f"38;5;{232 + int(gray)}" if int(gray) < 24 else ""  # its shades of gray
+        return f"38;5;{232 + int(gray)}" if int(gray) < 24 else ""  # the palette's 24 shades of gray
     red, green, blue = map(int, rgb)
     return f"38;5;{16 + 36 * red + 6 * green + blue}"
 
 
 def paint(text: str, code: str) -> str:
-    """Return `text` in the colour `code`, line by line so that pagers keep it."""
+    """Return `text` in the ANSI colour `code`. Each line is coloured separately, so that pagers keep the colour."""
     return "\n".join(f"\033[{code}m{line}\033[0m" if line else line for line in text.split("\n"))

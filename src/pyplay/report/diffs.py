@@ -1,4 +1,4 @@
-"""Diffs of results as text."""
+"""Format the `diff` key of a task's result as a unified diff."""
 
 from __future__ import annotations
 
@@ -22,17 +22,17 @@ def diff_text(
     context: int = 3,
     palette: Mapping[str, str] | None = None,
 ) -> str:
-    """Return the unified diff that a result's `diff` (one, or a list of them) describes, "" for nothing to show.
+    """Return the unified diff for a result's `diff`, which is one mapping or a list of mappings.
 
-    `safe` escapes host data for the output stream; `context` lines are shown around a difference; with a `palette` the
-    lines are coloured.
+    Returns "" if there is nothing to show. `safe` escapes text from hosts for the output stream. `context` is the
+    number of unchanged lines around each change. The lines are coloured only if a `palette` is given.
     """
     parts = cast("list[object]", diff if isinstance(diff, list) else [diff])
-    shown = (_one_diff(part, safe, context, palette) for part in parts if isinstance(part, dict))  # pyright: ignore[reportUnknownArgumentType]  # any keys
+    shown = (_diff_lines(part, safe, context, palette) for part in parts if isinstance(part, dict))  # pyright: ignore[reportUnknownArgumentType]  # any keys
     return "".join(line for lines in shown for line in lines)
 
 
-def _one_diff(
+def _diff_lines(
     diff: Mapping[str, Any], safe: Callable[[str], str], context: int, palette: Mapping[str, str] | None
 ) -> Iterator[str]:
     if diff.get("dst_binary"):
@@ -44,17 +44,17 @@ def _one_diff(
     if diff.get("src_larger"):
         yield safe(f"diff skipped: source file size is greater than {diff['src_larger']}\n")
     if "before" in diff and "after" in diff:
-        before, after = _side(diff["before"]), _side(diff["after"])
-        lines = _unified(before, after, _header("before", diff), _header("after", diff), context)
-        yield from _coloured((_safe_line(line, safe) for line in lines), palette)
+        before, after = _side_text(diff["before"]), _side_text(diff["after"])
+        lines = _unified_lines(before, after, _header("before", diff), _header("after", diff), context)
+        yield from _colour_lines((_safe_line(line, safe) for line in lines), palette)
     if diff.get("prepared"):
         prepared = str(diff["prepared"])
-        yield from _coloured((_safe_line(line, safe) for line in _lines(prepared)), palette)
+        yield from _colour_lines((_safe_line(line, safe) for line in _split_lines(prepared)), palette)
         if not prepared.endswith("\n"):
             yield "\n"
 
 
-def _side(value: Any) -> str:
+def _side_text(value: Any) -> str:
     if isinstance(value, dict | list):
         return json.dumps(value, sort_keys=True, indent=4, default=str) + "\n"
     return str(value or "")
@@ -65,10 +65,10 @@ def _header(side: str, diff: Mapping[str, Any]) -> str:
     return f"{side}: {header}" if header else side
 
 
-def _unified(before: str, after: str, before_header: str, after_header: str, context: int) -> Iterator[str]:
+def _unified_lines(before: str, after: str, before_header: str, after_header: str, context: int) -> Iterator[str]:
     from pyplay.report.unified import unified_diff  # noqa: PLC0415  # most runs show no differences
 
-    lines = list(unified_diff(_lines(before), _lines(after), before_header, after_header, context))
+    lines = list(unified_diff(_split_lines(before), _split_lines(after), before_header, after_header, context))
     for number, line in enumerate(lines):
         if line.endswith("\n"):
             yield line.rstrip(" \n") + "\n" if number < _HEADER_LINES or line.startswith("@@") else line
@@ -79,8 +79,8 @@ def _unified(before: str, after: str, before_header: str, after_header: str, con
         yield "\n"
 
 
-def _lines(text: str) -> list[str]:
-    """Return the lines of `text` with their newlines: nothing else ends a line of a file."""
+def _split_lines(text: str) -> list[str]:
+    """Split `text` into lines, keeping the newlines. Unlike `str.splitlines`, this splits only at line feeds."""
     return list(io.StringIO(text, newline="\n"))
 
 
@@ -89,7 +89,7 @@ def _safe_line(line: str, safe: Callable[[str], str]) -> str:
     return safe(line.removesuffix("\n")) + "\n" if line.endswith("\n") else safe(line)
 
 
-def _coloured(lines: Iterable[str], palette: Mapping[str, str] | None) -> Iterator[str]:
+def _colour_lines(lines: Iterable[str], palette: Mapping[str, str] | None) -> Iterator[str]:
     for line in lines:
         kind = f"diff{line[0]}" if line[:1] in ("+", "-", "@") else ""
         yield paint(line.rstrip("\n"), palette[kind]) + "\n" if palette and kind else line

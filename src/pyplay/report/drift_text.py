@@ -1,4 +1,4 @@
-"""The text of `pyplay drift`, made from its document."""
+"""Print the output of `pyplay drift` as text. The input is the document that `pyplay drift --json` prints."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import json
 from collections import Counter
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.plan_text import counted
+from pyplay.report.plan_text import pluralize
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
@@ -19,20 +19,20 @@ _SIGNS = {
     "gone": ("-", "diff-", " is gone"),
     "appeared": ("+", "diff+", " has reappeared"),
 }
-_NAMED_HOSTS = 6
+_MAX_NAMED_HOSTS = 6
 
 
 def write_drift(document: Mapping[str, Any], output: Output) -> None:
     """Write a block for each set of hosts with the same drift, then the totals."""
     blocks: dict[tuple[tuple[str, str], ...], list[str]] = {}
     for host, part in document["hosts"].items():
-        blocks.setdefault(tuple(_lines(host, part, output)), []).append(host)
+        blocks.setdefault(tuple(_host_lines(host, part, output)), []).append(host)
     for lines, hosts in blocks.items():
-        for text, colour in ((_listed(hosts, output) + ":", "highlight"), *lines, ("", "")) if lines else ():
+        for text, colour in ((_format_hosts(hosts, output) + ":", "highlight"), *lines, ("", "")) if lines else ():
             output.line(one_line(text), colour)
     if document["not_in_inventory"]:
         output.line(
-            one_line(f"In the ledger, but not in the inventory: {_listed(document['not_in_inventory'], output)}")
+            one_line(f"In the ledger, but not in the inventory: {_format_hosts(document['not_in_inventory'], output)}")
         )
     output.line(_summary(document))
 
@@ -42,46 +42,46 @@ def one_line(text: str) -> str:
     return printable(text.replace("\n", "\\n").replace("\r", "\\r"))
 
 
-def _listed(hosts: Sequence[str], output: Output) -> str:
-    if len(hosts) <= _NAMED_HOSTS or output.verbosity:
+def _format_hosts(hosts: Sequence[str], output: Output) -> str:
+    if len(hosts) <= _MAX_NAMED_HOSTS or output.verbosity:
         return ", ".join(hosts)
     return f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts"
 
 
-def _lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[tuple[str, str]]:
+def _host_lines(host: str, part: Mapping[str, Any], output: Output) -> Iterator[tuple[str, str]]:
     if part["status"] != "probed":
         yield f"    x {part['status']}: {part['reason']}", "error"
     for resource in part["drifted"]:
-        sign, colour, words = _SIGNS[resource["drift"]]
-        others = [f"for {_listed(resource['for_hosts'], output)}"] if resource["for_hosts"] else []
-        yield f"    {sign} {_name(host, resource)}{words}  [{', '.join(resource['tasks'] + others)}]", colour
+        sign, colour, suffix = _SIGNS[resource["drift"]]
+        others = [f"for {_format_hosts(resource['for_hosts'], output)}"] if resource["for_hosts"] else []
+        yield f"    {sign} {_resource_name(host, resource)}{suffix}  [{', '.join(resource['tasks'] + others)}]", colour
         for each in resource["attributes"]:
             change = (
                 "differs"
                 if each["applied"] == each["found"]
-                else f"{_value(each['applied'])} -> {_value(each['found'])}"
+                else f"{_format_value(each['applied'])} -> {_format_value(each['found'])}"
             )
             yield f"        {each['name']}: {change}", ""
     for resource in part["not_probed"]:
-        yield f"    ? {_name(host, resource)}: not probed ({resource['reason']})", "warn"
+        yield f"    ? {_resource_name(host, resource)}: not probed ({resource['reason']})", "warn"
 
 
-def _name(host: str, resource: Mapping[str, Any]) -> str:
+def _resource_name(host: str, resource: Mapping[str, Any]) -> str:
     return f"{resource['kind']} {resource['id']}" + ("" if resource["scope"] == host else f" at {resource['scope']}")
 
 
-def _value(value: Any) -> str:
+def _format_value(value: Any) -> str:
     return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
 
 
 def _summary(document: Mapping[str, Any]) -> str:
     totals, parts = document["totals"], document["hosts"].values()
     statuses = Counter(part["status"] for part in parts)
-    probed = counted(statuses.pop("probed", 0), "host")
+    probed = pluralize(statuses.pop("probed", 0), "host")
     counts = (
         ", ".join(f"{count} {name.replace('_', ' ')}" for name, count in totals.items() if count) or "nothing found"
     )
-    others = ", ".join(f"{counted(count, 'host')} {status}" for status, count in statuses.items())
+    others = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in statuses.items())
     start = f"Drift on {sum(bool(part['drifted']) for part in parts)} of" if totals["drifted"] else "No drift on"
     accepted = (
         " Accepted: the ledger now records the current state." if totals["drifted"] and document["accepted"] else ""

@@ -1,6 +1,7 @@
-"""The events that the engine sends to reporters. Events are frozen values; a reporter consumes them and nothing else.
+"""The events of a run, and the `Reporter` interface that receives them.
 
-`engine.announcer` makes them. Secrets are masked in them before any reporter gets them (`Fanout`, `masking`).
+In the controller, `engine.announcer` creates the events and passes them to a `Fanout`, which masks secrets (see
+`masking`) and calls each reporter. Events are immutable, and they are all that a reporter learns about the run.
 """
 
 from __future__ import annotations
@@ -38,9 +39,10 @@ class HostStats:
 
 @dataclass(frozen=True, slots=True)
 class Subject:
-    """The subject of an event: the ids of run, play and task (0 outside of one), and the task's address.
+    """Identifies the run, play and task that an event belongs to. `play` and `task` are 0 if there is none.
 
-    The ids of plays and tasks count within one run. The address is the same in every run (`playbook.addresses`).
+    The ids of plays and tasks are valid only within one run. `address` is a name for the task that stays the same from
+    run to run (see `playbook.addresses`).
     """
 
     run: str = ""
@@ -49,15 +51,15 @@ class Subject:
     address: str = ""
 
 
-_NOTHING = Subject()
+_NO_SUBJECT = Subject()
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Event:
-    """Something that happened at `time`, in seconds since the epoch."""
+    """The base class of events. `time` is in seconds since the epoch."""
 
     time: float = 0.0
-    subject: Subject = _NOTHING
+    subject: Subject = _NO_SUBJECT
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -69,7 +71,7 @@ class RunStart(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class PlayStart(Event):
-    """A play, or the next batch of a serial play. `name` is rendered, `path` is file:line:column."""
+    """A play, or the next batch of a `serial` play, begins. `name` is rendered, and `path` is `file:line:column`."""
 
     name: str
     hosts: tuple[str, ...] = ()
@@ -79,11 +81,18 @@ class PlayStart(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskStart(Event):
-    """A task that begins. `name` is rendered and has the role's name in front, `path` is file:line:column.
+    """A task begins.
 
-    Results refer to it by `id`. `action` is the module as written and `args` its raw arguments, which must not be shown
-    if it is `private` (no_log). A task may start more than once: in another batch, or when a host reaches it later
-    under a strategy without barriers.
+    The same task may start more than once: in another batch, or when a host reaches it later under a strategy such as
+    `free`.
+
+    Attributes:
+        name: The rendered name, prefixed with the role's name.
+        id: The number by which results refer to the task.
+        action: The module's name as written in the playbook.
+        path: The task's location, as `file:line:column`.
+        args: The unrendered arguments. They must not be shown if the task is `private`.
+        private: Whether the task has `no_log`.
     """
 
     name: str
@@ -106,7 +115,7 @@ class HostStart(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Running(Event):
-    """The names of the tasks that the graph strategy runs at this moment. It is sent only with a progress line."""
+    """The names of the tasks that the graph strategy is currently running. It is sent only with a progress line."""
 
     names: tuple[str, ...]
 
@@ -153,7 +162,7 @@ class Include(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class MetaAction(Event):
-    """A meta action was done: for `hosts`, or once for all if there are none."""
+    """A meta action has run on `hosts`. For actions that apply to the whole play, `hosts` is empty."""
 
     action: str
     hosts: tuple[str, ...]
@@ -161,7 +170,7 @@ class MetaAction(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ForHosts(Event):
-    """Something that happened to `hosts`."""
+    """An event that carries only a list of hosts. The `Reporter` method that receives it determines its meaning."""
 
     hosts: tuple[str, ...]
 
@@ -176,14 +185,17 @@ class Notification(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Prompt(Event):
-    """An entry of `vars_prompt`, as written, is about to be asked for."""
+    """The user is about to be prompted. `entry` is the unrendered entry of `vars_prompt`."""
 
     entry: Mapping[str, Any]
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Warned(Event):
-    """A warning or deprecation. Its subject is the current task, or empty if the engine did not raise it."""
+    """A warning or deprecation.
+
+    Its subject is the current task, or empty if the warning came from outside the engine.
+    """
 
     diagnostic: Diagnostic
 
@@ -206,7 +218,7 @@ class PlayEnd(Event):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunEnd(Event):
-    """The run has ended. `stats` are the recap's figures by host, `custom` the values of set_stats."""
+    """The run has ended. `stats` holds the recap's counts by host, and `custom` the values from `set_stats`."""
 
     stats: Mapping[str, HostStats]
     custom: Mapping[str, Any]
@@ -258,7 +270,7 @@ class Reporter(Protocol):
         """Flush buffered output, because the next event may take a while."""
 
     def warned(self, event: Warned) -> None:
-        """Report a warning or deprecation; the same one is shown once in a run."""
+        """Report a warning or deprecation. Reporters show identical warnings only once per run."""
 
     def run_ended(self, event: RunEnd) -> None:
         """Report the recap."""
@@ -266,7 +278,7 @@ class Reporter(Protocol):
     # The following events are sent only in runs with callback plugins.
 
     def playbook_changed(self, event: RunEnd) -> None:
-        """Report that one playbook has ended, with the figures so far, and that the next begins."""
+        """Report that one playbook has ended and the next begins. The event holds the recap's counts so far."""
 
     def prompted(self, event: Prompt) -> None:
         """Report a question of `vars_prompt`."""
@@ -288,10 +300,10 @@ EVENTS = tuple(name for name in vars(Reporter) if not name.startswith("_"))
 
 
 class Fanout(Reporter):
-    """Hands every event to several reporters, in order.
+    """A reporter that forwards every event to several reporters, in order.
 
-    Each event goes only to the reporters that handle it, with no overhead if there is just one. `prepare` returns the
-    event as reporters should see it, with secrets masked.
+    An event goes only to the reporters that override its method. If there is just one, it is called directly.
+    `prepare` is applied to each event first, and is used to mask secrets.
     """
 
     def __init__(self, reporters: Sequence[Reporter] = (), prepare: Prepare | None = None) -> None:
@@ -319,15 +331,15 @@ class Fanout(Reporter):
 
     def _bind(self) -> None:
         for name in EVENTS:
-            idle = getattr(Reporter, name)
-            targets = [getattr(r, name) for r in self._reporters if getattr(type(r), name) is not idle]
-            target = targets[0] if len(targets) == 1 else _each(targets)
+            default_method = getattr(Reporter, name)
+            targets = [getattr(r, name) for r in self._reporters if getattr(type(r), name) is not default_method]
+            target = targets[0] if len(targets) == 1 else _call_all(targets)
             if targets and self._prepare is not None:
-                target = _prepared(target, self._prepare)
+                target = _wrap_with_prepare(target, self._prepare)
             setattr(self, name, target)
 
 
-def _each(targets: Sequence[Callable[..., None]]) -> Callable[..., None]:
+def _call_all(targets: Sequence[Callable[..., None]]) -> Callable[..., None]:
     def call(*args: Any, **kwargs: Any) -> None:
         for target in targets:
             target(*args, **kwargs)
@@ -335,8 +347,8 @@ def _each(targets: Sequence[Callable[..., None]]) -> Callable[..., None]:
     return call
 
 
-def _prepared(call: Callable[..., None], prepare: Prepare) -> Callable[..., None]:
-    def prepared(*args: Any) -> None:
+def _wrap_with_prepare(call: Callable[..., None], prepare: Prepare) -> Callable[..., None]:
+    def prepare_and_call(*args: Any) -> None:
         call(*map(prepare, args))
 
-    return prepared
+    return prepare_and_call

@@ -1,4 +1,4 @@
-"""The parts of a result's output line."""
+"""Helpers that format the host, loop item and values in a result's output line."""
 
 from __future__ import annotations
 
@@ -35,9 +35,9 @@ def _loop_var(result: Mapping[str, Any]) -> str:
 
 
 def without_item(result: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the result without the loop's variables: a label is set to keep the item out of sight.
+    """Return `result` without its loop variables, for loops that set `loop_control.label` to hide the item.
 
-    Values that the task explicitly displays, such as `debug` with `var: item`, are kept.
+    The item is kept if the task explicitly displays it, as `debug` with `var: item` does.
     """
     hidden = {"ansible_loop", "ansible_loop_var", *([] if result.get("_ansible_item_asked") else [_loop_var(result)])}
     return {key: value for key, value in result.items() if key not in hidden and key != "invocation"}

@@ -24,10 +24,10 @@ if TYPE_CHECKING:
 
     Mask = Callable[[str], str]
 
-_LONG = 4096  # bits; Python refuses to write longer numbers in decimal
+_MAX_DECIMAL_BITS = 4096  # bits; Python refuses to write longer numbers in decimal
 
 
-_STRUCTURE = frozenset(
+_UNMASKED_FIELDS = frozenset(
     {
         "time",
         "id",
@@ -46,70 +46,78 @@ _STRUCTURE = frozenset(
         "length",
     }
 )
-"""Fields that reporters count, match or look things up by. `Output` masks these when they are written."""
+"""Fields that reporters need unchanged for counting and lookups. `Output` masks them later, when they are printed."""
 
-_PARTS = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
+_EVENT_TYPES = (Event, Subject, TaskResult, ItemResult, JobReport, Diagnostic)
 
 
-def masked_event(event: Any, mask: Mask) -> Any:
-    """Return a copy of an event or a warning in which no secret can be read; the engine's own values stay intact."""
+def mask_event(event: Any, mask: Mask) -> Any:
+    """Return a copy of an event or a warning with all secrets masked. The original is not changed."""
     if isinstance(event, tuple):
-        return tuple(masked(event, mask))
-    if not isinstance(event, _PARTS):
-        return masked(event, mask)
+        return tuple(mask_value(event, mask))
+    if not isinstance(event, _EVENT_TYPES):
+        return mask_value(event, mask)
     if isinstance(event, TaskResult):
         event = event.without_requests()
     changes = {
-        name: masked_event(value, mask) for name in _maskable(event.__class__) if (value := getattr(event, name))
+        name: mask_event(value, mask) for name in _maskable_fields(event.__class__) if (value := getattr(event, name))
     }
     return replace(event, **changes)
 
 
 @cache
-def _maskable(kind: Any) -> tuple[str, ...]:
-    kept = _STRUCTURE | {"path"} if kind is TaskStart else _STRUCTURE  # the task's line is read from that file
-    return tuple(field.name for field in fields(kind) if field.name not in kept)
+def _maskable_fields(kind: Any) -> tuple[str, ...]:
+    # reporters open `path` to show the task's source line
+    unmasked = _UNMASKED_FIELDS | {"path"} if kind is TaskStart else _UNMASKED_FIELDS
+    return tuple(field.name for field in fields(kind) if field.name not in unmasked)
 
 
-def masked(value: Any, mask: Mask) -> Any:
-    """Return `value` with all texts in it masked, and the numbers and dates that represent a secret."""
+def mask_value(value: Any, mask: Mask) -> Any:
+    """Return a copy of `value` with secrets masked, recursively.
+
+    Numbers and dates are masked if their text is a secret.
+    """
     if isinstance(value, str):
         return mask(value)
     if value is None or isinstance(value, bool):
         return value
     if isinstance(value, int | float | dt.date):
-        return _scalar(value, mask)
+        return _mask_scalar(value, mask)
     if isinstance(value, dict):
         members = cast("dict[Any, Any]", value)
-        shown = {masked(key, mask): _member(members, key, mask) for key in members}
-        return _with_lines(members, shown)
+        masked = {mask_value(key, mask): _mask_member(members, key, mask) for key in members}
+        return _rebuild_lines(members, masked)
     if (letters := join_fragments(value)) and MASK in mask(letters):
         return [MASK]
     if isinstance(value, list | tuple):
-        return [masked(member, mask) for member in cast("list[Any]", value)]
+        return [mask_value(member, mask) for member in cast("list[Any]", value)]
     return value
 
 
-def _member(members: dict[Any, Any], key: Any, mask: Mask) -> Any:
-    """Return one member masked; a short secret is known by its name, which `dict2items` puts under `key`."""
+def _mask_member(members: dict[Any, Any], key: Any, mask: Mask) -> Any:
+    """Return `members[key]` with secrets masked.
+
+    A short secret is recognised only together with the name of its key. After `dict2items`, that name is in
+    `members["key"]` and the secret is in `members["value"]`.
+    """
     pair = pair_of(members.get("key") if key == "value" and "key" in members else key, members[key])
-    return MASK if pair is not None and mask(pair) == MASK else masked(members[key], mask)
+    return MASK if pair is not None and mask(pair) == MASK else mask_value(members[key], mask)
 
 
-def _with_lines(members: dict[Any, Any], shown: dict[Any, Any]) -> dict[Any, Any]:
+def _rebuild_lines(members: dict[Any, Any], masked: dict[Any, Any]) -> dict[Any, Any]:
     """Rebuild `stdout_lines` and the like from the masked text, since a secret may span several lines."""
     for name, text in members.items():
-        masked_text = shown.get(name)  # missing, or another member's, where keys were masked
+        masked_text = masked.get(name)  # if keys were masked, this may be missing or belong to another key
         if isinstance(text, str) and isinstance(masked_text, str) and text != masked_text:
             lines = f"{name}_lines"
-            if lines in shown and members.get(lines) == text.splitlines():
-                shown[lines] = masked_text.splitlines()
-    return shown
+            if lines in masked and members.get(lines) == text.splitlines():
+                masked[lines] = masked_text.splitlines()
+    return masked
 
 
-def _scalar(value: float | dt.date, mask: Mask) -> Any:
-    if isinstance(value, int) and value.bit_length() > _LONG:
+def _mask_scalar(value: float | dt.date, mask: Mask) -> Any:
+    if isinstance(value, int) and value.bit_length() > _MAX_DECIMAL_BITS:
         return value
     text = str(value)
-    shown = mask(text)
-    return value if shown == text else shown
+    masked = mask(text)
+    return value if masked == text else masked

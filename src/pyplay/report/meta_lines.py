@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-_DID: Mapping[str, str] = {
+_MESSAGES: Mapping[str, str] = {
     "clear_facts": "facts cleared",
     "clear_host_errors": "cleared host errors",
     "end_batch": "ending batch",
@@ -23,5 +23,5 @@ _DID: Mapping[str, str] = {
 
 
 def meta_lines(action: str, hosts: Sequence[str]) -> list[str]:
-    """Return the lines of `action`, done for `hosts`, or once for all if there are none."""
-    return [f"META: {_DID[action].format(host=host)}" for host in hosts or ("",)]
+    """Return the output lines of the meta `action`: one per host, or a single line if `hosts` is empty."""
+    return [f"META: {_MESSAGES[action].format(host=host)}" for host in hosts or ("",)]

@@ -1,4 +1,8 @@
-"""Map callback names to built-in reporters."""
+"""Decide which built-in reporters a run uses, from the settings `stdout_callback` and `callbacks_enabled`.
+
+A run has exactly one *stdout reporter*, which prints the main output, and any number of *additional reporters*, such as
+`timer` or `junit`. Names that are not built in are loaded as callback plugins by `cli.running.callbacks`.
+"""
 
 from __future__ import annotations
 
@@ -13,15 +17,15 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
-_HOMES = frozenset({*CORE_COLLECTIONS, POSIX_COLLECTION, "community.general"})
-SHOWING = frozenset(
+_REPLACED_COLLECTIONS = frozenset({*CORE_COLLECTIONS, POSIX_COLLECTION, "community.general"})
+STDOUT_REPORTERS = frozenset(
     {
         *("default", "yaml", "debug", "skippy", "actionable", "stderr", "default_without_diff"),
         *("minimal", "oneline", "json", "jsonl", "dense", "unixy", "null"),
     }
 )
-"""Reporters that show the whole run: one of them has standard output."""
-BESIDE = frozenset(
+"""Reporters that print the main output of a run. Exactly one of them is active."""
+ADDITIONAL_REPORTERS = frozenset(
     {
         "junit",
         "profile_roles",
@@ -33,72 +37,85 @@ BESIDE = frozenset(
 """Reporters that run in addition to the stdout reporter."""
 
 LOOKALIKES = frozenset(f"community.general.{name}" for name in ("dense", "oneline", "unixy"))
-"""Callbacks that our reporters only resemble. Under these names the plugin itself runs, if it is installed."""
+"""Callbacks whose output the built-in reporters only approximate. The real plugin is used if it is installed."""
 
-LIVE = frozenset({"default", "yaml", "debug", "skippy", "actionable", "default_without_diff"})
+PROGRESS_LINE_REPORTERS = frozenset({"default", "yaml", "debug", "skippy", "actionable", "default_without_diff"})
 """Reporters that support a progress line on a terminal."""
 
-FOR_PROGRAMS = frozenset({"json", "jsonl"})
-"""Reporters whose output programs read: nothing else may be written to standard output."""
+MACHINE_READABLE = frozenset({"json", "jsonl"})
+"""Reporters whose output is parsed by programs. While one is active, nothing else may go to standard output."""
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
-    """The reporters of a run: the `stdout` reporter, and the additional ones in `beside`, in order.
+class ReporterChoice:
+    """The reporters that a command uses.
 
-    `names` lists the requested callbacks, starting with the stdout one. Without it no plugin is loaded.
+    Attributes:
+        stdout: The name of the stdout reporter.
+        additional: The names of the additional reporters, in order.
+        warnings: Problems with the requested names.
+        names: All requested callbacks, the stdout callback first. If it is empty, no callback plugins are loaded.
     """
 
     stdout: str
-    beside: tuple[str, ...] = ()
+    additional: tuple[str, ...] = ()
     warnings: tuple[Diagnostic, ...] = ()
     names: tuple[str, ...] = ()
 
 
-def choose(stdout: str, enabled: Sequence[str]) -> Choice:
-    """Return the reporters for these short or full callback names.
+def select_reporters(stdout: str, enabled: Sequence[str]) -> ReporterChoice:
+    """Return the reporters for the `stdout` callback and the `enabled` callbacks, given by short or full name.
 
-    An additional reporter may be named for standard output, in which case nothing else is written there. Unknown names
-    are searched among the plugins when the run starts.
+    If `stdout` names an additional reporter such as `timer`, it runs, and the main output is suppressed. Unknown names
+    are looked up among the plugins when the run starts.
     """
-    shows = _ours(stdout, SHOWING | BESIDE)
-    beside = [name for name in map(_short, enabled) if name in BESIDE]
-    if shows in BESIDE:
-        beside.insert(0, shows)
+    stdout_name = _builtin_name(stdout, STDOUT_REPORTERS | ADDITIONAL_REPORTERS)
+    additional = [name for name in map(_strip_collection, enabled) if name in ADDITIONAL_REPORTERS]
+    if stdout_name in ADDITIONAL_REPORTERS:
+        additional.insert(0, stdout_name)
     warnings = tuple(
-        not_beside(name) for name in dict.fromkeys(enabled) if _short(name) in SHOWING - {shows, "default"}
+        stdout_only_warning(name)
+        for name in dict.fromkeys(enabled)
+        if _strip_collection(name) in STDOUT_REPORTERS - {stdout_name, "default"}
     )
-    old = CALLBACKS.intersection((shows, *beside))
-    warnings += tuple(deprecated("callback", {"name": name}) for name in sorted(old))
+    deprecated_names = CALLBACKS.intersection((stdout_name, *additional))
+    warnings += tuple(deprecated("callback", {"name": name}) for name in sorted(deprecated_names))
     names = tuple(name.strip() for name in (stdout, *enabled))
-    return Choice("null" if shows in BESIDE else shows or "default", tuple(dict.fromkeys(beside)), warnings, names)
+    return ReporterChoice(
+        "null" if stdout_name in ADDITIONAL_REPORTERS else stdout_name or "default",
+        tuple(dict.fromkeys(additional)),
+        warnings,
+        names,
+    )
 
 
-def is_ours(name: str) -> bool:
-    """Whether one of our reporters stands for the callback `name`."""
-    return _short(name) in SHOWING | BESIDE
+def has_builtin_reporter(name: str) -> bool:
+    """Whether a built-in reporter implements the callback `name`."""
+    return _strip_collection(name) in STDOUT_REPORTERS | ADDITIONAL_REPORTERS
 
 
-def not_beside(name: str) -> Diagnostic:
+def stdout_only_warning(name: str) -> Diagnostic:
     """Return the warning for a stdout callback in `callbacks_enabled`."""
     text = f"the callback {name} replaces the main output, so it cannot be enabled alongside another"
     return Diagnostic("callback", text, severity=Severity.WARNING, help=f"set stdout_callback = {name}")
 
 
-def missing(name: str, *, stdout: bool) -> Diagnostic:
+def missing_callback_warning(name: str, *, stdout: bool) -> Diagnostic:
     """Return the warning for a callback that is neither built in nor a plugin."""
-    then = "the `default` output is used" if stdout else "the run continues without it"
-    ours = ", ".join(sorted(SHOWING if stdout else BESIDE))
-    hint = home_hint("callback", name) or f"put it in callback_plugins/, or use one of {ours}"
-    return Diagnostic("callback", f"the callback {name} was not found: {then}", severity=Severity.WARNING, help=hint)
+    consequence = "the `default` output is used" if stdout else "the run continues without it"
+    builtin_names = ", ".join(sorted(STDOUT_REPORTERS if stdout else ADDITIONAL_REPORTERS))
+    hint = home_hint("callback", name) or f"put it in callback_plugins/, or use one of {builtin_names}"
+    return Diagnostic(
+        "callback", f"the callback {name} was not found: {consequence}", severity=Severity.WARNING, help=hint
+    )
 
 
-def _ours(name: str, known: Collection[str]) -> str:
-    short = _short(name)
-    return short if short in known else ""
+def _builtin_name(name: str, reporters: Collection[str]) -> str:
+    short = _strip_collection(name)
+    return short if short in reporters else ""
 
 
-def _short(name: str) -> str:
-    """Strip the collection from `name` if it is one whose callbacks our reporters replace."""
-    home, _, short = name.strip().rpartition(".")
-    return short if not home or home in _HOMES else name
+def _strip_collection(name: str) -> str:
+    """Return `name` without its collection, if built-in reporters replace that collection's callbacks."""
+    collection, _, short = name.strip().rpartition(".")
+    return short if not collection or collection in _REPLACED_COLLECTIONS else name

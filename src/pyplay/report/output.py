@@ -1,4 +1,4 @@
-"""The output streams of reporters, and the processing applied to all their text."""
+"""The output streams that reporters write to, with secret masking, escaping and colours."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.report.colour import PALETTE, paint
 from pyplay.report.diffs import diff_text
 from pyplay.report.events import Reporter, RunEnd
-from pyplay.report.shown import exact, printable
+from pyplay.report.shown import escape_for_file, printable
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -17,13 +17,21 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Output:
-    """Standard output and error of a run.
+    """Standard output and standard error of a command, and the settings for writing to them.
 
-    `out` and `err` take finished text (with newline); `mask` removes secrets from it; `width` is the number of columns
-    banners fill; `verbosity` counts -v; `muted` are codes and severities of suppressed warnings. `exact` and
-    `exact_err` mean that the stream is not a terminal, so host data is not escaped. `palette` has the colours,
-    `diff_context` is the number of lines around a difference. `core_form`: warnings begin as ansible-core's do.
-    `warned` collects the warnings that were shown; reporters that are made later skip those.
+    Attributes:
+        out: Writes finished text, including its newline, to standard output. `err` does so for standard error.
+        colour: Whether standard output gets colours. `colour_err` is the same for standard error.
+        exact: Whether standard output is not a terminal, so control characters from hosts need no escaping. `exact_err`
+            is the same for standard error.
+        verbosity: The number of `-v` options.
+        width: The number of columns that banners fill.
+        mask: Removes secrets from a text.
+        muted: The codes and severities of the warnings to suppress.
+        palette: The ANSI colour code for each kind of text.
+        diff_context: The number of unchanged lines around each change in a diff.
+        core_form: Whether warnings start with ansible-core's prefix, `[WARNING]:`.
+        warned: The warnings shown so far. Reporters that are created later do not repeat them.
     """
 
     out: Callable[[str], object]
@@ -43,11 +51,11 @@ class Output:
 
     def safe(self, text: str) -> str:
         """Escape `text`, which may come from a host, for standard output."""
-        return exact(text) if self.exact else printable(text)
+        return escape_for_file(text) if self.exact else printable(text)
 
     def safe_error(self, text: str) -> str:
         """Escape `text`, which may come from a host, for standard error."""
-        return exact(text) if self.exact_err else printable(text)
+        return escape_for_file(text) if self.exact_err else printable(text)
 
     def line(self, text: str, colour: str = "") -> None:
         """Write `text` and a newline to standard output."""
@@ -61,19 +69,19 @@ class Output:
 
     def banner(self, text: str) -> None:
         """Write an empty line and `text` as a banner."""
-        self.line(f"\n{banner(text, self.width)}")
+        self.line(f"\n{format_banner(text, self.width)}")
 
     def painted(self, text: str, colour: str) -> str:
-        """Return `text` in the named colour, where standard output has colours."""
+        """Return `text` in the palette colour `colour`, or unchanged if standard output has no colours."""
         return paint(text, self.palette[colour]) if colour and self.colour else text
 
     def diff(self, diff: Any) -> str:
-        """Return the text that shows a result's `diff`, "" for nothing to show."""
+        """Return a result's `diff` as text, or "" if there is nothing to show."""
         return diff_text(diff, self.safe, context=self.diff_context, palette=self.palette if self.colour else None)
 
 
 class Flusher(Reporter):
-    """Flushes output in batches. It must come after the reporters that write it."""
+    """A reporter that flushes the output once per burst of events. Add it after the reporters that write."""
 
     def __init__(self, flush: Callable[[], object]) -> None:
         self._flush = flush
@@ -88,6 +96,6 @@ class Flusher(Reporter):
         self._flush()
 
 
-def banner(text: str, width: int = 79) -> str:
-    """Return a banner line: the text, filled up to one more than `width` columns with at least three stars."""
+def format_banner(text: str, width: int = 79) -> str:
+    """Return `text` followed by at least three stars, filling `width` + 1 columns, as Ansible's banners do."""
     return f"{text} {'*' * max(3, width - len(text))}"

@@ -1,4 +1,4 @@
-"""Task locations in the format that events use."""
+"""Parse the `file:line:column` locations in events, and show the source lines that they point to."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _BEFORE_PASSWORD = late_pattern(
 
 
 def origin_at(path: str) -> Origin | None:
-    """Return the origin that `file:line:column` spells, None for no path."""
+    """Parse `file:line:column`, `file:line` or `file` into an Origin. Return None for an empty `path`."""
     file, _, rest = path.partition(":")
     parts = path.rsplit(":", 2)
     if len(parts) == 3 and parts[1].isdigit() and parts[2].isdigit():
@@ -28,14 +28,14 @@ def origin_at(path: str) -> Origin | None:
 
 
 def line_of(path: str) -> str:
-    """Return `file:line` of `file:line:column`."""
+    """Strip the column: `site.yml:9:13` → `site.yml:9`."""
     return path.rpartition(":")[0]
 
 
 def excerpt(origin: Origin | None, *, private: bool = False) -> str:
-    """Return the place and the line itself with a caret under it, or "" if nothing is known.
+    """Return the location `origin` and its source line with a caret under it, or "" if `origin` is None.
 
-    The line of a `private` task may hold what no_log hides: it is left out.
+    The source line of a `private` (no_log) task is left out, because it may contain a secret.
     """
     if not origin:
         return ""
@@ -45,7 +45,8 @@ def excerpt(origin: Origin | None, *, private: bool = False) -> str:
 def without_password(diagnostic: Diagnostic) -> Diagnostic:
     """Return `diagnostic` with its source line cut off where a password begins.
 
-    Hosts decide which tasks fail or warn, and so which lines are shown. A single line does not show where a value ends.
+    A host can make any task fail or warn, so any line of a playbook may end up in the output. The whole rest of the
+    line is masked, because the end of the value cannot be found reliably from a single line.
     """
     if diagnostic.origin is None or diagnostic.source is not None:
         return diagnostic

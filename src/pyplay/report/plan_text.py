@@ -1,4 +1,8 @@
-"""The text of a plan, made from its document (`plan.document`)."""
+"""Print a plan as text. The input is the document that `pyplay plan --json` prints (see `plan.document`).
+
+A *step* is one task or loop item on one host. It is *settled* if no earlier step can affect it, *undecided* if it
+cannot be predicted at all, and *contingent* if it runs only after a failure.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +21,7 @@ if TYPE_CHECKING:
 
 JsonObject = Mapping[str, Any]
 
-_SIGNS = {  # the sign, its colour, and what the legend calls it
+_SIGNS = {  # by kind of step: the sign, its colour, and its description in the legend
     "create": ("+", "diff+", "create"),
     "update": ("~", "changed", "update"),
     "replace": ("-/+", "diff-", "remove, then create"),
@@ -36,7 +40,7 @@ _TOTALS = {
     "remove": "to remove", "may_change": "may change", "undecided": "undecided",
 }  # fmt: skip
 _CAUSES = {"drift": " (drift put back)", "wanted": " (wanted change)", "both": " (drift put back, and wanted change)"}
-_NAMED_HOSTS = 6
+_MAX_NAMED_HOSTS = 6
 _INDENT = " " * 8
 
 
@@ -45,48 +49,50 @@ class PlanText:
 
     def __init__(self, output: Output) -> None:
         self._output = output
-        self._used: set[str] = set()
+        self._used_signs: set[str] = set()
 
     def write(self, document: JsonObject) -> None:
-        """Write the plan: a block for each set of equal hosts, then the totals."""
+        """Write the plan: one block for each set of hosts with identical steps, then the totals."""
         write_removals(self._output, document["orphans"], "Orphans on ")
         blocks: dict[tuple[str, ...], list[str]] = {}
         for group in document["groups"]:
-            blocks.setdefault(tuple(self._group(group)), []).extend(group["hosts"])
+            blocks.setdefault(tuple(self._group_lines(group)), []).extend(group["hosts"])
         for lines, hosts in blocks.items():
             if lines:
-                self._output.out("\n".join((self._output.painted(self._hosts(hosts), "highlight"), *lines, "", "")))
+                self._output.out(
+                    "\n".join((self._output.painted(self._format_hosts(hosts), "highlight"), *lines, "", ""))
+                )
         for play in document["undecided_plays"]:
-            self._output.line(self._line("undecided", f"play {play['address']}"))
-            self._output.line(_detail(f"depends on {play['reason']}"))
-            self._output.line(_detail("anything not shown above runs as in a plain run") + "\n")
-        legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used}
+            self._output.line(self._format_line("undecided", f"play {play['address']}"))
+            self._output.line(_detail_line(f"depends on {play['reason']}"))
+            self._output.line(_detail_line("anything not shown above runs as in a plain run") + "\n")
+        legend = {sign: word for kind, (sign, _, word) in _SIGNS.items() if kind in self._used_signs}
         if legend:
             self._output.line("   ".join(f"{sign} {word}" for sign, word in legend.items()))
-        for line in (*_advice(document), summary(document)):
+        for line in (*_advice_lines(document), summary(document)):
             self._output.line(line)
 
-    def _hosts(self, hosts: Sequence[str]) -> str:
-        if len(hosts) <= _NAMED_HOSTS or self._output.verbosity:
+    def _format_hosts(self, hosts: Sequence[str]) -> str:
+        if len(hosts) <= _MAX_NAMED_HOSTS or self._output.verbosity:
             return _one_line(", ".join(hosts)) + ":"
         return f"{_one_line(', '.join(hosts[:3]))} and {len(hosts) - 3} more hosts:"
 
-    def _group(self, group: JsonObject) -> Iterator[str]:
+    def _group_lines(self, group: JsonObject) -> Iterator[str]:
         steps: list[JsonObject] = group["steps"]
         if group["status"] != "planned":
             failures = [step for step in steps if step["verdict"] == "failure"]
             for step in failures[-1:]:
-                yield from self._step(step, "")
+                yield from self._step_lines(step, "")
             yield f"      {group['status']}{'' if failures else ' because of another host'}: apply skips it"
             return
         reason = ""
-        for folded, run in groupby(filter(self._is_shown, steps), lambda step: step["verdict"] == "contingent"):
-            if folded and not self._output.verbosity:
+        for is_contingent, run in groupby(filter(self._is_shown, steps), lambda step: step["verdict"] == "contingent"):
+            if is_contingent and not self._output.verbosity:
                 names = ", ".join(dict.fromkeys(step["task"] for step in run))
-                yield self._line("contingent", f"if something above fails: {names}")
+                yield self._format_line("contingent", f"if something above fails: {names}")
                 continue
             for step in run:
-                yield from self._step(step, reason)
+                yield from self._step_lines(step, reason)
                 reason = step["reason"]
 
     def _is_shown(self, step: JsonObject) -> bool:
@@ -97,9 +103,9 @@ class PlanText:
         may_stop = traits_of(step["module"]).may_stop
         return may_stop or not step["harmless"] or step["verdict"] == "action"
 
-    def _step(self, step: JsonObject, last_reason: str) -> Iterator[str]:
+    def _step_lines(self, step: JsonObject, last_reason: str) -> Iterator[str]:
         verdict, settled = step["verdict"], step["settled"]
-        about = (
+        task_label = (
             ("handler: " if step["handler"] else "") + step["task"] + (f", on {step['scope']}" if step["scope"] else "")
         )
         resources: list[JsonObject] = step["resources"] if verdict in ("none", "change") else []
@@ -112,45 +118,51 @@ class PlanText:
             )
             kind = "unsettled" if not settled and change in ("create", "update") else change
             name += _CAUSES.get(resource["cause"], "")
-            yield self._line(kind, name + (", may change" if change == "none" and not settled else ""), about)
+            yield self._format_line(
+                kind, name + (", may change" if change == "none" and not settled else ""), task_label
+            )
             yield from (
-                _detail(_attribute(each))
+                _detail_line(_format_attribute(each))
                 for each in resource["attributes"]
                 if each["name"] != "content" or not step["diff"]
             )
         if not resources:
             subject = f"{short_name(step['module'])} {step['subject']}".strip()
-            yield self._line(verdict, subject + (", may change" if verdict == "none" and not settled else ""), about)
-        yield from self._diff(step["diff"])
+            yield self._format_line(
+                verdict, subject + (", may change" if verdict == "none" and not settled else ""), task_label
+            )
+        yield from self._diff_lines(step["diff"])
         if step["replacement"]:
-            yield from self._replacement(step["replacement"])
+            yield from self._replacement_lines(step["replacement"])
         if verdict == "failure":
-            yield from (_detail(step["reason"]), _detail(f"at {step['place']}"))
+            yield from (_detail_line(step["reason"]), _detail_line(f"at {step['place']}"))
         elif step["reason"] and (step["reason"] != last_reason or verdict == "undecided"):
-            yield _detail(f"depends on {step['reason']}")
+            yield _detail_line(f"depends on {step['reason']}")
         if step["open_ended"]:
-            yield _detail("its tasks, and tasks that use its variables, are not checked against the plan")
+            yield _detail_line("its tasks, and tasks that use its variables, are not checked against the plan")
 
-    def _replacement(self, replacement: JsonObject) -> Iterator[str]:
-        yield from map(_detail, replacement["notes"])
+    def _replacement_lines(self, replacement: JsonObject) -> Iterator[str]:
+        yield from map(_detail_line, replacement["notes"])
         if replacement["removals"]:
-            yield _detail("right before it:" if replacement["removes_first"] else "after all tasks have succeeded:")
+            yield _detail_line(
+                "right before it:" if replacement["removes_first"] else "after all tasks have succeeded:"
+            )
             yield from (" " * 6 + line for line in removal_lines(self._output, replacement["removals"]))
 
-    def _diff(self, text: str) -> Iterator[str]:
+    def _diff_lines(self, text: str) -> Iterator[str]:
         lines = text.rstrip("\n").split("\n") if text.strip() else []
         if sum(line.startswith("--- before") for line in lines) == 1 and lines[0].startswith("--- before"):
-            lines = lines[2:]  # the line above names the file
+            lines = lines[2:]  # drop the diff's header: the step's line already names the file
         for line in lines:
             yield _INDENT + self._output.painted(
                 printable(line), f"diff{line[0]}" if line[:1] in ("+", "-", "@") else ""
             )
 
-    def _line(self, kind: str, subject: str, about: str = "") -> str:
+    def _format_line(self, kind: str, subject: str, task_label: str = "") -> str:
         sign, colour, _ = _SIGNS[kind]
-        self._used.add(kind)
+        self._used_signs.add(kind)
         return self._output.painted(f"{sign:>5} {_one_line(subject)}", colour) + (
-            f"  [{_one_line(about)}]" if about else ""
+            f"  [{_one_line(task_label)}]" if task_label else ""
         )
 
 
@@ -160,8 +172,8 @@ def summary(document: JsonObject) -> str:
     hosts = dict.fromkeys(("planned", "failed", "unreachable"), 0)
     for group in document["groups"]:
         hosts[group["status"]] += len(group["hosts"])
-    planned = counted(hosts.pop("planned"), "host")
-    left_out = ", ".join(f"{counted(count, 'host')} {status}" for status, count in hosts.items() if count)
+    planned = pluralize(hosts.pop("planned"), "host")
+    left_out = ", ".join(f"{pluralize(count, 'host')} {status}" for status, count in hosts.items() if count)
     end = f" Not planned: {left_out}." if left_out else ""
     if orphans := totals_text(document["orphans"]):
         end += f" Orphans: {orphans}" + ("." if document["orphans"]["prunes"] else ", but only with --prune.")
@@ -169,17 +181,17 @@ def summary(document: JsonObject) -> str:
         return f"No plan was made: {left_out}."
     if not document["has_work"]:
         return f"Nothing to do on {planned}: {totals['unchanged']} unchanged.{end}"
-    changes = ", ".join(f"{totals[name]} {words}" for name, words in _TOTALS.items() if totals[name]) or "no changes"
-    actions = f"; {counted(totals['actions'], 'action')}" if totals["actions"] else ""
+    changes = ", ".join(f"{totals[name]} {label}" for name, label in _TOTALS.items() if totals[name]) or "no changes"
+    actions = f"; {pluralize(totals['actions'], 'action')}" if totals["actions"] else ""
     return f"Plan for {planned}: {changes}{actions}.{end}"
 
 
-def counted(count: int, noun: str) -> str:
-    """Return a number with its noun: 1 host, 2 hosts."""
+def pluralize(count: int, noun: str) -> str:
+    """Return `count` followed by `noun` in singular or plural: `1 host`, `2 hosts`."""
     return f"{count} {noun}{'' if count == 1 else 's'}"
 
 
-def _advice(document: JsonObject) -> Iterator[str]:
+def _advice_lines(document: JsonObject) -> Iterator[str]:
     steps = (step for group in document["groups"] for step in group["steps"])
     names = dict.fromkeys(f"'{step['decided_by']}'" for step in steps if step["decided_by"] and not step["harmless"])
     if names:
@@ -187,20 +199,20 @@ def _advice(document: JsonObject) -> Iterator[str]:
         yield f"For a more complete plan, let plans run {tasks}: set `check_mode: false` and `changed_when: false`."
 
 
-def _attribute(attribute: JsonObject) -> str:
+def _format_attribute(attribute: JsonObject) -> str:
     name = attribute["name"]
     if name in ("content", "password") and not attribute["unknown"]:
         return f"{name}: (not shown)"
-    before = "" if attribute["before"] is None else f"{_value(attribute['before'])} -> "
-    after = "(known after apply)" if attribute["unknown"] else _value(attribute["after"])
+    before = "" if attribute["before"] is None else f"{_format_value(attribute['before'])} -> "
+    after = "(known after apply)" if attribute["unknown"] else _format_value(attribute["after"])
     return f"{name}: {before}{after}{' (the newest now)' if attribute['moving'] and not attribute['unknown'] else ''}"
 
 
-def _value(value: Any) -> str:
+def _format_value(value: Any) -> str:
     return value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False)
 
 
-def _detail(text: str) -> str:
+def _detail_line(text: str) -> str:
     return _INDENT + _one_line(text)
 
 

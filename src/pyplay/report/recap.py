@@ -13,18 +13,23 @@ if TYPE_CHECKING:
     from pyplay.report.output import Output
 
 
-def recap_line(host: str, s: HostStats, output: Output) -> str:
+def recap_line(host: str, stats: HostStats, output: Output) -> str:
     """Return the recap's line of `host`."""
-    colour = "error" if s.failed or s.unreachable else "changed" if s.changed else "ok"
-    counts = (("ok", s.ok, "ok"), ("changed", s.changed, "changed"), ("unreachable", s.unreachable, "unreachable"),
-              ("failed", s.failed, "error"), ("skipped", s.skipped, "skip"), ("rescued", s.rescued, "ok"),
-              ("ignored", s.ignored, "warn"))  # fmt: skip
-    figures = " ".join(output.painted(f"{name}={n:<4}", tint) if n else f"{name}={n:<4}" for name, n, tint in counts)
+    colour = "error" if stats.failed or stats.unreachable else "changed" if stats.changed else "ok"
+    counts = (
+        ("ok", stats.ok, "ok"), ("changed", stats.changed, "changed"),
+        ("unreachable", stats.unreachable, "unreachable"), ("failed", stats.failed, "error"),
+        ("skipped", stats.skipped, "skip"), ("rescued", stats.rescued, "ok"), ("ignored", stats.ignored, "warn"),
+    )  # fmt: skip
+    counters = " ".join(
+        output.painted(f"{name}={n:<4}", counter_colour) if n else f"{name}={n:<4}"
+        for name, n, counter_colour in counts
+    )
     shown = output.safe(host)
-    return f"{output.painted(shown, colour)}{' ' * (26 - len(shown))} : {figures}"
+    return f"{output.painted(shown, colour)}{' ' * (26 - len(shown))} : {counters}"
 
 
 def custom_lines(custom: Mapping[str, Any], safe: Callable[[str], str]) -> Iterator[str]:
-    """Yield a line per host with the values of set_stats, and the run-wide ones under `RUN`."""
+    """Yield one line per host with its `set_stats` values. Values for the whole run are labelled `RUN`."""
     for name in sorted(custom):
         yield safe(f"\t{'RUN' if name == '_run' else name}: {dump(custom[name])}")

@@ -1,6 +1,6 @@
-"""Plays, tasks, results and statistics as the mappings that machine-readable reports consist of.
+"""Convert plays, tasks, results and statistics to the mappings (*records*) that the JSON reporters print.
 
-Their keys match Ansible's callbacks `json` and `jsonl`, which existing parsers expect.
+The keys match those of Ansible's callbacks `json` and `jsonl`, so that existing parsers keep working.
 """
 
 from __future__ import annotations
@@ -8,7 +8,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.report.places import line_of
-from pyplay.report.shown import NO_TRACEBACK, censored
+from pyplay.report.shown import NO_TRACEBACK, censor
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -16,10 +16,10 @@ if TYPE_CHECKING:
     from pyplay.report.events import HostStats, PlayStart, TaskStart
     from pyplay.workers.contract.messages import ItemResult, TaskResult
 
-_OF_STATE = ("failed", "skipped")
-"""Keys that appear only in a whole task's record, and only if true."""
-_OF_CALLBACKS = ("_ansible_verbose_always", "_ansible_verbose_override")
-"""Keys that are not registered, but passed to callbacks."""
+_STATE_KEYS = ("failed", "skipped")
+"""Keys that are left out of loop items, and appear in a task's record only if they are true."""
+_CALLBACK_KEYS = ("_ansible_verbose_always", "_ansible_verbose_override")
+"""Internal keys that `register` drops, but that callbacks receive."""
 
 
 def identifier(number: int) -> str:
@@ -28,7 +28,7 @@ def identifier(number: int) -> str:
 
 
 def play_record(play: PlayStart, number: int, duration: Mapping[str, str]) -> dict[str, Any]:
-    """Return the record of a play, the run's `number`th."""
+    """Return the record of a play. `number` is its position in the run, starting at 1."""
     return {
         "duration": duration,
         "id": identifier(number),
@@ -42,20 +42,20 @@ def task_record(task: TaskStart, duration: Mapping[str, str]) -> dict[str, Any]:
     return {"duration": duration, "id": identifier(task.id), "name": task.name, "path": line_of(task.path)}
 
 
-class Labels:
+class LoopLabels:
     """The labels of loop items by host, kept until the host's loop ends."""
 
     def __init__(self) -> None:
         self._labels: dict[str, list[Any]] = {}
 
-    def take(self, item: ItemResult) -> None:
-        """Keep the label of an item that ended: by default, the item."""
+    def add(self, item: ItemResult) -> None:
+        """Store the label of a finished loop item. Without `loop_control.label`, the label is the item itself."""
         if not item.retry:
             value = item.result.get(str(item.result.get("ansible_loop_var", "item")))
             self._labels.setdefault(item.host, []).append(value if item.label is None else item.label)
 
-    def of(self, host: str) -> list[Any]:
-        """Return the labels of the loop that ended on `host`."""
+    def pop_for(self, host: str) -> list[Any]:
+        """Remove and return the labels of the loop that has just ended on `host`."""
         return self._labels.pop(host, [])
 
 
@@ -65,38 +65,38 @@ def included_record(action: str) -> dict[str, Any]:
 
 
 def result_record(ended: TaskResult, action: str, labels: Sequence[Any], *, verbosity: int) -> dict[str, Any]:
-    """Return the record of a result: all that was registered, and the `action` as the playbook names it.
+    """Return the record of a task's result: the values that `register` would store, plus `action`.
 
-    `labels` are the loop items' labels.
+    `action` is the module's name as written in the playbook, and `labels` are the labels of the loop items.
     """
-    known = censored(ended.result, private=ended.private, looped=ended.looped)
-    record = _kept(known, verbosity, private=ended.private)
+    result = censor(ended.result, private=ended.private, looped=ended.looped)
+    record = _filter_keys(result, verbosity, private=ended.private)
     if ended.looped:
-        items = known.get("results") or ()
-        record["results"] = [_kept(item, verbosity, private=ended.private) for item in items]
+        items = result.get("results") or ()
+        record["results"] = [_filter_keys(item, verbosity, private=ended.private) for item in items]
         for item, label in zip(record["results"], () if ended.private else labels, strict=False):
             item["_ansible_item_label"] = label
     if ended.delegate and not ended.private:
         address = {"ansible_host": ended.delegate_address} if ended.delegate_address else {}
         record["_ansible_delegated_vars"] = {"ansible_delegated_host": ended.delegate, **address}
-    record.update({key: True for key, holds in zip(_OF_STATE, (ended.failed, ended.skipped), strict=True) if holds})
+    record.update({key: True for key, is_set in zip(_STATE_KEYS, (ended.failed, ended.skipped), strict=True) if is_set})
     record["action"] = action
     return record
 
 
-def _kept(result: Mapping[str, Any], verbosity: int, *, private: bool) -> dict[str, Any]:
-    kept = {
+def _filter_keys(result: Mapping[str, Any], verbosity: int, *, private: bool) -> dict[str, Any]:
+    record = {
         key: value
         for key, value in result.items()
-        if key not in _OF_STATE and (key in _OF_CALLBACKS or not str(key).startswith("_ansible_"))
+        if key not in _STATE_KEYS and (key in _CALLBACK_KEYS or not str(key).startswith("_ansible_"))
     }
     if verbosity < 3:
-        kept.pop("invocation", None)
-        if "exception" in kept:
-            kept["exception"] = NO_TRACEBACK
+        record.pop("invocation", None)
+        if "exception" in record:
+            record["exception"] = NO_TRACEBACK
     if private:
-        kept["_ansible_no_log"] = True
-    return kept
+        record["_ansible_no_log"] = True
+    return record
 
 
 def stats_record(stats: Mapping[str, HostStats]) -> dict[str, dict[str, int]]:

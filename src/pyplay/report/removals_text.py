@@ -1,4 +1,7 @@
-"""The text of removals, made from their document (`plan.removals.document`)."""
+"""Print the removals of `--prune`, `destroy` and `undo` as text. The input comes from `plan.removals.document`.
+
+Each removal has a *fate*: the resource is removed, restored, forgotten by the ledger or kept, or the removal fails.
+"""
 
 from __future__ import annotations
 
@@ -13,23 +16,26 @@ if TYPE_CHECKING:
 
     from pyplay.report.output import Output
 
-_FATES = {  # the sign, its colour, what follows the name, and the words of the totals
+_FATES = {  # by fate: the sign, its colour, the text after the resource's name, and the label in the totals
     "remove": ("-", "diff-", "", "to remove"),
     "restore": ("~", "changed", ", restored", "to restore"),
     "forget": (".", "skip", ", left in place and forgotten", "to forget"),
     "keep": ("=", "", ", kept", "to keep"),
     "fail": ("x", "error", ", fails", "failed"),
 }
-_NAMED_HOSTS = 6
-_NAMED_ALONG = 10  # paths that came along with one task: an archive may have thousands
+_MAX_NAMED_HOSTS = 6
+_MAX_IMPLIED_PATHS = 10  # per task; unpacking one archive may create thousands of paths
 
 
 def write_removals(output: Output, document: Mapping[str, Any], heading: str = "") -> None:
-    """Write a block for each set of equal hosts, then the notes. `heading` precedes the names of the hosts."""
+    """Write one block for each set of hosts with identical removals, then the notes.
+
+    `heading` is printed before the host names of each block.
+    """
     for group in document["groups"]:
         hosts = group["hosts"]
-        folds = len(hosts) > _NAMED_HOSTS and not output.verbosity
-        names = f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts" if folds else ", ".join(hosts)
+        is_abridged = len(hosts) > _MAX_NAMED_HOSTS and not output.verbosity
+        names = f"{', '.join(hosts[:3])} and {len(hosts) - 3} more hosts" if is_abridged else ", ".join(hosts)
         title = output.painted(one_line(f"{heading}{names}:"), "highlight")
         output.out("\n".join((title, *removal_lines(output, group["removals"]), "", "")))
     for note in document["notes"]:
@@ -37,35 +43,35 @@ def write_removals(output: Output, document: Mapping[str, Any], heading: str = "
 
 
 def totals_text(document: Mapping[str, Any]) -> str:
-    """Return how many resources have each fate; empty if there are none."""
+    """Return the totals, such as `2 to remove, 1 to restore`, or "" if there are no removals."""
     return ", ".join(f"{count} {_FATES[fate][3]}" for fate, count in document["totals"].items() if count)
 
 
 def removal_lines(output: Output, removals: Sequence[Mapping[str, Any]]) -> Iterator[str]:
-    """Yield the lines of `removals`, with the actions around them."""
-    along: Counter[str] = Counter()
+    """Yield the lines for `removals`, including their `before_destroy` and `after_destroy` actions."""
+    implied_counts: Counter[str] = Counter()
     for removal in removals:
-        sign, colour, words, _ = _FATES[removal["fate"]]
-        yield from _actions(output, removal, "before_destroy")
+        sign, colour, suffix, _ = _FATES[removal["fate"]]
+        yield from _action_lines(output, removal, "before_destroy")
         if removal["implied"] and (removal["kind"], removal["fate"]) == ("path", "remove") and not output.verbosity:
-            along[removal["task"]] += 1
-            if along[removal["task"]] > _NAMED_ALONG and not removal["after_destroy"]:
+            implied_counts[removal["task"]] += 1
+            if implied_counts[removal["task"]] > _MAX_IMPLIED_PATHS and not removal["after_destroy"]:
                 continue
-        subject = output.painted(one_line(f"{sign:>5} {removal['kind']} {removal['id']}{words}"), colour)
+        subject = output.painted(one_line(f"{sign:>5} {removal['kind']} {removal['id']}{suffix}"), colour)
         yield f"{subject}  [{'came with: ' if removal['implied'] else ''}{one_line(removal['task'])}]"
-        details = (*map(_attribute, removal["attributes"]), removal["reason"])
+        details = (*map(_format_attribute, removal["attributes"]), removal["reason"])
         yield from (" " * 8 + one_line(detail) for detail in details if detail)
-        yield from _actions(output, removal, "after_destroy")
-    for task, count in along.items():
-        if count > _NAMED_ALONG:
-            yield one_line(f"    - {count - _NAMED_ALONG} more paths; -v lists them  [came with: {task}]")
+        yield from _action_lines(output, removal, "after_destroy")
+    for task, count in implied_counts.items():
+        if count > _MAX_IMPLIED_PATHS:
+            yield one_line(f"    - {count - _MAX_IMPLIED_PATHS} more paths; -v lists them  [came with: {task}]")
 
 
-def _actions(output: Output, removal: Mapping[str, Any], event: str) -> Iterator[str]:
+def _action_lines(output: Output, removal: Mapping[str, Any], event: str) -> Iterator[str]:
     return (f"{output.painted(one_line(f'    ! {name}'), 'changed')}  [{event}]" for name in removal[event])
 
 
-def _attribute(attribute: Mapping[str, Any]) -> str:
+def _format_attribute(attribute: Mapping[str, Any]) -> str:
     sides = [side for side in (attribute["before"], attribute["after"]) if side is not None]
     values = " -> ".join(side if side and isinstance(side, str) else json.dumps(side) for side in sides)
     return f"{attribute['name']}: {values or '(not shown)'}"

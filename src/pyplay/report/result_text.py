@@ -10,28 +10,29 @@ from pyplay.report.shown import clean, is_verbose
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from pyplay.report.look import ResultFormat
+    from pyplay.report.display_options import ResultFormat
 
 
 def result_text(
     result: Mapping[str, Any], action: str, form: ResultFormat, *, verbosity: int, pretty: bool | None = None
 ) -> str:
-    """Format `result` according to the settings. Host data is not escaped.
+    """Format `result` in the format `form`. The caller must escape the text, which may come from a host.
 
-    `pretty` selects multi-line JSON if the settings do not decide; with None, the result decides.
+    JSON is indented if `form.pretty` is true. If that is None, the argument `pretty` decides. If both are None, verbose
+    results such as those of `debug` are indented.
     """
     shown = clean(result, verbosity=verbosity, action=action)
     if form.sections:
-        from pyplay.report.sections import with_sections  # noqa: PLC0415  # only if it is wanted
+        from pyplay.report.sections import with_sections  # noqa: PLC0415  # only the `debug` reporter needs it
 
         return with_sections(shown, form.indent)
     if form.yaml:
-        from pyplay.report.yaml_dump import dump_yaml  # noqa: PLC0415  # as above
+        from pyplay.report.yaml_dump import dump_yaml  # noqa: PLC0415  # PyYAML's dumper is slow to import
 
         return dump_yaml(shown, form)
     if form.pretty is not None:
         pretty = form.pretty
     elif pretty is None:
         pretty = is_verbose(result)
-    several = pretty or (verbosity > 2 and form.pretty is None)
-    return dump(shown, indent=form.indent if several else None)
+    is_multiline = pretty or (verbosity > 2 and form.pretty is None)
+    return dump(shown, indent=form.indent if is_multiline else None)

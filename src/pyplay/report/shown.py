@@ -10,10 +10,12 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 CENSORED = "the output has been hidden due to the fact that 'no_log: true' was specified for this result"
-_TOLD_OF_PRIVATE = ("attempts", "changed", "retries")
+_KEYS_KEPT_UNDER_NO_LOG = ("attempts", "changed", "retries")
 NO_TRACEBACK = "(traceback unavailable)"
-_LOOP_NAMES = ("ansible_loop_var", "ansible_index_var", "ansible_loop")
-_HARMLESS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d") | {chr(c) for c in range(0x2000, 0x200B)}
+_LOOP_KEYS = ("ansible_loop_var", "ansible_index_var", "ansible_loop")
+_HARMLESS_CHARACTERS = frozenset("\n\t\u00a0\u1680\u202f\u205f\u3000\u200c\u200d") | {
+    chr(c) for c in range(0x2000, 0x200B)
+}
 """Non-printable characters that cannot control a terminal: newline, tab, Unicode spaces and joiners."""
 
 
@@ -28,7 +30,7 @@ def clean(result: Mapping[str, Any], *, verbosity: int = 0, action: str = "") ->
         shown.pop(key, None)
     skipped = shown.pop("skipped", False)
     if is_debug(action):
-        for key in ("changed", "skip_reason", *_LOOP_NAMES):
+        for key in ("changed", "skip_reason", *_LOOP_KEYS):
             shown.pop(key, None)
         if "msg" in shown and not skipped:
             shown = {"msg": shown["msg"]}
@@ -39,55 +41,58 @@ def clean(result: Mapping[str, Any], *, verbosity: int = 0, action: str = "") ->
 
 
 def _without_state(item: Any) -> Any:
-    """Return a loop item's result without the status that its own line showed; other values are unchanged."""
+    """Return a loop item's result without `failed` and `skipped`, which the item's own line has already shown.
+
+    A value that is not the result of a loop item is returned unchanged.
+    """
     if not isinstance(item, dict) or "ansible_loop_var" not in item:
         return item  # pyright: ignore[reportUnknownVariableType]  # any value
     values = cast("dict[str, Any]", item)
     return {key: value for key, value in values.items() if key not in ("failed", "skipped")}
 
 
-def censored(result: Mapping[str, Any], *, private: bool, looped: bool = False) -> Mapping[str, Any]:
-    """Return `result`, reduced to its changed status and attempt count if `private`.
+def censor(result: Mapping[str, Any], *, private: bool, looped: bool = False) -> Mapping[str, Any]:
+    """Apply no_log: if `private`, reduce `result` to a notice, `changed` and the number of attempts.
 
-    If it is `looped`, its items are reduced in the same way.
+    If `looped`, the results of the loop items are reduced in the same way.
     """
     if not private:
         return result
-    kept: dict[str, Any] = {"censored": CENSORED, "changed": False}
-    kept |= {key: result[key] for key in _TOLD_OF_PRIVATE if key in result}
+    censored: dict[str, Any] = {"censored": CENSORED, "changed": False}
+    censored |= {key: result[key] for key in _KEYS_KEPT_UNDER_NO_LOG if key in result}
     if "exception" in result:
-        kept["exception"] = NO_TRACEBACK
+        censored["exception"] = NO_TRACEBACK
     if looped and "results" in result:
-        kept["results"] = [censored(item, private=True) for item in result.get("results") or ()]
-    return kept
+        censored["results"] = [censor(item, private=True) for item in result.get("results") or ()]
+    return censored
 
 
-def is_gathered(result: Mapping[str, Any], action: str) -> bool:
+def is_gathered_facts(result: Mapping[str, Any], action: str) -> bool:
     """Whether `result` holds the facts from setup or gather_facts, which are too many to show at any verbosity."""
-    went_well = not any(result.get(state) for state in ("failed", "skipped", "unreachable"))
-    return "censored" not in result and traits_of(action).shown == "facts" and went_well
+    succeeded = not any(result.get(state) for state in ("failed", "skipped", "unreachable"))
+    return "censored" not in result and traits_of(action).shown == "facts" and succeeded
 
 
 def is_debug(action: str) -> bool:
-    """Whether `action`, short or full, is the debug module, whose message is all that is shown."""
+    """Whether `action`, a short or full name, is the `debug` module, whose results show only their message."""
     return traits_of(action).shown == "message"
 
 
 def is_verbose(result: Mapping[str, Any]) -> bool:
-    """Whether a result is shown without -v, as the one of debug is."""
+    """Whether the values of `result` are shown even without -v, as those of `debug` are."""
     return bool(result.get("_ansible_verbose_always"))
 
 
 def printable(text: str) -> str:
-    """Return `text` with control characters escaped, so that a host cannot steer the terminal."""
+    """Return `text` with control characters escaped, so that a host cannot send escape sequences to the terminal."""
     if text.isprintable():
         return text
     text = text.replace("\r\n", "\n")
-    return "".join(c if c.isprintable() or c in _HARMLESS else _escape(ord(c)) for c in text)
+    return "".join(c if c.isprintable() or c in _HARMLESS_CHARACTERS else _escape(ord(c)) for c in text)
 
 
-def exact(text: str) -> str:
-    """Return `text` for a file or program, changing only foreign line endings and unencodable characters."""
+def escape_for_file(text: str) -> str:
+    """Prepare `text` for a file or pipe: convert CRLF to LF, escape lone surrogates, and keep everything else."""
     if text.isprintable():
         return text
     text = text.replace("\r\n", "\n")
@@ -97,9 +102,10 @@ def exact(text: str) -> str:
 
 
 def _escape(code: int) -> str:
-    """Return the escape of a character; a byte that is not UTF-8 is carried as a surrogate and shown as the byte.
+    """Return the escape sequence for the character `code`.
 
-    Characters that JSON does not escape (DEL and above) get JSON-style escapes.
+    The surrogates U+DC80 to U+DCFF represent bytes that were not valid UTF-8, and are shown as those bytes. DEL and
+    higher characters get JSON-style escapes, so that a JSON text that contains them stays valid.
     """
     if 0xDC80 <= code <= 0xDCFF:
         return f"\\x{code - 0xDC00:02x}"

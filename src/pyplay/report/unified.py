@@ -11,32 +11,35 @@ if TYPE_CHECKING:
 
     Change = tuple[str, int, int, int, int]
 
-MOST = 3_000_000
+MAX_COMPARISONS = 3_000_000
 """How many pairs of equal lines a diff may examine: about half a second of work.
 
 Texts of a million lines stay below this limit if they barely differ.
 """
 
 
-class _TooMuch(Exception):  # noqa: N818  # a bound, not a fault
-    """The diff would compare more than `MOST` pairs of lines."""
+class _LimitExceeded(Exception):  # noqa: N818  # control flow, not an error
+    """The diff would compare more than `MAX_COMPARISONS` pairs of lines."""
 
 
 class _Matcher(SequenceMatcher[str]):
-    """A matcher that raises _TooMuch after `most` pairs of equal lines. Its running time depends on their number."""
+    """A SequenceMatcher that raises `_LimitExceeded` after examining `max_comparisons` pairs of equal lines.
 
-    def __init__(self, before: Sequence[str], after: Sequence[str], most: int) -> None:
+    The running time of SequenceMatcher is proportional to the number of such pairs.
+    """
+
+    def __init__(self, before: Sequence[str], after: Sequence[str], max_comparisons: int) -> None:
         super().__init__(None, before, after)
-        places: dict[str, list[int]] = getattr(self, "b2j")  # noqa: B009  # documented, but without a type
-        self._pairs = [0, *accumulate(1 + len(places.get(line, ())) for line in before)]
-        self._left = most
+        positions: dict[str, list[int]] = getattr(self, "b2j")  # noqa: B009  # documented, but without a type
+        self._pairs = [0, *accumulate(1 + len(positions.get(line, ())) for line in before)]
+        self._comparisons_left = max_comparisons
 
     def find_longest_match(self, alo: int = 0, ahi: int | None = None, blo: int = 0, bhi: int | None = None) -> Any:
         """Return the longest block of equal lines within these bounds."""
         end = len(self._pairs) - 1 if ahi is None else ahi
-        self._left -= self._pairs[end] - self._pairs[alo]
-        if self._left < 0:
-            raise _TooMuch
+        self._comparisons_left -= self._pairs[end] - self._pairs[alo]
+        if self._comparisons_left < 0:
+            raise _LimitExceeded
         return super().find_longest_match(alo, ahi, blo, bhi)
 
 
@@ -47,18 +50,18 @@ def unified_diff(
     after_header: str,
     context: int,
     *,
-    most: int = MOST,
+    max_comparisons: int = MAX_COMPARISONS,
 ) -> Iterator[str]:
-    """Yield the lines of a unified diff with `context` lines around each change, nothing for equal texts.
+    """Yield the lines of a unified diff with `context` lines around each change. Equal texts yield nothing.
 
-    If no minimal diff is found within `most` pairs of equal lines, everything between the first and last difference
-    becomes one change.
+    If finding the changes would take more than `max_comparisons`, everything between the first and the last difference
+    is shown as one change.
     """
     if before == after:
         return
     try:
-        groups = list(_Matcher(before, after, most).get_grouped_opcodes(context))
-    except _TooMuch:
+        groups = list(_Matcher(before, after, max_comparisons).get_grouped_opcodes(context))
+    except _LimitExceeded:
         groups = [_one_change(before, after, context)]
     yield f"--- {before_header}\n"
     yield f"+++ {after_header}\n"
@@ -81,9 +84,9 @@ def _range(start: int, end: int) -> str:
 
 def _one_change(before: Sequence[str], after: Sequence[str], context: int) -> list[Change]:
     """Return one change between the texts' common prefix and suffix, with `context` lines around it."""
-    most = min(len(before), len(after))
-    head = next((n for n in range(most) if before[n] != after[n]), most)
-    tail = next((n for n in range(most - head) if before[-1 - n] != after[-1 - n]), most - head)
+    common_length = min(len(before), len(after))
+    head = next((n for n in range(common_length) if before[n] != after[n]), common_length)
+    tail = next((n for n in range(common_length - head) if before[-1 - n] != after[-1 - n]), common_length - head)
     old, new = len(before) - tail, len(after) - tail
     lead, trail = min(context, head), min(context, tail)
     return [

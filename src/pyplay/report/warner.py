@@ -1,4 +1,4 @@
-"""Warnings and deprecations, each once in a run."""
+"""Print warnings and deprecations, without repeating any within a run."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 _COLOURS = {Severity.DEPRECATION: "deprecate", Severity.NOTE: "verbose"}
-_HIDDEN = "this task's warnings are hidden by no_log"
+_NO_LOG_NOTICE = "this task's warnings are hidden by no_log"
 
 
 def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
@@ -31,9 +31,10 @@ def warning_text(diagnostic: Diagnostic, *, core_form: bool = False) -> str:
 
 
 class Warner:
-    """Writes warnings to standard error, once per message and place.
+    """Writes warnings to standard error, once per message and source location.
 
-    `ONCE_PER_RUN` and `ONCE_PER_LOCATION` list the warnings that are repeated even less often.
+    A warning whose code is in `ONCE_PER_RUN` is shown once per message, wherever it occurs. One whose code is in
+    `ONCE_PER_LOCATION` is shown once per location, whatever its message.
     """
 
     def __init__(self, output: Output) -> None:
@@ -45,11 +46,11 @@ class Warner:
         if diagnostic.code == PLUGIN_MESSAGE:
             self._output.error(self._output.safe_error(diagnostic.message))
             return
-        what = diagnostic.code if diagnostic.code in ONCE_PER_LOCATION and diagnostic.origin else diagnostic.message
-        key = (what, "" if diagnostic.code in ONCE_PER_RUN else str(diagnostic.origin or ""))
+        identity = diagnostic.code if diagnostic.code in ONCE_PER_LOCATION and diagnostic.origin else diagnostic.message
+        key = (identity, "" if diagnostic.code in ONCE_PER_RUN else str(diagnostic.origin or ""))
         if key in self._warned or not self._output.muted.isdisjoint((diagnostic.code, diagnostic.severity.value)):
             return
-        if diagnostic.code != "ssh":  # the steps of logins repeat
+        if diagnostic.code != "ssh":  # SSH debug messages are shown for every login
             self._warned.add(key)
             self._output.warned.add(key)
         colour = _COLOURS.get(diagnostic.severity, "warn")
@@ -57,10 +58,15 @@ class Warner:
         self._output.error(self._output.safe_error(text), colour)
 
     def of_result(self, result: Mapping[str, Any], path: str, *, private: bool) -> None:
-        """Write the warnings in the result of the task at `path`. If `private`, only say that there are some."""
+        """Write the warnings in `result`, which comes from the task at `path`.
+
+        Under no_log, report only that there are some.
+        """
         if private:
             if result.get("warnings") or result.get("deprecations"):
-                self.warn(Diagnostic("task-warning", _HIDDEN, origin_at(path), source="", severity=Severity.WARNING))
+                self.warn(
+                    Diagnostic("task-warning", _NO_LOG_NOTICE, origin_at(path), source="", severity=Severity.WARNING)
+                )
             return
         for text in result.get("warnings") or ():
             self.warn(Diagnostic("task-warning", str(text), origin_at(path), severity=Severity.WARNING))
@@ -69,7 +75,10 @@ class Warner:
 
 
 def _deprecation(entry: Any, path: str) -> Diagnostic:
-    """Return a deprecation from the result of the task at `path`. One found while rendering has its own origin."""
+    """Convert an `entry` of a result's `deprecations` to a Diagnostic.
+
+    It is located at the task's `path`, unless the entry has its own origin, as deprecations in templates do.
+    """
     fields: Mapping[str, Any] = cast("Mapping[str, Any]", entry) if isinstance(entry, dict) else {"msg": entry}
     return Diagnostic(
         str(fields.get("code") or "task-deprecation"),

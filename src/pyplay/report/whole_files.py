@@ -10,20 +10,20 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 
-def write_whole(path: str | os.PathLike[str], lines: Iterable[str]) -> None:
+def write_atomically(path: str | os.PathLike[str], lines: Iterable[str]) -> None:
     """Write `lines` to `path`. On OSError, the old file is kept and no temporary file remains."""
-    place = os.fspath(path)
-    if os.path.exists(place) and not os.path.isfile(place):  # noqa: PTH110, PTH113  # a pipe or device is written to
-        with open(place, "w", encoding="utf-8", errors="backslashreplace") as stream:  # noqa: PTH123
+    name = os.fspath(path)
+    if os.path.exists(name) and not os.path.isfile(name):  # noqa: PTH110, PTH113  # a pipe or device cannot be replaced
+        with open(name, "w", encoding="utf-8", errors="backslashreplace") as stream:  # noqa: PTH123
             stream.writelines(lines)
         return
-    target = os.path.realpath(place)
-    beside = f"{target}.{os.getpid()}~"
+    target = os.path.realpath(name)
+    temporary = f"{target}.{os.getpid()}~"
     try:
-        with open(beside, "w", encoding="utf-8", errors="backslashreplace") as stream:  # noqa: PTH123
+        with open(temporary, "w", encoding="utf-8", errors="backslashreplace") as stream:  # noqa: PTH123
             stream.writelines(lines)
-        os.replace(beside, target)  # noqa: PTH105
+        os.replace(temporary, target)  # noqa: PTH105
     except BaseException:
         with suppress(OSError):
-            os.unlink(beside)  # noqa: PTH108
+            os.unlink(temporary)  # noqa: PTH108
         raise

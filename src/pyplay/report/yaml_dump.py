@@ -8,25 +8,25 @@ from typing import TYPE_CHECKING, Any
 
 import yaml
 
-from pyplay.report.dump import writable
+from pyplay.report.dump import make_serializable
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
-    from pyplay.report.look import ResultFormat
+    from pyplay.report.display_options import ResultFormat
 
 _EXACT_INDENT = 2
-_yaml: Any = yaml  # its stubs leave the types of dumping open
+_yaml: Any = yaml  # PyYAML's type stubs for dumping are incomplete
 
 
 def dump_yaml(value: Any, form: ResultFormat) -> str:
-    """Return `value` as indented YAML, after a newline.
+    """Return `value` as indented YAML, preceded by a newline.
 
-    Unless `pretty` is False, multi-line strings are written as blocks without trailing spaces, which YAML could only
-    show escaped, and lines that repeat an output are left out.
+    Unless `form.pretty` is False, the output is simplified for reading. Multi-line strings become block scalars, with
+    trailing spaces removed because they would force quoting. A command's `stdout_lines` and `stderr_lines` are omitted.
     """
     exact = form.pretty is False
     text: str = _yaml.dump(
-        writable(value) if exact else _without_lines(writable(value)),
+        make_serializable(value) if exact else _omit_output_lines(make_serializable(value)),
         Dumper=_dumper(exact=exact),
         indent=_EXACT_INDENT if exact else form.indent,
         width=form.yaml_width,
@@ -36,34 +36,36 @@ def dump_yaml(value: Any, form: ResultFormat) -> str:
     return "\n" + indented(text.removesuffix("\n").removesuffix("\n..."), " " * form.indent)
 
 
-def _without_lines(value: Any) -> Any:
+def _omit_output_lines(value: Any) -> Any:
     if not isinstance(value, dict):
         return value
-    twice = [key for key in ("stdout", "stderr") if key in value and f"{key}_lines" in value and "cmd" in value]
-    return {**value, **{f"{key}_lines": "<omitted>" for key in twice}}  # pyright: ignore[reportUnknownVariableType]  # any mapping
+    duplicated = [key for key in ("stdout", "stderr") if key in value and f"{key}_lines" in value and "cmd" in value]
+    return {**value, **{f"{key}_lines": "<omitted>" for key in duplicated}}  # pyright: ignore[reportUnknownVariableType]  # any mapping
 
 
 @cache
 def _dumper(*, exact: bool) -> type[yaml.SafeDumper]:
     base: Any = getattr(yaml, "CSafeDumper", yaml.SafeDumper)  # libyaml's, where PyYAML was built with it
-    kind: Any = type("ResultDumper", (base,), {"ignore_aliases": lambda self, data: True})  # noqa: ARG005  # pyright: ignore[reportUnknownLambdaType]  # as PyYAML calls it
-    kind.add_representer(str, _exact_text if exact else _block_text)
-    return kind
+    dumper_class: Any = type("ResultDumper", (base,), {"ignore_aliases": lambda self, data: True})  # noqa: ARG005  # pyright: ignore[reportUnknownLambdaType]  # as PyYAML calls it
+    dumper_class.add_representer(str, _represent_exact if exact else _represent_readable)
+    return dumper_class
 
 
-def _block_text(dumper: Any, text: str) -> yaml.Node:
-    text = _encodable(text)
+def _represent_readable(dumper: Any, text: str) -> yaml.Node:
+    text = _escape_surrogates(text)
     if "\n" not in text:
         return dumper.represent_str(text)
     lines = (line.rstrip() for line in printable(text).expandtabs().splitlines())
     return dumper.represent_scalar("tag:yaml.org,2002:str", "\n".join(lines).rstrip(), style="|")
 
 
-def _exact_text(dumper: Any, text: str) -> yaml.Node:
+def _represent_exact(dumper: Any, text: str) -> yaml.Node:
     """Represent a multi-line string as a block if YAML allows it; otherwise the emitter quotes it."""
-    return dumper.represent_scalar("tag:yaml.org,2002:str", _encodable(text), style="|" if "\n" in text else None)
+    return dumper.represent_scalar(
+        "tag:yaml.org,2002:str", _escape_surrogates(text), style="|" if "\n" in text else None
+    )
 
 
-def _encodable(text: str) -> str:
+def _escape_surrogates(text: str) -> str:
     """Return `text` with escapes for lone surrogates, which libyaml cannot write."""
     return text if text.isascii() else text.encode("utf-8", "backslashreplace").decode()

@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from pyplay.engine.announcer import Announcer
+from pyplay.report.display_options import OutputOptions, ResultFormat
 from pyplay.report.events import HostStats, PlayStart
-from pyplay.report.look import OutputOptions, ResultFormat
 from pyplay.report.output import Output
 from pyplay.report.reporters.text import TextReporter
 from pyplay.workers.contract.messages import IncludeCall, ItemResult, JobReport, JobState, TaskResult

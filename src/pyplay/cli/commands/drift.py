@@ -30,7 +30,7 @@ def command(**params: Any) -> int:
     from pyplay.cli.planning.ledger.drift import find_drift  # noqa: PLC0415  # --help needs none of it
     from pyplay.cli.planning.ledger.opening import open_ledger, quiet_session  # noqa: PLC0415
     from pyplay.report.drift_text import write_drift  # noqa: PLC0415
-    from pyplay.report.masking import masked  # noqa: PLC0415
+    from pyplay.report.masking import mask_value  # noqa: PLC0415
 
     session = quiet_session(params)
     with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
@@ -39,7 +39,7 @@ def command(**params: Any) -> int:
     for part in document["hosts"].values():
         part["reason"] = session.secrets.mask(part["reason"])
         for attribute in (each for resource in part["drifted"] for each in resource["attributes"]):
-            attribute["found"] = masked(attribute["found"], session.secrets.mask)
+            attribute["found"] = mask_value(attribute["found"], session.secrets.mask)
     if params["as_json"]:
         session.screen.output.out(json.dumps(document, indent=2) + "\n")
     else:

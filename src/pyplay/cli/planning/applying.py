@@ -12,7 +12,7 @@ from pyplay.cli.running.run import run_playbooks
 from pyplay.engine.planning.applier import Applier
 from pyplay.engine.planning.owed import OwedHandlers
 from pyplay.plan.model import HostStatus, Plan
-from pyplay.report.plan_text import counted
+from pyplay.report.plan_text import pluralize
 from pyplay.report.removals_text import one_line
 from pyplay.resources.model import Change
 from pyplay.workers.planning.apply_mode import CONTRADICTION, ApplyMode, ApplyOptions
@@ -84,9 +84,9 @@ def _summary(applier: Applier) -> Iterator[str]:
         yield f"Ran outside the plan on {host}: {', '.join(dict.fromkeys(names))}"
     counts = {word: sum(applier.changes[change] for change in changes) for word, changes in _DONE.items()}
     changes = ", ".join(f"{count} {word}" for word, count in counts.items() if count) or "no changes"
-    yield f"Applied: {changes}" + (f"; {counted(applier.actions, 'action')}." if applier.actions else ".")
+    yield f"Applied: {changes}" + (f"; {pluralize(applier.actions, 'action')}." if applier.actions else ".")
 
 
 def _listed(tasks: Sequence[str]) -> str:
     names = list(dict.fromkeys(tasks))
-    return ", ".join(names[:_NAMED]) + (f" and {counted(len(names) - _NAMED, 'more task')}" if names[_NAMED:] else "")
+    return ", ".join(names[:_NAMED]) + (f" and {pluralize(len(names) - _NAMED, 'more task')}" if names[_NAMED:] else "")

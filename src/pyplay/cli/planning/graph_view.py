@@ -15,7 +15,7 @@ from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.engine.graph.pictures import pictures
 from pyplay.graph.document import document_of
 from pyplay.graph.formats import audit_lines, dot_lines, mermaid_lines
-from pyplay.report.names import Choice
+from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import printable
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ def show_graphs(params: Mapping[str, Any]) -> int:
 
 
 def _session(params: Mapping[str, Any]) -> Session:
-    return Session(params, choose_reporters=lambda _: Choice("null"))
+    return Session(params, choose_reporters=lambda _: ReporterChoice("null"))
 
 
 def _show(session: Session, plan: Plan | None) -> int:

@@ -18,8 +18,8 @@ from pyplay.engine.planning.planner import Planner
 from pyplay.plan.builder import PlanBuilder
 from pyplay.plan.document import document_of
 from pyplay.report.diffs import diff_text
-from pyplay.report.masking import masked
-from pyplay.report.names import Choice
+from pyplay.report.masking import mask_value
+from pyplay.report.names import ReporterChoice
 from pyplay.report.plan_text import PlanText
 from pyplay.resources.declarations import own_declarations
 from pyplay.workers.planning.journal import Journal
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
 
 def planning_session(params: Mapping[str, Any]) -> Session:
     """Return the session of a plan. It reports only warnings: nothing happens that a callback should record."""
-    return Session({**params, "planning": True}, choose_reporters=lambda _: Choice("null"))
+    return Session({**params, "planning": True}, choose_reporters=lambda _: ReporterChoice("null"))
 
 
 def preview(params: Mapping[str, Any], early: Zygote | None = None) -> tuple[dict[str, Any], Session]:
@@ -79,7 +79,7 @@ def describe(session: Session, plan: Plan) -> dict[str, Any]:
     """Return the document of `plan`, with the session's secrets masked."""
     diffs = partial(diff_text, safe=str, context=session.screen.output.diff_context)
     brief = bool(session.words.only_shown) and not (session.words.as_json or session.screen.output.verbosity)
-    return document_of(plan, partial(masked, mask=session.secrets.mask), diffs, brief=brief)
+    return document_of(plan, partial(mask_value, mask=session.secrets.mask), diffs, brief=brief)
 
 
 def show(document: Mapping[str, Any], output: Output, *, as_json: bool = False) -> None:

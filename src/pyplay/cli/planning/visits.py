@@ -12,7 +12,7 @@ from pyplay.cli.running.session import Session
 from pyplay.diagnostics.model import AD_HOC
 from pyplay.engine.context import Observer
 from pyplay.inventory.model import LOCALHOST_NAMES
-from pyplay.report.names import Choice
+from pyplay.report.names import ReporterChoice
 from pyplay.startup.dataclass import dataclass
 from pyplay.workers.planning.visits import ANSWER, Visit, VisitMode, as_options
 
@@ -79,7 +79,7 @@ def visit_hosts(
 def _quiet_session(session: Session) -> Session:
     """Return a session that reports only warnings, with a copy of the inventory."""
     params = {**session.words.params, **dict.fromkeys(_SELECTING)}
-    own = Session(params, choose_reporters=lambda _: Choice("null"), earlier=session)
+    own = Session(params, choose_reporters=lambda _: ReporterChoice("null"), earlier=session)
     own.prepare_visits(copy.deepcopy(session.inventory))
     own.inventory.add_group(_GROUP)
     return own

@@ -30,7 +30,7 @@ from pyplay.playset.sync.commands import Setup
 from pyplay.playset.sync.jobs import ProcessJobs
 from pyplay.playset.sync.store import RolloutStore, lock_name
 from pyplay.playset.templates import Templates
-from pyplay.report.names import Choice
+from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import printable
 from pyplay.source.shapes import is_list, is_map
 from pyplay.source.text import SourceList, SourceMap, Trusted
@@ -58,7 +58,7 @@ class Project:
                 raise OptionsError.of("playset-option", message, help="use a password file or script")
         self.params, self.path = params, Path(params["file"]).absolute()
         self.session = Session(
-            {**params, "playbook_dir": str(self.path.parent)}, choose_reporters=lambda _: Choice("null")
+            {**params, "playbook_dir": str(self.path.parent)}, choose_reporters=lambda _: ReporterChoice("null")
         )
         self.playsets = self._read()
         self.ledger = open_ledger(self.session)

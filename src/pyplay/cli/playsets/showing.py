@@ -20,7 +20,7 @@ from pyplay.playset.rollout.orders import Order
 from pyplay.playset.rollout.state import Phase
 from pyplay.playset.sync.jobs import application_directory
 from pyplay.playset.text import Line, reconcile_lines, status_lines
-from pyplay.report.plan_text import PlanText, counted
+from pyplay.report.plan_text import PlanText, pluralize
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -73,7 +73,7 @@ def plan(project: Project, *, probe: bool) -> int:
             project.say_json(reconcile_document(result) | {"apply": syncs})
             continue
         project.say(reconcile_lines(reconcile_document(result)))
-        project.say([Line(f"  apply     {counted(len(syncs), 'application')} to sync")])
+        project.say([Line(f"  apply     {pluralize(len(syncs), 'application')} to sync")])
         project.say(Line(f"    {each['name']}: {each['waits'] or 'would start'}") for each in syncs)
         for each in syncs if probe else ():
             project.say([Line(""), Line(f"Application {each['name']}", "highlight")])

@@ -11,7 +11,7 @@ from pyplay.diagnostics.errors import OptionsError
 from pyplay.diagnostics.model import AD_HOC, Diagnostic, Origin, Severity
 from pyplay.inventory.patterns import select
 from pyplay.playbook.action_table import traits_of
-from pyplay.report.names import Choice, choose
+from pyplay.report.names import ReporterChoice, select_reporters
 from pyplay.report.reporters.tree import TreeReporter
 from pyplay.source.prefixes import short_name
 from pyplay.source.splitter import parse_kv
@@ -28,13 +28,13 @@ if TYPE_CHECKING:
 REFUSED = frozenset({"import_playbook"})
 
 
-def reporters(settings: Settings, *, one_line: bool) -> Choice:
+def reporters(settings: Settings, *, one_line: bool) -> ReporterChoice:
     """Return the reporters of an ad-hoc command: its own, and with `bin_ansible_callbacks` the playbook ones."""
     shows = "oneline" if one_line else "minimal"
     if not settings.bin_ansible_callbacks:
-        return Choice(shows)
+        return ReporterChoice(shows)
     chosen = settings.stdout_callback != "default" and not one_line  # as in ansible-core
-    return choose(settings.stdout_callback if chosen else shows, settings.callbacks_enabled)
+    return select_reporters(settings.stdout_callback if chosen else shows, settings.callbacks_enabled)
 
 
 def list_hosts(session: Session, pattern: str) -> str:

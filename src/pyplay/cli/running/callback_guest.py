@@ -7,11 +7,11 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from pyplay.report.callbacks.console import Console
 from pyplay.report.callbacks.dispatch import Callback
-from pyplay.report.callbacks.modules import offer_modules
+from pyplay.report.callbacks.modules import register_modules
 from pyplay.report.callbacks.reporter import CallbackReporter
 from pyplay.report.callbacks.warnings import DisplayWarnings
 from pyplay.report.events import Fanout, Reporter, Warned
-from pyplay.report.masking import masked
+from pyplay.report.masking import mask_value
 from pyplay.source import outside
 from pyplay.templating.plugins.containment import contain_errors
 from pyplay.templating.shims.command_line import command_line
@@ -66,7 +66,7 @@ class Guest:
         self._console = Console(screen.unlogged_output, session.settings, partial(parent.tell, "log"))
         self._warnings = DisplayWarnings(screen.output, self._display)
         redirect(self._display, warn, self._console)
-        offer_modules(session.plugins, self._console, run, _arguments(session), self._warnings.of_result)
+        register_modules(session.plugins, self._console, run, _arguments(session), self._warnings.of_result)
         self._file, self._callback, self._reporter = file, Callback(file, run, warn), Fanout()
 
     def load(self, named: bool, stdout: bool) -> bool:  # noqa: FBT001  # sent by position
@@ -112,5 +112,5 @@ def _arguments(session: Session) -> dict[str, Any]:
     }
     if not words.playbooks:
         arguments |= {"module_name": words.module_name or settings.module_name, "module_args": words.module_args}
-    shown = masked(arguments, session.secrets.mask)
+    shown = mask_value(arguments, session.secrets.mask)
     return {name: tuple(value) if isinstance(arguments.get(name), tuple) else value for name, value in shown.items()}

@@ -16,7 +16,7 @@ from pyplay.diagnostics.errors import AuthorError
 from pyplay.report.callbacks.reporter import CallbackReporter
 from pyplay.report.callbacks.run_access import RunAccess
 from pyplay.report.events import EVENTS, Reporter
-from pyplay.report.names import LOOKALIKES, is_ours, missing
+from pyplay.report.names import LOOKALIKES, has_builtin_reporter, missing_callback_warning
 from pyplay.report.reporters.quiet import QuietReporter
 from pyplay.templating.plugins.containment import as_warning
 from pyplay.templating.plugins.process import EXIT_SECONDS, PluginProcess
@@ -44,13 +44,17 @@ def add_callbacks(
     callbacks = CallbackProcesses(session, playbooks, variables, log)
     local = {file.name: file for file in classes.local("callback", session.automatic_folders("callback"))}
     stdout, *enabled = screen.choice.names
-    is_plugin = stdout in local or not is_ours(stdout) or (stdout in LOOKALIKES and classes.find("callback", stdout))
+    is_plugin = (
+        stdout in local
+        or not has_builtin_reporter(stdout)
+        or (stdout in LOOKALIKES and classes.find("callback", stdout))
+    )
     owns_stdout = bool(is_plugin) and callbacks.add_named(stdout, stdout=True)
     for name, file in local.items():
-        if callbacks.add(file, named=name in enabled) and name in screen.choice.beside:
+        if callbacks.add(file, named=name in enabled) and name in screen.choice.additional:
             screen.remove_reporter(name)
     for name in dict.fromkeys(enabled):
-        if not is_ours(name):
+        if not has_builtin_reporter(name):
             callbacks.add_named(name, stdout=False)
     if not callbacks.processes:
         return None
@@ -100,7 +104,7 @@ class CallbackProcesses(Reporter):
         except AuthorError as error:
             warn(as_warning(error, _WITHOUT))
             return False
-        for notice in file.notices if file else [missing(name, stdout=stdout)]:
+        for notice in file.notices if file else [missing_callback_warning(name, stdout=stdout)]:
             warn(notice)
         return file is not None and self.add(file, named=True, stdout=stdout)
 

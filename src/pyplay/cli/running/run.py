@@ -165,11 +165,13 @@ def _add_callbacks(
     session: Session, playbooks: Sequence[Loaded], variables: LateVariables, log: LogWriter
 ) -> CallbackProcesses | None:
     """Start the run's callback plugins, and return them if there are any."""
-    from pyplay.report.names import LOOKALIKES, is_ours  # noqa: PLC0415  # as above
+    from pyplay.report.names import LOOKALIKES, has_builtin_reporter  # noqa: PLC0415  # as above
 
     names = session.screen.choice.names
     if not names or (
-        all(map(is_ours, names)) and names[0] not in LOOKALIKES and not session.automatic_folders("callback")
+        all(map(has_builtin_reporter, names))
+        and names[0] not in LOOKALIKES
+        and not session.automatic_folders("callback")
     ):
         return None
     from pyplay.cli.running.callbacks import add_callbacks  # noqa: PLC0415  # only if there are plugins

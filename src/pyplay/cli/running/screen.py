@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
     from pyplay.cli.running.run_log import RunLog
     from pyplay.report.events import Fanout, Reporter
-    from pyplay.report.names import Choice
+    from pyplay.report.names import ReporterChoice
     from pyplay.report.output import Output
     from pyplay.report.reporters.progress import LiveLine
     from pyplay.source.options import RunOptions
@@ -27,10 +27,10 @@ if TYPE_CHECKING:
 
 
 class Screen:
-    """Standard output and error of one command.
+    """Standard output and standard error of one command.
 
-    `choose` gives the names of the reporters for the settings; without it the playbook reporters are used. `secrets`
-    are masked in the output. `core_form`: warnings begin as ansible-core's do.
+    `choose` selects the reporters from the settings. By default, they are those of a playbook run. `secrets` are masked
+    in all output. With `core_form`, warnings start with ansible-core's prefix, `[WARNING]:`.
     """
 
     def __init__(
@@ -38,7 +38,7 @@ class Screen:
         settings: Settings,
         options: RunOptions,
         secrets: SecretTexts,
-        choose: Callable[[Settings], Choice] | None = None,
+        choose: Callable[[Settings], ReporterChoice] | None = None,
         *,
         core_form: bool = False,
     ) -> None:
@@ -49,26 +49,30 @@ class Screen:
         self._reporters: dict[str, Reporter] = {}
 
     @cached_property
-    def choice(self) -> Choice:
+    def choice(self) -> ReporterChoice:
         """Which reporters the command has."""
-        from pyplay.report.names import choose  # noqa: PLC0415  # listings have nothing to report
+        from pyplay.report.names import select_reporters  # noqa: PLC0415  # listings have nothing to report
 
         settings = self._settings
-        return self._choose(settings) if self._choose else choose(settings.stdout_callback, settings.callbacks_enabled)
+        return (
+            self._choose(settings)
+            if self._choose
+            else select_reporters(settings.stdout_callback, settings.callbacks_enabled)
+        )
 
     @cached_property
     def reporter(self) -> Fanout:
         """The reporters of this command, as one."""
-        from pyplay.report.assembly import Assembly, look_of  # noqa: PLC0415  # listings have nothing to report
+        from pyplay.report.assembly import ReporterFactory, display_options_of  # noqa: PLC0415  # listings have nothing to report
         from pyplay.report.events import Fanout  # noqa: PLC0415  # as above
         from pyplay.report.output import Flusher  # noqa: PLC0415  # as above
 
         fanout = Fanout(prepare=self._masked)
-        look = look_of(self._settings, self.output, check=self._options.check)
-        assembly = Assembly(self.output, look, self._settings, fanout.warn)
+        look = display_options_of(self._settings, self.output, check=self._options.check)
+        assembly = ReporterFactory(self.output, look, self._settings, fanout.warn)
         shows = self.choice.stdout
         self._reporters[shows] = assembly.make(shows)
-        self._reporters |= {name: assembly.beside(shows).make(name) for name in self.choice.beside}
+        self._reporters |= {name: assembly.for_additional(shows).make(name) for name in self.choice.additional}
         fanout.add(*self._reporters.values())
         fanout.add(Flusher(_let_out) if self.live is None else self.live)
         for warning in self.choice.warnings:
@@ -97,9 +101,9 @@ class Screen:
         """Return a value of an event without secrets, if there are any."""
         if not self._secrets:
             return value
-        from pyplay.report.masking import masked_event  # noqa: PLC0415  # few runs have secrets
+        from pyplay.report.masking import mask_event  # noqa: PLC0415  # few runs have secrets
 
-        return masked_event(value, self._mask)
+        return mask_event(value, self._mask)
 
     @cached_property
     def output(self) -> Output:
@@ -134,9 +138,9 @@ class Screen:
     @property
     def is_for_programs(self) -> bool:
         """Whether programs read the reporters' output, in which case everything else goes to standard error."""
-        from pyplay.report.names import FOR_PROGRAMS  # noqa: PLC0415  # listings have nothing to report
+        from pyplay.report.names import MACHINE_READABLE  # noqa: PLC0415  # listings have nothing to report
 
-        return self.choice.stdout in FOR_PROGRAMS or self._options.planning
+        return self.choice.stdout in MACHINE_READABLE or self._options.planning
 
     @contextmanager
     def keeping_faults(self) -> Generator[None]:
@@ -220,9 +224,9 @@ class Screen:
         """How often the progress line is redrawn while nothing happens, in seconds; None without one."""
         if self.live is None:
             return None
-        from pyplay.report.reporters.progress import BEAT  # noqa: PLC0415  # only on a terminal
+        from pyplay.report.reporters.progress import REDRAW_SECONDS  # noqa: PLC0415  # only on a terminal
 
-        return BEAT
+        return REDRAW_SECONDS
 
     @cached_property
     def terminal(self) -> Terminal:
@@ -249,9 +253,11 @@ class Screen:
             return False
         if wanted == "auto" and not _KEPT_BY.isdisjoint(os.environ):
             return False
-        from pyplay.report.names import LIVE, is_ours  # noqa: PLC0415  # as above
+        from pyplay.report.names import PROGRESS_LINE_REPORTERS, has_builtin_reporter  # noqa: PLC0415  # as above
 
-        return (self.choice.stdout in LIVE and all(map(is_ours, self.choice.names[:1]))) or self._options.planning
+        return (
+            self.choice.stdout in PROGRESS_LINE_REPORTERS and all(map(has_builtin_reporter, self.choice.names[:1]))
+        ) or self._options.planning
 
     def coloured(self, stream: Any) -> bool:
         """Whether text to `stream` is coloured: forced, forbidden, or a terminal."""

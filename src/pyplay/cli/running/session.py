@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
     from pyplay.inventory.model import Inventory
     from pyplay.playbook.model import Play
-    from pyplay.report.names import Choice
+    from pyplay.report.names import ReporterChoice
     from pyplay.shipping.search import ModuleSearch
     from pyplay.source.collections import Collections
     from pyplay.source.options import RunOptions
@@ -57,7 +57,7 @@ class Session:
         self,
         params: Mapping[str, Any],
         *,
-        choose_reporters: Callable[[Settings], Choice] | None = None,
+        choose_reporters: Callable[[Settings], ReporterChoice] | None = None,
         earlier: Session | None = None,
     ) -> None:
         self.words = CommandValues(params)

@@ -9,7 +9,7 @@ from pyplay.cli.tools.doc_text import DocEntry
 from pyplay.connection.engines.registry import ENGINES
 from pyplay.connection.kinds import BECOME_METHODS, KINDS
 from pyplay.engine.strategy.registry import STRATEGIES
-from pyplay.report.names import BESIDE, SHOWING
+from pyplay.report.names import ADDITIONAL_REPORTERS, STDOUT_REPORTERS
 from pyplay.source.config.plugin_settings import PLUGIN_OPTIONS
 
 if TYPE_CHECKING:
@@ -19,7 +19,7 @@ _BUILT_IN: Mapping[str, tuple[Collection[str], str]] = {
     "action": (ACTIONS, "pyplay doc {name}"),
     "become": (BECOME_METHODS, "docs/connections.md"),
     "cache": (("jsonfile", "memory"), "docs/coming-from-ansible.md"),
-    "callback": (SHOWING | BESIDE, "docs/output.md"),
+    "callback": (STDOUT_REPORTERS | ADDITIONAL_REPORTERS, "docs/output.md"),
     "connection": ({*KINDS.values(), *(engine.name for engine in ENGINES.values())}, "docs/connections.md"),
     "strategy": (STRATEGIES, "docs/engine.md"),
     "vars": (("host_group_vars",), "docs/variables-and-templates.md"),

@@ -1,1 +1,5 @@
-"""Callback plugins of users and collections: their base classes, and the reporter that calls them."""
+"""Support for Ansible callback plugins from users and collections.
+
+Each plugin runs in its own fork of the controller (see `cli.running.callbacks`). This package is the code in that fork:
+the `ansible.*` classes that plugins import, and the reporter that turns pyplay's events into `v2_*` method calls.
+"""

@@ -1,11 +1,15 @@
-"""`ansible.plugins.callback.CallbackBase`. Source: "Developing plugins", and what published callbacks call."""
+"""pyplay's implementation of `ansible.plugins.callback.CallbackBase`.
+
+Published callbacks also call the methods that start with an underscore, so those keep Ansible's names and signatures.
+Source: the Ansible documentation, "Developing plugins", and the calls that published callbacks make.
+"""
 
 from __future__ import annotations
 
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.assembly import look_of
+from pyplay.report.assembly import display_options_of
 from pyplay.report.dump import dump
 from pyplay.report.events import CENSORED_ITEM
 from pyplay.report.lines import host_and_delegate
@@ -29,7 +33,11 @@ def ignore(*_: Any, **__: Any) -> None:
 
 
 class CallbackBase(callback_base.CallbackBase):
-    """The base class of callbacks. Each run has a subclass that supplies the three `_pyplay_*` attributes."""
+    """The base class of callback plugins.
+
+    Plugins inherit from a subclass that `modules.register_modules` creates, which sets the three `_pyplay_*`
+    attributes.
+    """
 
     _pyplay_console: Console
     _pyplay_config: PluginConfig
@@ -58,8 +66,8 @@ class CallbackBase(callback_base.CallbackBase):
 
     def get_option(self, option: str, hostvars: Any = None) -> Any:
         """Return the value of an option. Raises KeyError."""
-        known = self._plugin_options
-        return known[option] if option in known else super().get_option(option, hostvars)
+        options = self._plugin_options
+        return options[option] if option in options else super().get_option(option, hostvars)
 
     def set_option(self, option: str, value: Any) -> None:
         """Set one option."""
@@ -78,8 +86,8 @@ class CallbackBase(callback_base.CallbackBase):
         return host_and_delegate(result.ended, str)
 
     def _run_is_verbose(self, result: Any, verbosity: int = 0) -> bool:
-        wanted = self._display.verbosity > verbosity or is_verbose(result.result)
-        return wanted and not result.result.get("_ansible_verbose_override")
+        is_shown = self._display.verbosity > verbosity or is_verbose(result.result)
+        return is_shown and not result.result.get("_ansible_verbose_override")
 
     def _dump_results(
         self, result: Mapping[str, Any], indent: int | None = None, sort_keys: Any = None,
@@ -93,7 +101,7 @@ class CallbackBase(callback_base.CallbackBase):
         )
         if not serialize:
             return values
-        form = look_of(console.settings, console.output, check=False).format
+        form = display_options_of(console.settings, console.output, check=False).format
         form = replace(form, pretty=self._option_or("pretty_results", None))
         if self._option_or("result_format", "json") == "yaml":
             return dump_yaml(values, form)
@@ -133,50 +141,53 @@ class CallbackBase(callback_base.CallbackBase):
         result.result.pop("results", None)
 
 
-def _host_and_values(result: Any, ignore_errors: Any = None) -> tuple[Any, ...]:
+def _result_args(result: Any, ignore_errors: Any = None) -> tuple[Any, ...]:
     return (result.host.name, result.result, *(() if ignore_errors is None else (ignore_errors,)))
 
 
-def _with_job(result: Any) -> tuple[Any, ...]:
+def _async_args(result: Any) -> tuple[Any, ...]:
     return result.host.name, result.result, result.result.get("ansible_job_id")
 
 
-def _unchanged(*args: Any, **kwargs: Any) -> tuple[Any, ...]:
+def _same_args(*args: Any, **kwargs: Any) -> tuple[Any, ...]:
     return *args, *kwargs.values()
 
 
-def _task_name(task: Any, is_conditional: Any) -> tuple[Any, ...]:
+def _task_start_args(task: Any, is_conditional: Any) -> tuple[Any, ...]:
     return task.name, is_conditional
 
 
-def _handler_name(handler: Any, host: Any) -> tuple[Any, ...]:
+def _notify_args(handler: Any, host: Any) -> tuple[Any, ...]:
     return host, handler
 
 
-def _packed(*args: Any, **kwargs: Any) -> tuple[Any, ...]:
+def _on_any_args(*args: Any, **kwargs: Any) -> tuple[Any, ...]:
     return args, kwargs
 
 
-_OF_ONE_ARGUMENT: Mapping[str, Callable[[Any], tuple[Any, ...]]] = {
+_ONE_ARGUMENT_CONVERTERS: Mapping[str, Callable[[Any], tuple[Any, ...]]] = {
     "runner_on_skipped": lambda result: (result.host.name, result.result.get("item")),
-    "runner_on_async_poll": lambda result: (*_with_job(result), 0),
+    "runner_on_async_poll": lambda result: (*_async_args(result), 0),
     "on_file_diff": lambda result: (result.host.name, result.result.get("diff")),
     "playbook_on_start": lambda _: (),
     "playbook_on_play_start": lambda play: (play.name,),
 }
-_FIRST_API: Mapping[str, Callable[..., tuple[Any, ...]]] = {
-    **_OF_ONE_ARGUMENT,
-    **dict.fromkeys(("runner_on_ok", "runner_on_failed", "runner_on_unreachable"), _host_and_values),
-    **dict.fromkeys(("runner_on_async_ok", "runner_on_async_failed"), _with_job),
-    **dict.fromkeys(("playbook_on_stats", "playbook_on_vars_prompt"), _unchanged),
-    **dict.fromkeys(("playbook_on_no_hosts_matched", "playbook_on_no_hosts_remaining"), _unchanged),
-    "playbook_on_task_start": _task_name,
-    "playbook_on_notify": _handler_name,
-    "on_any": _packed,
+_LEGACY_METHODS: Mapping[str, Callable[..., tuple[Any, ...]]] = {
+    **_ONE_ARGUMENT_CONVERTERS,
+    **dict.fromkeys(("runner_on_ok", "runner_on_failed", "runner_on_unreachable"), _result_args),
+    **dict.fromkeys(("runner_on_async_ok", "runner_on_async_failed"), _async_args),
+    **dict.fromkeys(("playbook_on_stats", "playbook_on_vars_prompt"), _same_args),
+    **dict.fromkeys(("playbook_on_no_hosts_matched", "playbook_on_no_hosts_remaining"), _same_args),
+    "playbook_on_task_start": _task_start_args,
+    "playbook_on_notify": _notify_args,
+    "on_any": _on_any_args,
 }
-"""Legacy methods without `v2_`, each with a function that converts the `v2_` method's arguments."""
+"""The methods of the callback API before Ansible 2, which have no `v2_` prefix.
 
-_SECOND_API = (
+Each name maps to a function that converts the arguments of the `v2_` method to those of the legacy method.
+"""
+
+_V2_ONLY_METHODS = (
     "runner_on_start", "runner_item_on_ok", "runner_item_on_failed", "runner_item_on_skipped", "runner_retry",
     "playbook_on_handler_task_start", "playbook_on_include",
 )  # fmt: skip
@@ -185,14 +196,14 @@ _SECOND_API = (
 def default_methods() -> dict[str, Callable[..., None]]:
     """Return the default `v2_` methods. Each calls the plugin's legacy method, if it has one."""
 
-    def forwarding(name: str) -> Callable[..., None]:
+    def make_forwarder(name: str) -> Callable[..., None]:
         def forward(self: Any, *args: Any, **kwargs: Any) -> None:
             if getattr(self.__class__, name) is not ignore:
-                getattr(self, name)(*_FIRST_API[name](*args, **kwargs))
+                getattr(self, name)(*_LEGACY_METHODS[name](*args, **kwargs))
 
         return forward
 
     return {
-        **dict.fromkeys((*_FIRST_API, *(f"v2_{name}" for name in _SECOND_API)), ignore),
-        **{f"v2_{name}": forwarding(name) for name in _FIRST_API},
+        **dict.fromkeys((*_LEGACY_METHODS, *(f"v2_{name}" for name in _V2_ONLY_METHODS)), ignore),
+        **{f"v2_{name}": make_forwarder(name) for name in _LEGACY_METHODS},
     }

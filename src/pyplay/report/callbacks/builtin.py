@@ -1,6 +1,7 @@
-"""The callbacks `default`, `minimal` and `oneline` as classes for plugins to derive from.
+"""The callbacks `default`, `minimal` and `oneline`, as base classes for users' plugins.
 
-They write the lines of our reporters of the same names, but through `Display` and the helpers that subclasses override.
+They print the same lines as pyplay's reporters of the same names. Unlike those reporters, they print through `Display`
+and call the helper methods that subclasses commonly override.
 """
 
 from __future__ import annotations
@@ -8,7 +9,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import Any
 
-from pyplay.report.blame import Blame
+from pyplay.report.blame import FailureFormatter
 from pyplay.report.callbacks.base import CallbackBase
 from pyplay.report.callbacks.views import TaskInclude
 from pyplay.report.events import HostStats
@@ -25,7 +26,7 @@ def is_lock_step(play: Any) -> bool:
     return not play.strategy.endswith(("free", "host_pinned", "graph"))
 
 
-class _Writing(CallbackBase):
+class _StdoutCallback(CallbackBase):
     CALLBACK_TYPE = "stdout"
 
     def _write_line(self, text: str, state: str, *, stderr: bool = False) -> None:
@@ -36,12 +37,12 @@ class _Writing(CallbackBase):
         return self._dump_results(result.result, **options)
 
     def v2_on_file_diff(self, result: Any) -> None:
-        """Write the differences."""
+        """Write the result's diff."""
         if result.result.get("changed") and (text := self._get_diff(result.result.get("diff") or ())):
             self._display.display(text)
 
 
-class Minimal(_Writing):
+class Minimal(_StdoutCallback):
     """One entry per host and task."""
 
     def _write_entry(self, result: Any, ignore_errors: Any = None) -> None:
@@ -65,8 +66,8 @@ class OneLine(Minimal):
         return OneLineReporter(self._pyplay_console.output).entry(result.ended, state, result.task.action)
 
 
-class Default(_Writing):
-    """Banners, a line per host and item, and the recap."""
+class Default(_StdoutCallback):
+    """The `default` callback: prints banners, one line per host and loop item, and the recap."""
 
     _play: Any = None
     _last_task_banner: str | None = None
@@ -77,11 +78,11 @@ class Default(_Writing):
         return {}
 
     @cached_property
-    def _pyplay_blame(self) -> Blame:
-        return Blame(str)
+    def _pyplay_failures(self) -> FailureFormatter:
+        return FailureFormatter(str)
 
     def v2_playbook_on_start(self, playbook: Any) -> None:
-        """Name the playbook at -vv."""
+        """Write the playbook's name, at -vv and above."""
         if self._display.verbosity > 1:
             self._display.banner(f"PLAYBOOK: {playbook._file_name}")
 
@@ -91,15 +92,15 @@ class Default(_Writing):
         self._display.banner((f"PLAY [{name}]" if name else "PLAY") + self._check_marker(play))
 
     def v2_playbook_on_no_hosts_matched(self) -> None:
-        """Say that the play is skipped."""
+        """Report that the play is skipped."""
         self._write_line("skipping: no hosts matched", "skip")
 
     def v2_playbook_on_no_hosts_remaining(self) -> None:
-        """Say that no host is left."""
+        """Report that no host is left."""
         self._display.banner("NO MORE HOSTS LEFT")
 
     def v2_playbook_on_task_start(self, task: Any, is_conditional: Any) -> None:
-        """Write the task's banner, unless it has to wait for a result that is shown."""
+        """Write the task's banner. If some results may be hidden, the banner is delayed until one is shown."""
         del is_conditional
         self._task_start(task, prefix="TASK")
 
@@ -108,19 +109,19 @@ class Default(_Writing):
         self._task_start(task, prefix="RUNNING HANDLER")
 
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
-        """Name the host, if that is wanted."""
-        if self._is_on("show_per_host_start"):
+        """Report that a host starts a task, if `show_per_host_start` is enabled."""
+        if self._is_enabled("show_per_host_start"):
             self._write_line(f" [started {task} on {host}]", "ok")
 
     def v2_playbook_on_include(self, included_file: Any) -> None:
-        """Name the file and its hosts."""
-        if self._is_on("display_included_hosts"):
+        """Write the name of the included file and the hosts that include it."""
+        if self._is_enabled("display_included_hosts"):
             label = self._get_item_label(included_file._vars)
             text = f"included: {included_file._filename} for {', '.join(map(str, included_file._hosts))}"
             self._write_line(f"{text} => (item={label})" if label else text, "skip")
 
     def v2_on_file_diff(self, result: Any) -> None:
-        """Write the differences."""
+        """Write the result's diff below the task's banner."""
         if result.result.get("changed"):
             self._ensure_banner(result)
         super().v2_on_file_diff(result)
@@ -144,7 +145,7 @@ class Default(_Writing):
         self._write_skip(result, f" => (item={self._get_item_label(result.result)}) ")
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: Any = None) -> None:
-        """Write the failure, unless a loop's items have shown it."""
+        """Write the failure, unless it was already shown by the lines of the failed loop items."""
         if not (result.ended.looped and has_failed_items(result.ended.result)):
             self._write_failure(result, f"fatal: [{self.host_label(result)}]: FAILED!", "error")
         if ignore_errors:
@@ -163,8 +164,8 @@ class Default(_Writing):
 
     def v2_runner_retry(self, result: Any) -> None:
         """Write that an attempt failed."""
-        left = result.result.get("retries", 0) - result.result.get("attempts", 0)
-        text = f"FAILED - RETRYING: [{self.host_label(result)}]: {result.task_name} ({left} retries left)."
+        retries_left = result.result.get("retries", 0) - result.result.get("attempts", 0)
+        text = f"FAILED - RETRYING: [{self.host_label(result)}]: {result.task_name} ({retries_left} retries left)."
         detail = f"Result was: {self._dump_results(result.result)}" if self._run_is_verbose(result, 2) else ""
         self._write_line(text + detail, "verbose")
 
@@ -185,11 +186,11 @@ class Default(_Writing):
         """Write the recap."""
         self._display.banner("PLAY RECAP")
         for host in sorted(stats.processed):
-            figures = stats.summarize(host)
-            counts = HostStats(failed=figures.pop("failures"), **figures)
+            summary = stats.summarize(host)
+            counts = HostStats(failed=summary.pop("failures"), **summary)
             self._display.display(recap_line(host, counts, self._pyplay_console.output))
         self._display.display("")
-        if stats.custom and self._is_on("show_custom_stats"):
+        if stats.custom and self._is_enabled("show_custom_stats"):
             self._display.banner("CUSTOM STATS:")
             self._display.display("\n".join(custom_lines(stats.custom, str)) + "\n\n")
 
@@ -197,7 +198,7 @@ class Default(_Writing):
         self._task_type_cache[task._uuid] = prefix or "TASK"
         if is_lock_step(task.play):
             self._last_task_banner, self._last_task_name = None, task.get_name().strip()
-            if self._is_on("display_ok_hosts") and self._is_on("display_skipped_hosts"):
+            if self._is_enabled("display_ok_hosts") and self._is_enabled("display_skipped_hosts"):
                 self._print_task_banner(task)
 
     def _print_task_banner(self, task: Any) -> None:
@@ -208,13 +209,13 @@ class Default(_Writing):
         if self._display.verbosity > 1:
             self._print_task_path(task)
         self._last_task_banner = task._uuid
-        self._pyplay_blame.start(task.source.origin.shown)
+        self._pyplay_failures.start(task.source.origin.shown)
 
-    def _is_on(self, name: str) -> bool:
+    def _is_enabled(self, name: str) -> bool:
         return bool(self._option_or(name, getattr(self._pyplay_console.settings, name)))
 
     def _check_marker(self, subject: Any) -> str:
-        return " [CHECK MODE]" if subject.check_mode and self._is_on("check_mode_markers") else ""
+        return " [CHECK MODE]" if subject.check_mode and self._is_enabled("check_mode_markers") else ""
 
     def _ensure_banner(self, result: Any) -> None:
         if self._last_task_banner != result.task._uuid:
@@ -224,11 +225,11 @@ class Default(_Writing):
         state = "changed" if result.result.get("changed") else "ok"
         if isinstance(result.task, TaskInclude):
             self._ensure_banner(result)
-        elif state == "changed" or self._is_on("display_ok_hosts"):
+        elif state == "changed" or self._is_enabled("display_ok_hosts"):
             self._write_result(result, f"{state}: [{self.host_label(result)}]{item}", state)
 
     def _write_skip(self, result: Any, item: str) -> None:
-        if self._is_on("display_skipped_hosts"):
+        if self._is_enabled("display_skipped_hosts"):
             self._write_result(result, f"skipping: [{result.host}]{item}", "skip")
 
     def _write_result(self, result: Any, head: str, state: str) -> None:
@@ -239,13 +240,13 @@ class Default(_Writing):
     def _write_failure(self, result: Any, head: str, state: str) -> None:
         self._ensure_banner(result)
         self._handle_warnings_and_exception(result)
-        if self._is_on("show_task_path_on_failure") and self._display.verbosity < 2:
+        if self._is_enabled("show_task_path_on_failure") and self._display.verbosity < 2:
             self._print_task_path(result.task)
         if result.ended.label is not None and not self._display.verbosity:
             result._result = without_item(result.result)
-        place = self._pyplay_blame.place(result.ended.result, private=result.ended.private)
+        place = self._pyplay_failures.place(result.ended.result, private=result.ended.private)
         for text in filter(None, (f"{head} => {self._result_text(result)}", place)):
-            self._write_line(text, state, stderr=self._is_on("display_failed_stderr"))
+            self._write_line(text, state, stderr=self._is_enabled("display_failed_stderr"))
 
     def _write_job(self, result: Any, state: str, more: str = "") -> None:
         self._write_line(f"ASYNC {state} on {result.host}: jid={result.result.get('ansible_job_id')}{more}", "verbose")

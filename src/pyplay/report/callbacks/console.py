@@ -21,14 +21,20 @@ _HOST_COLUMNS = 26
 
 @dataclass(frozen=True, slots=True)
 class Console:
-    """Writes to `output`, which keeps no log itself, and to `log`."""
+    """The destination of everything that a callback plugin prints through `Display`.
+
+    `output` writes to the screen only, and `log` writes to the log file, because a plugin may choose either or both.
+    """
 
     output: Output
     settings: Settings
     log: Callable[[str], None]
 
     def write(self, text: str, colour: str | None, *, error: bool, screen: bool, log: bool) -> None:
-        """Write `text` without secrets. Hosts may have sent it, so a terminal gets no control codes but colours."""
+        """Write `text` to the screen, the log or both, with secrets masked.
+
+        The text may come from a host, so all control codes except colours are escaped when writing to a terminal.
+        """
         output = self.output
         safe = output.safe_error if error else output.safe
         parts = _COLOUR.split(output.mask(text))
@@ -45,7 +51,7 @@ class Console:
         return paint(text, code) if code else text
 
     def colorize(self, lead: str, num: int, color: str | None) -> str:
-        """Return one figure of the recap."""
+        """Return one counter of the recap, such as `ok=3`. It is coloured unless it is zero."""
         return self.stringc(f"{lead}={num!s:<4}", color if num else None)
 
     def hostcolor(self, host: str, stats: Mapping[str, int], color: bool = True) -> str:  # noqa: FBT001, FBT002

@@ -23,11 +23,14 @@ if TYPE_CHECKING:
     from pyplay.templating.plugins.user_plugins import UserPlugins
 
 
-def offer_modules(
+def register_modules(
     plugins: UserPlugins, console: Console, run: RunAccess, arguments: Mapping[str, Any],
     on_result_warnings: Callable[[Mapping[str, Any]], None],
 ) -> None:  # fmt: skip
-    """Let plugins import what callbacks need. `arguments` are those of the command line, under ansible-core's names."""
+    """Make the `ansible.*` modules that callback plugins need importable.
+
+    `arguments` are the command line options under ansible-core's names. They become `ansible.context.CLIARGS`.
+    """
     plugin_env = plugins.plugin_env()
     services = {"_pyplay_console": console, "_pyplay_config": plugin_env.config, "_pyplay_warnings": on_result_warnings}
     base = type("CallbackBase", (CallbackBase,), {**default_methods(), **services, "_display": plugin_env.display})
@@ -55,17 +58,17 @@ def offer_modules(
             "ANSIBLE_COLOR": console.output.colour,
         },
         "utils.multiprocessing": {"context": multiprocessing.get_context("fork")},
-        "vars.manager": {"VariableManager": partial(_same, run.variable_manager)},
+        "vars.manager": {"VariableManager": partial(_get_shared_manager, run.variable_manager)},
     }
     for name, members in modules.items():
         plugin_env.importer.extend(f"ansible.{name}", members)
     plugin_env.importer.import_module("ansible.plugins.loader").callback_loader.get = partial(
-        _callback, plugins, classes
+        _load_callback, plugins, classes
     )
 
 
-def _same(manager: Any, *_: Any, **__: Any) -> Any:
-    """`VariableManager(…)`: a plugin that makes its own gets that of the run."""
+def _get_shared_manager(manager: Any, *_: Any, **__: Any) -> Any:
+    """Implement `VariableManager(…)`: a plugin that creates a variable manager gets the run's existing one."""
     return manager
 
 
@@ -84,18 +87,23 @@ def _view_modules() -> dict[str, dict[str, Any]]:
     }
 
 
-def _callback(plugins: UserPlugins, ours: Mapping[str, type], name: str, *, class_only: bool = False) -> Any:
-    """`callback_loader.get`. A wrapper must get its events even if the output that it wraps is not installed."""
-    cls = ours.get(short_name(name))
+def _load_callback(
+    plugins: UserPlugins, builtin_classes: Mapping[str, type], name: str, *, class_only: bool = False
+) -> Any:
+    """Implement `callback_loader.get`, which callbacks such as ansible-runner's use to wrap another callback.
+
+    If the wrapped callback is not installed, `default` is used instead, so that the wrapper still receives its events.
+    """
+    cls = builtin_classes.get(short_name(name))
     try:
         file = None if cls else plugins.classes.find("callback", name)
     except PlaybookError:
-        file = None  # it was removed from its collection
+        file = None  # the plugin was removed from its collection
     if file is not None:
         loaded = plugins.classes.load(file)
-        loaded.cls._load_name = file.name  # noqa: SLF001  # wrappers read it
+        loaded.cls._load_name = file.name  # noqa: SLF001  # read by callbacks that wrap this one
         return loaded.cls if class_only else loaded.create()
     if cls is None:
         plugins.plugin_env().display.warning(f"the parent callback plugin '{name}' was not found: using `default`")
-        cls = ours["default"]
+        cls = builtin_classes["default"]
     return cls if class_only else cls()

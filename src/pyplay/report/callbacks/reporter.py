@@ -1,4 +1,7 @@
-"""Turns events into the calls that callback plugins expect. Source of their order: observed with ansible-core 2.21."""
+"""Translate pyplay's events into calls of a callback plugin's `v2_*` methods.
+
+This runs in the plugin's own process. Source of the order of the calls: observed with ansible-core 2.21.
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ if TYPE_CHECKING:
     from pyplay.report.callbacks.run_access import RunAccess
     from pyplay.workers.contract.messages import TaskResult
 
-_PROMPT = (
+_PROMPT_ARGUMENTS = (
     ("name", None), ("private", True), ("prompt", None), ("encrypt", None), ("confirm", False), ("salt_size", None),
     ("salt", None), ("default", None), ("unsafe", False),
 )  # fmt: skip
@@ -32,10 +35,12 @@ class CallbackReporter(Reporter):
         self._send, self._run = callback.send, run
         self._plays = {play.id: views.Play(play, run) for play in run.plays}
         self._playbooks = iter(run.playbooks)
-        self._started: set[int] = set()
-        self._notified: dict[str, dict[int, None]] = {}  # by host: handlers that are announced at the next flush
-        self._unused_start: int | None = None  # the task that was begun last, until a host takes it
-        self._in_handlers: set[int] = set()
+        self._started_task_ids: set[int] = set()
+        self._notified: dict[str, dict[int, None]] = {}  # by host: the handlers to announce at the next flush
+        # The id of the task whose start was announced last, until a host begins it. Meta tasks and tasks under `free`
+        # are announced once per host, and this keeps the first host from getting two announcements.
+        self._unclaimed_start: int | None = None
+        self._handler_task_ids: set[int] = set()
 
     def run_started(self, event: events.Event) -> None:
         """Begin the next playbook."""
@@ -54,7 +59,7 @@ class CallbackReporter(Reporter):
 
     def prompted(self, event: events.Prompt) -> None:
         """Send a `vars_prompt` entry."""
-        self._send("playbook_on_vars_prompt", *(event.entry.get(name, default) for name, default in _PROMPT))
+        self._send("playbook_on_vars_prompt", *(event.entry.get(name, default) for name, default in _PROMPT_ARGUMENTS))
 
     def play_started(self, play: events.PlayStart) -> None:
         """Begin a play, or its next batch."""
@@ -74,40 +79,44 @@ class CallbackReporter(Reporter):
         self._send("playbook_on_no_hosts_remaining")
 
     def task_started(self, task: events.TaskStart) -> None:
-        """Begin a task. Without lock-step this event only repeats a banner: there `task_sent` begins it."""
-        view = self._task(task.id)
+        """Announce the start of a task.
+
+        Under a strategy without lock-step, such as `free`, this event recurs whenever the task's banner must be printed
+        again. Those repeats are ignored here, and `task_sent` announces the task once per host instead.
+        """
+        view = self._task_view(task.id)
         if task.handler:
-            self._in_handlers.add(task.id)
-        if is_lock_step(view.play) or task.id not in self._started:
+            self._handler_task_ids.add(task.id)
+        if is_lock_step(view.play) or task.id not in self._started_task_ids:
             vars(view).update(check_mode=task.check_mode, no_log=task.private)
-            self._start(view, task.name)
-            self._unused_start = task.id
+            self._send_start(view, task.name)
+            self._unclaimed_start = task.id
 
     def task_sent(self, event: events.ForHosts) -> None:
         """Announce that hosts begin a task."""
-        view = self._task(event.subject.task)
+        view = self._task_view(event.subject.task)
         for host in event.hosts:
-            if not is_lock_step(view.play) and self._unused_start != view.source.id:
+            if not is_lock_step(view.play) and self._unclaimed_start != view.source.id:
                 renderer, task = Renderer(self._run.variables, view.play.source), view.source
                 vars(view)["check_mode"] = renderer.may_be_set(
                     task, "check_mode", host, default=self._run.options.check
                 )
-                self._start(view, self._run.mask(renderer.name(task, host)))
-            self._unused_start = None
+                self._send_start(view, self._run.mask(renderer.name(task, host)))
+            self._unclaimed_start = None
             self._send("runner_on_start", self._run.host(host), view)
         if isinstance(view, views.Handler):
             view.notified_hosts.clear()
 
     def item_ended(self, event: events.ItemEnd) -> None:
         """Send the result of an item or an attempt."""
-        self._item(event.item)
+        self._send_item(event.item)
 
     def host_ended(self, event: events.HostEnd) -> None:
         """Send a host's result."""
         ended = event.result
-        result = self._result(ended)
+        result = self._make_result(ended)
         if result.task.source.kind is TaskKind.META:
-            self._meta_turn(result.task)
+            self._start_meta_for_host(result.task)
         if ended.unreachable:
             self._send("runner_on_unreachable", result)
         elif ended.failed:
@@ -115,19 +124,21 @@ class CallbackReporter(Reporter):
         elif ended.skipped:
             self._send("runner_on_skipped", result)
         else:
-            self._success("runner_on_ok", result)
+            self._send_success("runner_on_ok", result)
 
     def include_resolved(self, event: events.HostEnd) -> None:
         """Send the result of an include, and those of its items."""
         ended = event.result
         for values in ended.result.get("results", ()) if ended.looped else ():
             if not values.get("skipped"):
-                self._item(ItemResult(host=ended.host, task_id=ended.task_id, result=values, private=ended.private))
+                self._send_item(
+                    ItemResult(host=ended.host, task_id=ended.task_id, result=values, private=ended.private)
+                )
         self.host_ended(event)
 
     def included(self, event: events.Include) -> None:
-        """Send what was included."""
-        task = self._task(event.subject.task)
+        """Announce an included file or role."""
+        task = self._task_view(event.subject.task)
         file = views.IncludedFile(
             _filename=event.path,
             _hosts=list(map(self._run.host, event.hosts)),
@@ -143,59 +154,59 @@ class CallbackReporter(Reporter):
         job = event.report
         values = {key: value for key, value in (job.result or {}).items() if key != "invocation"}
         item = ItemResult(host=job.host, task_id=job.task_id, result=values, private=job.result is None)
-        self._send(f"runner_on_async_{job.state.value}", self._result(item))
+        self._send(f"runner_on_async_{job.state.value}", self._make_result(item))
 
     def notified(self, event: events.Notification) -> None:
-        """Keep a notification until the flush; one by a handler is sent at once."""
+        """Store a notification until handlers are flushed. If a handler made the notification, send it at once."""
         self._notified.setdefault(event.host, {}).update(dict.fromkeys(event.handlers))
-        if event.subject.task in self._in_handlers:
-            self._flush(event.host)
+        if event.subject.task in self._handler_task_ids:
+            self._send_notifications(event.host)
 
     def handlers_flushed(self, event: events.ForHosts) -> None:
-        """Send the notifications of hosts that have reached the end of a section."""
+        """Send the stored notifications of hosts that have finished `pre_tasks`, `tasks` or `post_tasks`."""
         for host in event.hosts:
-            self._flush(host)
+            self._send_notifications(host)
 
     def meta_acted(self, event: events.MetaAction) -> None:
-        """Begin a meta task again for each further host."""
+        """Announce a meta task once per host that ran it. For `flush_handlers`, also send the host's notifications."""
         for host in event.hosts:
-            self._meta_turn(self._task(event.subject.task))
+            self._start_meta_for_host(self._task_view(event.subject.task))
             if event.action == "flush_handlers":
-                self._flush(host)
+                self._send_notifications(host)
 
-    def _task(self, task_id: int) -> views.Task:
+    def _task_view(self, task_id: int) -> views.Task:
         task = self._run.tasks[task_id]
         return self._plays[task.play_id].view_of(task)
 
-    def _start(self, view: views.Task, title: str = "") -> None:
+    def _send_start(self, view: views.Task, title: str = "") -> None:
         task = view.source
         if task.name and title:
             view.name = str(title).removeprefix(task.titled(""))
-        self._started.add(task.id)
-        if isinstance(view, views.Handler) or task.id in self._in_handlers:
+        self._started_task_ids.add(task.id)
+        if isinstance(view, views.Handler) or task.id in self._handler_task_ids:
             self._send("playbook_on_handler_task_start", view)
         else:
             self._send("playbook_on_task_start", view, is_conditional=False)
 
-    def _meta_turn(self, view: views.Task) -> None:
-        if self._unused_start != view.source.id:
-            self._start(view)
-        self._unused_start = None
+    def _start_meta_for_host(self, view: views.Task) -> None:
+        if self._unclaimed_start != view.source.id:
+            self._send_start(view)
+        self._unclaimed_start = None
 
-    def _flush(self, host: str) -> None:
-        for handler in map(self._task, self._notified.pop(host, ())):
+    def _send_notifications(self, host: str) -> None:
+        for handler in map(self._task_view, self._notified.pop(host, ())):
             if isinstance(handler, views.Handler):
                 handler.notified_hosts.append(self._run.host(host))
             self._send("playbook_on_notify", handler, self._run.host(host))
 
-    def _result(self, ended: TaskResult | ItemResult) -> CallbackTaskResult:
-        task = self._task(ended.task_id).copy(delegate_to=ended.delegate, no_log=ended.private)
+    def _make_result(self, ended: TaskResult | ItemResult) -> CallbackTaskResult:
+        task = self._task_view(ended.task_id).copy(delegate_to=ended.delegate, no_log=ended.private)
         if ended.private:
             task.args = {}
         return CallbackTaskResult(self._run.host(ended.host), task, ended)
 
-    def _item(self, item: ItemResult) -> None:
-        result = self._result(item)
+    def _send_item(self, item: ItemResult) -> None:
+        result = self._make_result(item)
         if item.retry:
             self._send("runner_retry", result)
         elif result.is_failed() or result.is_unreachable():
@@ -203,9 +214,9 @@ class CallbackReporter(Reporter):
         elif result.is_skipped():
             self._send("runner_item_on_skipped", result)
         else:
-            self._success("runner_item_on_ok", result)
+            self._send_success("runner_item_on_ok", result)
 
-    def _success(self, moment: str, result: CallbackTaskResult) -> None:
+    def _send_success(self, event_name: str, result: CallbackTaskResult) -> None:
         if result.ended.diff and (result.ended.result.get("diff") or isinstance(result.ended, ItemResult)):
             self._send("on_file_diff", result)
-        self._send(moment, result)
+        self._send(event_name, result)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from pyplay.report.shown import censored, is_gathered
+from pyplay.report.shown import censor, is_gathered_facts
 from pyplay.source.shapes import is_list, is_map
 from pyplay.templating.bases.serializing import copy_as_plain
 from pyplay.workers.contract.messages import ItemResult, TaskResult
@@ -17,11 +17,14 @@ if TYPE_CHECKING:
     from pyplay.report.events import HostStats
     from pyplay.templating.bases.members import Host
 
-_FLAGS = frozenset({"_ansible_verbose_always", "_ansible_verbose_override"})
+_VERBOSITY_KEYS = frozenset({"_ansible_verbose_always", "_ansible_verbose_override"})
 
 
 class CallbackTaskResult:
-    """The result of a task, an item or an attempt. `ended` is the engine's record, with secrets masked."""
+    """The result of a task, a loop item or an `until` attempt, in the form that plugins expect.
+
+    `ended` is pyplay's own record of the same result, with secrets masked.
+    """
 
     def __init__(self, host: Host, task: Task, ended: TaskResult | ItemResult) -> None:
         self.host = self._host = host
@@ -35,12 +38,12 @@ class CallbackTaskResult:
     @cached_property
     def _result(self) -> dict[str, Any]:
         ended = self.ended
-        values = _values(ended.result, private=ended.private)
+        values = _plugin_result(ended.result, private=ended.private)
         if isinstance(ended, TaskResult) and ended.looped and is_list(items := ended.result.get("results")):
-            values["results"] = [_values(item, private=ended.private) for item in items if is_map(item)]
+            values["results"] = [_plugin_result(item, private=ended.private) for item in items if is_map(item)]
         if isinstance(ended, ItemResult) and ended.label is not None:
             values["_ansible_item_label"] = copy_as_plain(ended.label)
-        if is_gathered(ended.result, self.task.resolved_action):
+        if is_gathered_facts(ended.result, self.task.resolved_action):
             values["_ansible_verbose_override"] = True
         if ended.delegate and not self.is_skipped():
             address = ended.delegate_address or ended.delegate
@@ -58,15 +61,15 @@ class CallbackTaskResult:
     exception = property(lambda self: self._result.get("exception"))
 
     def is_changed(self) -> bool:
-        """Whether something changed."""
+        """Whether the task reported a change."""
         return bool(self.ended.result.get("changed"))
 
     def is_failed(self) -> bool:
-        """Whether it failed."""
+        """Whether the task failed."""
         return bool(self.ended.result.get("failed"))
 
     def is_skipped(self) -> bool:
-        """Whether it was skipped."""
+        """Whether the task was skipped."""
         return bool(self.ended.result.get("skipped"))
 
     def is_unreachable(self) -> bool:
@@ -74,13 +77,13 @@ class CallbackTaskResult:
         return bool(self.ended.result.get("unreachable"))
 
 
-def _values(result: Mapping[str, Any], *, private: bool) -> dict[str, Any]:
+def _plugin_result(result: Mapping[str, Any], *, private: bool) -> dict[str, Any]:
     if private:
-        return {**censored(result, private=True), "_ansible_no_log": True}
+        return {**censor(result, private=True), "_ansible_no_log": True}
     values = {
         key: value
         for key, value in copy_as_plain(result).items()
-        if key in _FLAGS or not (key in ("failed", "skipped") or str(key).startswith("_ansible_"))
+        if key in _VERBOSITY_KEYS or not (key in ("failed", "skipped") or str(key).startswith("_ansible_"))
     }
     if "ansible_loop_var" in values:
         values["_ansible_item_label"] = values.get(str(values["ansible_loop_var"]))
@@ -88,18 +91,18 @@ def _values(result: Mapping[str, Any], *, private: bool) -> dict[str, Any]:
 
 
 class AggregateStats:
-    """The recap: each figure maps hosts to counts, and leaves out hosts whose count is zero."""
+    """The counters of the recap. Each attribute (`ok`, `changed` …) maps host names to non-zero counts."""
 
     def __init__(self, by_host: Mapping[str, HostStats], custom: Mapping[str, Any]) -> None:
-        def figure(name: str) -> dict[str, int]:
+        def counts_of(name: str) -> dict[str, int]:
             return {str(host): count for host, stats in by_host.items() if (count := getattr(stats, name))}
 
         self.processed, self.custom = dict.fromkeys(map(str, by_host), 1), copy_as_plain(custom)
-        self.ok, self.changed, self.skipped = figure("ok"), figure("changed"), figure("skipped")
-        self.failures, self.dark = figure("failed"), figure("unreachable")
-        self.rescued, self.ignored = figure("rescued"), figure("ignored")
+        self.ok, self.changed, self.skipped = counts_of("ok"), counts_of("changed"), counts_of("skipped")
+        self.failures, self.dark = counts_of("failed"), counts_of("unreachable")
+        self.rescued, self.ignored = counts_of("rescued"), counts_of("ignored")
 
     def summarize(self, host: str) -> dict[str, int]:
-        """Return all figures of one host."""
+        """Return all counters of one host."""
         names = ("ok", "failures", "unreachable", "changed", "skipped", "rescued", "ignored")
         return {name: getattr(self, "dark" if name == "unreachable" else name).get(host, 0) for name in names}

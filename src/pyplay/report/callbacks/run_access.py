@@ -1,4 +1,4 @@
-"""What callback plugins can ask about a run beyond its events: variables, inventory and files."""
+"""Give callback plugins access to the parts of a run that events do not carry: variables, inventory and files."""
 
 from __future__ import annotations
 
@@ -32,7 +32,10 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, kw_only=True)
 class RunAccess:
-    """One run. `tasks` grows as includes are read; `mask` removes secrets from text."""
+    """The state of the run that callback plugins may read.
+
+    `tasks` maps ids to tasks, and grows as includes are loaded. `mask` removes secrets from a text.
+    """
 
     settings: Settings
     options: RunOptions
@@ -67,32 +70,37 @@ class RunAccess:
         return {}
 
     def written_at(self, origin: Origin) -> Any:
-        """Return the mapping that begins at `origin`; None if its file is encrypted or cannot be read again."""
+        """Return the YAML mapping of the play, block or task at `origin`, as the user wrote it.
+
+        The file is parsed again for this. Returns None if it is encrypted or can no longer be read.
+        """
         if origin.path not in self._mappings:
             self._mappings[origin.path] = {}
             with suppress(AuthorError):
-                self._mappings[origin.path].update(_placed(load_file(origin.path)) if is_file(origin.path) else ())
+                self._mappings[origin.path].update(
+                    _mappings_by_position(load_file(origin.path)) if is_file(origin.path) else ()
+                )
         return self._mappings[origin.path].get((origin.line, origin.column))
 
     def host(self, name: str) -> Host:
-        """Return the view of a host."""
+        """Return the `Host` object that plugins get for the host `name`."""
         return Host(name, inventory=self.inventory)
 
     def render(self, play: Play, raw: Any) -> Any:
-        """Return a keyword of `play` rendered, or as written if that fails."""
+        """Render `raw`, the value of a keyword of `play`. If rendering fails, return it unchanged."""
         try:
             return Renderer(self.variables, play).value(raw)
         except AuthorError:
             return raw
 
 
-def _placed(items: Any) -> Iterator[tuple[tuple[int, int], Any]]:
+def _mappings_by_position(items: Any) -> Iterator[tuple[tuple[int, int], Any]]:
     """Yield the plays, blocks and tasks in a list, each with its line and column."""
     for item in items if is_list(items) else ():
         if is_map(item) and (origin := origin_of(item)):
             yield (origin.line, origin.column), item
             for key in ("pre_tasks", "tasks", "post_tasks", "handlers", "block", "rescue", "always"):
-                yield from _placed(item.get(key))
+                yield from _mappings_by_position(item.get(key))
 
 
 class _Loader(DataLoader):
@@ -102,7 +110,7 @@ class _Loader(DataLoader):
         self.set_basedir(run.plays[0].basedir if run.plays else "")
 
     @property
-    def _FILE_CACHE(self) -> dict[str, None]:  # noqa: N802  # ARA records the files that it names
+    def _FILE_CACHE(self) -> dict[str, None]:  # noqa: N802  # the ARA callback uploads these files
         paths = {play.path for play in self._run.plays} | {task.origin.path for task in self._run.tasks.values()}
         return dict.fromkeys(sorted(filter(is_file, paths)))
 

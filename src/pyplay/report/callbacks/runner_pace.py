@@ -1,7 +1,8 @@
-"""Pace a run so that ansible-runner loses no events.
+"""Slow a run down where necessary, so that ansible-runner loses no events.
 
-Its callback passes each event in a file named for the event's id, which ansible-runner reads and removes later. Ids
-recur: for a handler that runs again, a task under `strategy: free`, and each further playbook.
+ansible-runner's callback writes each event to a file named after the event's id. ansible-runner reads and removes that
+file later. If an id is used again before then, the first event is overwritten. Ids are reused when a handler runs
+again, when a task runs under `strategy: free`, and for each further playbook.
 """
 
 from __future__ import annotations
@@ -14,16 +15,19 @@ DIRECTORY_VARIABLE = "AWX_ISOLATED_DATA_DIR"
 _POLL_SECONDS = 0.002
 
 
-class RunnerPace:
-    """Waits for the ansible-runner with artifacts in `directory`. It gives up after one wait exceeds `seconds`."""
+class AnsibleRunnerPacer:
+    """Waits until ansible-runner has read an event file in its artifacts `directory`.
+
+    If one wait takes longer than `seconds`, it never waits again.
+    """
 
     def __init__(self, directory: str, seconds: float = 10) -> None:
         self._events, self._seconds = Path(directory, "job_events"), seconds
 
     def wait_for(self, event_id: object) -> None:
-        """Return when an earlier event with this id, if there is one, has been read."""
+        """Block until ansible-runner has read any earlier event with the id `event_id`."""
         end = time.monotonic() + self._seconds
         while self._seconds and (self._events / f"{event_id}-partial.json").exists():
             time.sleep(_POLL_SECONDS)
             if time.monotonic() > end:
-                self._seconds = 0  # it can be configured to keep these files
+                self._seconds = 0  # ansible-runner may be configured to keep these files

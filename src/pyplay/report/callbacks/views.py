@@ -1,6 +1,7 @@
-"""Playbooks, plays, tasks and roles as callback plugins see them. Changing one does not change the run.
+"""Playbooks, plays, tasks and roles with the attributes and methods that callback plugins expect.
 
-Source: the attributes that published callbacks read, observed with ansible-core 2.21.
+Each of these *views* wraps one of pyplay's own objects, its `source`. A plugin that changes a view does not change the
+run. Source: the attributes that published callbacks read, observed with ansible-core 2.21.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.engine.render import flattened
 from pyplay.playbook import model
 from pyplay.playbook.compile import compile_play
-from pyplay.report.masking import masked
+from pyplay.report.masking import mask_value
 from pyplay.templating.bases import playbook
 from pyplay.templating.bases.playbook import Block
 from pyplay.templating.bases.serializing import copy_as_plain
@@ -28,7 +29,7 @@ _LOOP_CONTROL = ("break_when", "extended", "extended_allitems", "index_var", "la
 
 
 class _View(playbook.ModelView):
-    """Shows keywords as they are written, with secrets masked."""
+    """The base of all views. Keywords have their unrendered values, with secrets masked."""
 
     def __init__(self, source: Any, run: RunAccess) -> None:
         super().__init__(source)
@@ -36,7 +37,7 @@ class _View(playbook.ModelView):
         self._loader, self._variable_manager = run.loader, run.variable_manager
 
     def _shown(self, value: Any) -> Any:
-        return copy_as_plain(masked(value, self._run.mask))
+        return copy_as_plain(mask_value(value, self._run.mask))
 
 
 class Role(_View, playbook.Role):
@@ -47,11 +48,11 @@ class Role(_View, playbook.Role):
         self._play, self._uuid = play, str(uuid.uuid5(uuid.UUID(play._uuid), str(role.id)))  # noqa: SLF001
 
     def get_direct_dependencies(self) -> list[Any]:
-        """Return the roles that its `meta/main.yml` names."""
+        """Return the dependencies listed in the role's `meta/main.yml`."""
         return [Role(role, self._play, self._run) for role in self.source.dependencies]
 
     def get_task_blocks(self) -> list[Block]:
-        """Return its tasks."""
+        """Return the role's tasks."""
         return self._play.views_of(self.source.tasks)
 
 
@@ -68,7 +69,7 @@ class Task(_View, playbook.Task):
         self.connection = task.connection or play.connection
         self.become_method = self._shown(task.become_method or run.options.become_method or run.settings.become_method)
         self.poll = run.settings.poll_interval if task.poll is None else self._shown(task.poll)
-        if task.origin == play.source.origin:  # no user wrote it
+        if task.origin == play.source.origin:  # an implicit task, such as fact gathering
             self.action = task.action.rpartition(".")[2]
 
     def __repr__(self) -> str:
@@ -82,7 +83,7 @@ class Task(_View, playbook.Task):
         return ["(hidden by no_log)"] if value and self.no_log and name in ("loop", "environment") else value
 
     def dump_attrs(self) -> dict[str, Any]:
-        """Return all keywords, with the defaults of those that nobody has written."""
+        """Return all keywords of the task. Keywords that are not set have their default values."""
         control = {name: getattr(self.loop_control, name) for name in _LOOP_CONTROL}
         return super().dump_attrs() | {
             "_resolved_action": self.resolved_action,
@@ -93,7 +94,7 @@ class Task(_View, playbook.Task):
     serialize = dump_attrs
 
     def get_include_params(self) -> dict[str, Any]:
-        """Return the `vars` of the includes that brought it here; nothing under no_log."""
+        """Return the `vars` of the includes that loaded this task, or an empty mapping under no_log."""
         return {} if self.no_log else super().get_include_params()
 
     def get_ds(self) -> dict[str, Any]:
@@ -130,7 +131,7 @@ class IncludeRole(TaskInclude):
 
 
 class Play(_View, playbook.Play):
-    """A play; it keeps the views of its tasks."""
+    """A play. It caches the views of its tasks."""
 
     def __init__(self, play: model.Play, run: RunAccess) -> None:
         super().__init__(play, run)
@@ -142,7 +143,7 @@ class Play(_View, playbook.Play):
         self.only_tags, self.skip_tags = set(run.options.tags), set(run.options.skip_tags)
 
     def begin(self, event: PlayStart) -> None:
-        """Take the values that are rendered when the play starts."""
+        """Update the name, hosts, strategy and check mode with their rendered values when the play starts."""
         self.name, self.check_mode = str(event.name), event.check_mode
         self.hosts = [
             str(each) for each in self._shown(list(flattened(self._run.render(self.source, self.source.hosts))))
@@ -150,7 +151,7 @@ class Play(_View, playbook.Play):
         self.strategy = str(self._run.render(self.source, self.source.strategy) or self.strategy)
 
     def view_of(self, task: model.Task) -> Task:
-        """Return the view of one of its tasks, the same one each time."""
+        """Return the view of one of the play's tasks. Repeated calls return the same object."""
         if task.id not in self._views:
             classes = {"handler": Handler, "include_tasks": TaskInclude, "include_role": IncludeRole}
             self._views[task.id] = classes.get(task.kind, Task)(task, self, self._run)
@@ -192,7 +193,7 @@ class Play(_View, playbook.Play):
 
 
 class Playbook(_View):
-    """A playbook, under the name that the command line gives it."""
+    """A playbook. `name` is its path as typed on the command line."""
 
     def __init__(self, name: str, plays: list[Play], run: RunAccess) -> None:
         super().__init__(None, run)
@@ -207,7 +208,7 @@ class Playbook(_View):
 
 
 class IncludedFile(SimpleNamespace):
-    """What an include loaded: `_filename`, `_hosts`, `_task`, `_args` and `_vars`."""
+    """A file or role that was included. Its attributes are `_filename`, `_hosts`, `_task`, `_args` and `_vars`."""
 
     def __repr__(self) -> str:
         return f"{self._filename} for {self._hosts}"

@@ -1,4 +1,7 @@
-"""Warnings while a callback plugin owns standard output. They go through `Display`, where wrappers see them."""
+"""Show pyplay's warnings when a callback plugin is the stdout callback.
+
+The warnings are passed to Ansible's `Display` object, because tools such as ansible-runner patch it to capture them.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,10 @@ if TYPE_CHECKING:
 
 
 class DisplayWarnings(QuietReporter):
-    """Shows the warnings that the plugin has not shown itself. It does nothing until it is `active`."""
+    """A reporter that shows the warnings that the stdout callback plugin has not shown itself.
+
+    It is used only after `activate` has been called.
+    """
 
     def __init__(self, output: Output, display: Any) -> None:
         def write(text: str) -> None:
@@ -31,7 +37,7 @@ class DisplayWarnings(QuietReporter):
         self.active = True
 
     def warned(self, event: Warned) -> None:
-        """Hand a warning, or a message of a plugin in a worker, to the method of `Display` for its kind."""
+        """Pass a warning, a deprecation or a message from a plugin in a worker to the matching `Display` method."""
         diagnostic = event.diagnostic
         if diagnostic.code == PLUGIN_MESSAGE:
             self._display.display(diagnostic.message)
@@ -43,10 +49,10 @@ class DisplayWarnings(QuietReporter):
             self._display.warning(diagnostic)
 
     def write(self, diagnostic: Diagnostic) -> None:
-        """Write a warning that `Display` was given."""
+        """Print a warning. `Display.warning` and `Display.deprecated` are redirected to this method."""
         self._warner.warn(diagnostic)
 
     def of_result(self, result: Mapping[str, Any]) -> None:
-        """Write the warnings of a result, when the plugin asks for that."""
+        """Print the warnings in `result`. Called when the plugin calls `_handle_warnings`."""
         if self.active:
             self._warner.of_result(result, self._path, private=False)

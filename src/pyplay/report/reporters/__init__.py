@@ -1,1 +1,1 @@
-"""The reporters, one file each. `report.assembly` makes them by name."""
+"""The built-in reporters, one per file. `report.assembly` creates them by name."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from pyplay.report.blame import Blame
+from pyplay.report.blame import FailureFormatter
 from pyplay.report.reporters.quiet import QuietReporter
 
 if TYPE_CHECKING:
@@ -13,31 +13,32 @@ if TYPE_CHECKING:
 
 
 class DenseReporter(QuietReporter):
-    """Writes `task 3: web1 web2!`, the name of a task that changed or failed, and a failure's location.
+    """Writes one line per task, such as `task 3: web1 web2`.
 
-    Where there are no colours, `*` marks a change, `!` a failure; hosts that skip the task are not named.
+    The task's name is added if it changed something or failed, and failures are shown with their location. Without
+    colours, `*` after a host marks a change and `!` a failure. Hosts that skip the task are left out.
     """
 
     def __init__(self, output: Output) -> None:
         super().__init__(output)
-        self._blame = Blame(output.safe, core_form=output.core_form)
+        self._failures = FailureFormatter(output.safe, core_form=output.core_form)
         self._plays = self._tasks = self._handlers = 0
         self._label = self._name = ""
         self._hosts: list[str] = []
-        self._eventful = False
+        self._changed_or_failed = False
 
     def play_started(self, play: PlayStart) -> None:
         """Write the play's line."""
-        self._finish()
+        self._write_task_line()
         self._plays += 1
         self._tasks = self._handlers = 0
         self.output.line(self.output.safe(f"PLAY {self._plays}: {play.name.upper()}"), "highlight")
 
     def task_started(self, task: TaskStart) -> None:
-        """Write the line of the task before, and count this one."""
+        """Write the previous task's line, and start collecting hosts for this task."""
         super().task_started(task)
-        self._finish()
-        self._blame.start(task.path)
+        self._write_task_line()
+        self._failures.start(task.path)
         if task.handler:
             self._handlers += 1
             self._label = f"handler {self._handlers}"
@@ -47,34 +48,34 @@ class DenseReporter(QuietReporter):
         self._name = task.name
 
     def included(self, event: Include) -> None:
-        """Name the hosts for which a file was included."""
+        """Add the hosts that included a file to the current task's line."""
         self._hosts += [self.output.painted(self.output.safe(host), "ok") for host in event.hosts]
 
     def host_ended(self, event: HostEnd) -> None:
         """Record the task's outcome on a host."""
         result = event.result
         super().host_ended(event)
-        bad = result.failed or result.unreachable
-        if bad:
-            text = self._blame.text(result.result, private=result.private)
+        has_failed = result.failed or result.unreachable
+        if has_failed:
+            text = self._failures.text(result.result, private=result.private)
             if text:
                 self.output.line(text, "error")
         elif result.skipped:
             return
-        mark, colour = ("!", "error") if bad else ("*", "changed") if result.changed else ("", "ok")
-        self._eventful = self._eventful or bool(mark)
+        mark, colour = ("!", "error") if has_failed else ("*", "changed") if result.changed else ("", "ok")
+        self._changed_or_failed = self._changed_or_failed or bool(mark)
         shown = self.output.safe(result.host)
         self._hosts.append(self.output.painted(shown, colour) if self.output.colour else shown + mark)
 
     def run_ended(self, event: RunEnd) -> None:
         """Write the line of the last task, and the hosts that failed."""
-        self._finish()
-        bad = [host for host, s in sorted(event.stats.items()) if s.failed or s.unreachable]
-        if bad:
-            self.output.line(self.output.safe(f"FAILED: {' '.join(bad)}"), "error")
+        self._write_task_line()
+        failed_hosts = [host for host, s in sorted(event.stats.items()) if s.failed or s.unreachable]
+        if failed_hosts:
+            self.output.line(self.output.safe(f"FAILED: {' '.join(failed_hosts)}"), "error")
 
-    def _finish(self) -> None:
+    def _write_task_line(self) -> None:
         if self._hosts:
-            name = f" ({self.output.safe(self._name)})" if self._eventful else ""
+            name = f" ({self.output.safe(self._name)})" if self._changed_or_failed else ""
             self.output.line(f"{self._label}{name}: {' '.join(self._hosts)}")
-        self._hosts, self._eventful = [], False
+        self._hosts, self._changed_or_failed = [], False

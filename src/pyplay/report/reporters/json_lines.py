@@ -5,9 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.report.clock import utc_text
-from pyplay.report.dump import document
+from pyplay.report.dump import dump_utf8
 from pyplay.report.records import (
-    Labels,
+    LoopLabels,
     custom_records,
     included_record,
     play_record,
@@ -33,7 +33,7 @@ class JsonLinesReporter(QuietReporter):
         self._plays = 0
         self._tasks: dict[int, tuple[TaskStart, str]] = {}
         self._task_id = 0
-        self._labels = Labels()
+        self._labels = LoopLabels()
 
     def play_started(self, play: PlayStart) -> None:
         """Write that a play begins."""
@@ -51,33 +51,33 @@ class JsonLinesReporter(QuietReporter):
         self._write(task, f"v2_playbook_on_{name}_start", {"task": task_record(task, {"start": started}), "hosts": {}})
 
     def item_ended(self, event: ItemEnd) -> None:
-        """Keep the item's label."""
+        """Store the item's label."""
         super().item_ended(event)
-        self._labels.take(event.item)
+        self._labels.add(event.item)
 
     def host_ended(self, event: HostEnd) -> None:
         """Write how the task ended on a host."""
         result = event.result
         super().host_ended(event)
-        word = "unreachable" if result.unreachable else "failed" if result.failed else "skipped"
-        word = word if result.unreachable or result.failed or result.skipped else "ok"
+        state = "unreachable" if result.unreachable else "failed" if result.failed else "skipped"
+        state = state if result.unreachable or result.failed or result.skipped else "ok"
         task, started = self._tasks.get(result.task_id) or self._tasks[self._task_id]
-        labels = self._labels.of(result.host)
+        labels = self._labels.pop_for(result.host)
         record = result_record(result, task.action, labels, verbosity=self.output.verbosity)
-        self._result(event, word, (task, started), result.host, record)
+        self._write_result(event, state, (task, started), result.host, record)
 
     def included(self, event: Include) -> None:
-        """Write that the task was done on the hosts for which it included a file."""
+        """Write an `ok` result of the include task for each host that included the file."""
         task, started = self._tasks[self._task_id]
         for host in event.hosts:
-            self._result(event, "ok", (task, started), host, included_record(task.action))
+            self._write_result(event, "ok", (task, started), host, included_record(task.action))
 
-    def _result(
-        self, event: Event, word: str, begun: tuple[TaskStart, str], host: str, record: Mapping[str, Any]
+    def _write_result(
+        self, event: Event, state: str, task_and_start: tuple[TaskStart, str], host: str, record: Mapping[str, Any]
     ) -> None:
-        task, started = begun
+        task, started = task_and_start
         ended = task_record(task, {"start": started, "end": utc_text(event.time)})
-        self._write(event, f"v2_runner_on_{word}", {"hosts": {host: record}, "task": ended})
+        self._write(event, f"v2_runner_on_{state}", {"hosts": {host: record}, "task": ended})
 
     def run_ended(self, event: RunEnd) -> None:
         """Write the statistics."""
@@ -89,4 +89,4 @@ class JsonLinesReporter(QuietReporter):
 
     def _write(self, event: Event, name: str, values: Mapping[str, Any]) -> None:
         line = {"_event": name, "_timestamp": utc_text(event.time), **values}
-        self.output.line(document(line, separators=(",", ":")))
+        self.output.line(dump_utf8(line, separators=(",", ":")))

@@ -10,12 +10,12 @@ from xml.sax.saxutils import escape, quoteattr
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.playbook.action_table import traits_of
 from pyplay.report.arguments import arguments_text
-from pyplay.report.blame import why
+from pyplay.report.blame import failure_reason
 from pyplay.report.dump import dump
 from pyplay.report.events import HostEnd, Include, Reporter, RunEnd, RunStart, TaskStart
 from pyplay.report.places import line_of
-from pyplay.report.shown import CENSORED, censored, clean, printable
-from pyplay.report.whole_files import write_whole
+from pyplay.report.shown import CENSORED, censor, clean, printable
+from pyplay.report.whole_files import write_atomically
 from pyplay.startup.dataclass import dataclass
 
 if TYPE_CHECKING:
@@ -31,14 +31,14 @@ class JunitOptions:
     """The report's options. Source: the options of Ansible's callback `junit`."""
 
     directory: str
-    task_class: bool = False  # the class of a test is its file, not its line
+    task_class: bool = False  # a test's class name is the task's file, not `file:line`
     relative_to: str | None = None  # paths are relative to this directory
-    out_of_tree: str | None = None  # replaces the directory of files outside it
+    out_of_tree: str | None = None  # replaces the directory of files outside `relative_to`
     fail_on_change: bool = False
     fail_on_ignore: bool = False
-    facts: bool = True  # tasks that gather facts count, too
+    facts: bool = True  # include tasks that gather facts
     hide_arguments: bool = False
-    prefix: str = ""  # only tasks whose name begins like this
+    prefix: str = ""  # include only tasks whose name starts with this prefix
 
 
 @dataclass(slots=True)
@@ -59,7 +59,7 @@ class JunitReporter(Reporter):
         self._output, self._options, self._warn = output, options, warn
         self._suite, self._play = "playbook", ""
         self._task = TaskStart(name="")
-        self._began = 0.0
+        self._start_time = 0.0
         self._tasks: dict[int, tuple[TaskStart, float]] = {}
         self._cases: list[_Case] = []
 
@@ -75,45 +75,45 @@ class JunitReporter(Reporter):
 
     def task_started(self, task: TaskStart) -> None:
         """Record the start time."""
-        self._task, self._began = task, time.monotonic()
-        self._tasks.setdefault(task.id, (task, self._began))
+        self._task, self._start_time = task, time.monotonic()
+        self._tasks.setdefault(task.id, (task, self._start_time))
 
     def included(self, event: Include) -> None:
-        """Keep a case for the inclusion on each host, and one that names the file."""
+        """Add a test case for the include task on each host, and one more with the name of the included file."""
         path, hosts = event.path, event.hosts
         for host in hosts:
-            self._keep(self._task, self._began, host, "ok", _output_element(dump({"changed": False})))
+            self._add_case(self._task, self._start_time, host, "ok", _output_element(dump({"changed": False})))
         text = f"{path}: [{', '.join(hosts)}]"
-        self._keep(self._task, self._began, "include", "ok", _output_element(text))
+        self._add_case(self._task, self._start_time, "include", "ok", _output_element(text))
 
     def host_ended(self, event: HostEnd) -> None:
-        """Keep a case for the task on the host."""
+        """Add a test case for the task on this host."""
         result = event.result
         if traits_of(event.action).shown == "facts" and not self._options.facts:
             return
-        task, began = self._tasks.get(result.task_id, (self._task, self._began))
+        task, start_time = self._tasks.get(result.task_id, (self._task, self._start_time))
         outcome, body = self._outcome(result, event.action)
-        self._keep(task, began, result.host, outcome, body)
+        self._add_case(task, start_time, result.host, outcome, body)
 
     def _outcome(self, result: TaskResult, action: str) -> tuple[str, str]:
-        values = censored(result.result, private=result.private, looped=result.looped)
+        values = censor(result.result, private=result.private, looped=result.looped)
         if result.skipped:
             reason = "" if result.private else str(values.get("skip_reason") or values.get("msg") or "")
             return "skipped", f"<skipped>{_text(reason or 'skipped')}</skipped>"
         shown = dump(clean(values, verbosity=self._output.verbosity, action=action), indent=1)
         if (result.failed or result.unreachable) and (not result.ignored or self._options.fail_on_ignore):
-            message = CENSORED if result.private else why(result.result)
+            message = CENSORED if result.private else failure_reason(result.result)
             return "error", f'<error message={_attribute(message)} type="error">{_text(shown)}</error>'
         if result.changed and self._options.fail_on_change:
             return "failure", f'<failure message="changed" type="failure">{_text(shown)}</failure>'
         return "ok", _output_element(shown)
 
-    def _keep(self, task: TaskStart, began: float, host: str, outcome: str, body: str) -> None:
+    def _add_case(self, task: TaskStart, start_time: float, host: str, outcome: str, body: str) -> None:
         if not task.name.rpartition(" : ")[2].startswith(self._options.prefix):
             return
         arguments = "" if self._options.hide_arguments else arguments_text(task)
         name = f"[{host}] {self._play}: {task.name} {arguments}".rstrip()
-        self._cases.append(_Case(self._classname(task), name, time.monotonic() - began, outcome, body))
+        self._cases.append(_Case(self._classname(task), name, time.monotonic() - start_time, outcome, body))
 
     def _classname(self, task: TaskStart) -> str:
         options = self._options
@@ -125,13 +125,13 @@ class JunitReporter(Reporter):
         return os.path.splitext(path.rpartition(":")[0])[0] if options.task_class else path  # noqa: PTH122  # str paths
 
     def run_ended(self, event: RunEnd) -> None:
-        """Write the file: its name is the playbook's with the time."""
+        """Write the report to `PLAYBOOK-TIMESTAMP.xml` in the configured directory."""
         del event
         directory = os.path.expanduser(self._options.directory)  # noqa: PTH111  # str paths
         path = os.path.join(directory, f"{self._suite}-{time.time()}.xml")  # noqa: PTH118  # str paths
         try:
             os.makedirs(directory, exist_ok=True)  # noqa: PTH103  # str paths
-            write_whole(path, (self._output.mask(line) for line in self._document()))
+            write_atomically(path, (self._output.mask(line) for line in self._document()))
         except OSError as error:
             text = f"cannot write the test report to {path}: {error.strerror or error}"
             help_ = "set JUNIT_OUTPUT_DIR to a writable directory"
@@ -142,11 +142,11 @@ class JunitReporter(Reporter):
         count = {kind: sum(case.outcome == kind for case in cases) for kind in ("error", "failure", "skipped")}
         seconds = sum(case.seconds for case in cases)
         common = f'disabled="0" errors="{count["error"]}" failures="{count["failure"]}"'
-        figures = f'tests="{len(cases)}" time="{seconds:.6f}"'
-        suite = f'<testsuite {common} name={_attribute(self._suite)} skipped="{count["skipped"]}" {figures}>'
+        totals = f'tests="{len(cases)}" time="{seconds:.6f}"'
+        suite = f'<testsuite {common} name={_attribute(self._suite)} skipped="{count["skipped"]}" {totals}>'
         return [
             '<?xml version="1.0" encoding="utf-8"?>\n',
-            f"<testsuites {common} {figures}>\n\t{suite}\n",
+            f"<testsuites {common} {totals}>\n\t{suite}\n",
             *map(_element, cases),
             "\t</testsuite>\n</testsuites>\n",
         ]

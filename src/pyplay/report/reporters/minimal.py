@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from pyplay.playbook.action_table import traits_of
-from pyplay.report.blame import Blame
+from pyplay.report.blame import FailureFormatter
+from pyplay.report.display_options import OutputOptions
 from pyplay.report.events import HostEnd, Reporter, Warned
-from pyplay.report.look import OutputOptions
 from pyplay.report.result_text import result_text
-from pyplay.report.shown import censored
+from pyplay.report.shown import censor
 from pyplay.report.warner import Warner
 
 if TYPE_CHECKING:
@@ -23,15 +23,15 @@ if TYPE_CHECKING:
 class MinimalReporter(Reporter):
     """Writes `host | STATE => {...}`, or `host | STATE | rc=N >>` and the output for commands."""
 
-    def __init__(self, output: Output, look: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
-        self._output, self._look = output, look
-        self._warner, self._blame = Warner(output), Blame(output.safe)
+    def __init__(self, output: Output, display_options: OutputOptions = OutputOptions()) -> None:  # noqa: B008  # a frozen value
+        self._output, self._display_options = output, display_options
+        self._warner, self._failures = Warner(output), FailureFormatter(output.safe)
         self._path = ""
 
     def task_started(self, task: TaskStart) -> None:
         """Record the current task."""
         self._path = task.path
-        self._blame.start(task.path)
+        self._failures.start(task.path)
 
     def warned(self, event: Warned) -> None:
         """Write a warning to standard error, once per message and place."""
@@ -47,7 +47,7 @@ class MinimalReporter(Reporter):
                 self._output.out(self._output.mask(text))
         state, colour = host_state(result)
         self._output.line(self._output.safe(f"{result.host} | {self.entry(result, state, action)}"), colour)
-        hint = self._blame.hint(result.result, private=result.private) if result.failed else ""
+        hint = self._failures.hint(result.result, private=result.private) if result.failed else ""
         if hint:
             self._output.line(hint, colour)
 
@@ -56,15 +56,15 @@ class MinimalReporter(Reporter):
         if result.skipped:
             return state
         if is_command(result, action):
-            return f"{state.rstrip('!')} | rc={result.result['rc']} >>\n{_outputs(result)}"
-        return f"{state} => {self._values(result, action)}"
+            return f"{state.rstrip('!')} | rc={result.result['rc']} >>\n{_command_output(result)}"
+        return f"{state} => {self._format_values(result, action)}"
 
-    def _values(self, result: TaskResult, action: str) -> str:
-        shown = censored(result.result, private=result.private, looped=result.looped)
-        return result_text(shown, action, self._look.format, verbosity=self._output.verbosity, pretty=True)
+    def _format_values(self, result: TaskResult, action: str) -> str:
+        shown = censor(result.result, private=result.private, looped=result.looped)
+        return result_text(shown, action, self._display_options.format, verbosity=self._output.verbosity, pretty=True)
 
 
-def _outputs(result: TaskResult) -> str:
+def _command_output(result: TaskResult) -> str:
     shown: Mapping[str, Any] = result.result
     text = f"{shown.get('stdout') or ''}{shown.get('stderr') or ''}"
     if result.failed:
@@ -73,7 +73,7 @@ def _outputs(result: TaskResult) -> str:
 
 
 def is_command(result: TaskResult, action: str) -> bool:
-    """Whether a result comes from a command, and so is shown as its output."""
+    """Whether `result` comes from a module such as `command`, and should be shown as plain output instead of JSON."""
     shown = result.result
     return (
         traits_of(action).shown == "output"

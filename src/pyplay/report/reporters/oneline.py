@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from pyplay.report.dump import dump
 from pyplay.report.reporters.minimal import MinimalReporter, is_command
-from pyplay.report.shown import censored, clean
+from pyplay.report.shown import censor, clean
 
 if TYPE_CHECKING:
     from pyplay.workers.contract.messages import TaskResult
@@ -25,7 +25,7 @@ class OneLineReporter(MinimalReporter):
             tail = f" (stderr) {errors}" if errors else ""
             return f"{state.rstrip('!')} | rc={shown['rc']} | (stdout) {output}{tail}"
         values = clean(
-            censored(shown, private=result.private, looped=result.looped),
+            censor(shown, private=result.private, looped=result.looped),
             verbosity=self._output.verbosity,
             action=action,
         )

@@ -1,4 +1,4 @@
-"""The reporter `profile_roles`: how long roles took, and modules outside of roles."""
+"""The reporter `profile_roles`: the time spent in each role. Tasks outside of roles are grouped by module."""
 
 from __future__ import annotations
 
@@ -25,17 +25,17 @@ class ProfileRolesReporter(Reporter):
         self._watch.restart()
 
     def task_started(self, task: TaskStart) -> None:
-        """Write the time; it counts for the task's role from now on."""
-        passed = self._watch.lap(self._output.safe(task.role or task.action.rpartition(".")[2]))
+        """Write the current time, and start timing the task's role."""
+        durations = self._watch.lap(self._output.safe(task.role or task.action.rpartition(".")[2]))
         if not self._summary_only:
-            self._output.line(time_line(*passed, width=self._output.width))
+            self._output.line(time_line(*durations, width=self._output.width))
 
     def run_ended(self, event: RunEnd) -> None:
-        """Write the list, longest first."""
+        """Write the duration of each role, longest first."""
         del event
-        passed, width = self._watch.lap(None), self._output.width
+        durations, width = self._watch.lap(None), self._output.width
         self._output.banner("ROLES RECAP")
-        self._output.line(time_line(*passed, width=width))
+        self._output.line(time_line(*durations, width=width))
         self._output.line("=" * width + " ")
         for name, seconds in sorted(self._watch.seconds.items(), key=lambda entry: -entry[1]):
             self._output.line(ranked_line(name, seconds, width))

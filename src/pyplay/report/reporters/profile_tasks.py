@@ -16,12 +16,13 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ProfileOptions:
-    """How tasks are listed.
+    """The options of `profile_tasks`.
 
-    `limit` is the maximum number, or None for all; `order` is descending, ascending or none.
+    `time_format` is the strftime format of timestamps. `limit` is the number of tasks in the final list, or None for
+    all. `order` is `descending`, `ascending` or `none`. With `summary_only`, only the final list is printed.
     """
 
-    day_time: str
+    time_format: str
     limit: int | None = 20
     order: str = "descending"
     summary_only: bool = False
@@ -41,18 +42,18 @@ class ProfileTasksReporter(Reporter):
         self._watch.restart()
 
     def task_started(self, task: TaskStart) -> None:
-        """Write the time; it counts for this task from now on."""
+        """Write the current time, and start timing this task."""
         key = f"{task.id}:{task.path}"
         shown = f"{task.name} ({line_of(task.path)})" if self._output.verbosity >= 2 and task.path else task.name
         self._names[key] = self._output.safe(shown)
-        self._tell(*self._watch.lap(key), early=True)
+        self._write_time(*self._watch.lap(key), at_task_start=True)
 
     def run_ended(self, event: RunEnd) -> None:
-        """Write the list."""
+        """Write the list of tasks with their durations."""
         del event
         passed = self._watch.lap(None)
         self._output.banner("TASKS RECAP")
-        self._tell(*passed, early=False)
+        self._write_time(*passed, at_task_start=False)
         self._output.line("=" * self._output.width + " ")
         ranked = list(self._watch.seconds.items())
         if self._options.order != "none":
@@ -60,6 +61,6 @@ class ProfileTasksReporter(Reporter):
         for key, seconds in ranked[: self._options.limit]:
             self._output.line(ranked_line(self._names[key], seconds, self._output.width))
 
-    def _tell(self, passed: float, total: float, *, early: bool) -> None:
-        if not (early and self._options.summary_only):
-            self._output.line(time_line(passed, total, self._options.day_time, self._output.width))
+    def _write_time(self, passed: float, total: float, *, at_task_start: bool) -> None:
+        if not (at_task_start and self._options.summary_only):
+            self._output.line(time_line(passed, total, self._options.time_format, self._output.width))

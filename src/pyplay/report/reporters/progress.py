@@ -1,4 +1,4 @@
-"""A live progress line under the text on a terminal: how many hosts are done, how long, the task, pending hosts."""
+"""The progress line at the bottom of a terminal: `3/10  0:07  Install nginx  waiting for web1, web2`."""
 
 from __future__ import annotations
 
@@ -17,18 +17,19 @@ if TYPE_CHECKING:
 
     from pyplay.report.events import PlayStart, Running, TaskStart
 
-BEAT = 1.0
+REDRAW_SECONDS = 1.0
 """Seconds between redraws while idle, to keep the clock running."""
 
-_NAMED = 3  # the number of pending hosts to name
-_LEAST = 8  # the minimum useful width of a task name
+_MAX_NAMED_HOSTS = 3  # the number of pending hosts to name
+_MIN_NAME_WIDTH = 8  # the minimum useful width of a task name
 _DIM, _PLAIN, _ERASE = "\x1b[2m", "\x1b[0m", "\r\x1b[2K"
 
 
 class LiveLine(Reporter):
-    """Keeps the progress line. `write` prints finished text above it; events move it.
+    """Draws the progress line and updates it from events. Other output goes through `write`, and appears above it.
 
-    The line is drawn before each wait, not by a thread: the process may fork workers at any time.
+    The line is redrawn whenever the engine is about to wait. A thread cannot do this, because the process may fork at
+    any time.
     """
 
     def __init__(
@@ -47,13 +48,13 @@ class LiveLine(Reporter):
         self._active = False
         self._task, self._start = "", 0.0
         self._hosts: dict[str, None] = {}
-        self._out: set[str] = set()
+        self._failed_hosts: set[str] = set()
         self._running: dict[str, None] = {}
         self._done = 0
-        self._several = ""  # the tasks that run concurrently
+        self._concurrent_tasks = ""  # the text that names the running tasks under the graph strategy
 
     def write(self, text: str) -> None:
-        """Print `text` (its newline included) above the line, which is drawn again before anything is waited for."""
+        """Erase the progress line and print `text`, which includes its newline. `caught_up` redraws the line later."""
         self._erase()
         self._stream.write(text)
 
@@ -82,24 +83,24 @@ class LiveLine(Reporter):
     def play_started(self, play: PlayStart) -> None:
         """Record the play's hosts."""
         self._hosts = dict.fromkeys(play.hosts)
-        self._out.clear()
+        self._failed_hosts.clear()
 
     def task_started(self, task: TaskStart) -> None:
         """Begin counting for the next task."""
         self._task, self._done, self._start = printable(task.name).replace("\n", " "), 0, self._clock()
         self._running.clear()
-        for host in self._out:
+        for host in self._failed_hosts:
             self._hosts.pop(host, None)
-        self._out.clear()
+        self._failed_hosts.clear()
 
     def host_started(self, event: HostStart) -> None:
         """Count the host as pending."""
         self._running[event.host] = None
 
     def tasks_running(self, event: Running) -> None:
-        """Name all tasks that run, in place of the one whose results are shown."""
+        """Show the names of all running tasks, instead of only the task that started last."""
         names = printable(", ".join(event.names)).replace("\n", " ")
-        self._several = names and f"{len(event.names)} running: {names}"
+        self._concurrent_tasks = names and f"{len(event.names)} running: {names}"
 
     def host_ended(self, event: HostEnd) -> None:
         """Count the host as done."""
@@ -107,14 +108,14 @@ class LiveLine(Reporter):
         self._running.pop(result.host, None)
         self._done += 1
         if (result.failed or result.unreachable) and not result.ignored:
-            self._out.add(result.host)
+            self._failed_hosts.add(result.host)
 
     def caught_up(self) -> None:
         """Draw the line, because the next event may take a while."""
         if not self._active:
             self._stream.flush()
             return
-        text = self._text(max(1, self._columns() - 1)) if self._task or self._several else ""
+        text = self._text(max(1, self._columns() - 1)) if self._task or self._concurrent_tasks else ""
         if text != self._drawn:
             self._erase()
             self._stream.write(f"{_DIM}{text}{_PLAIN}" if self._coloured else text)
@@ -137,12 +138,12 @@ class LiveLine(Reporter):
         """Return the line for a width of `columns`, truncating everything but the counts and the time."""
         waiting = list(self._running)
         total = max(len(self._hosts), self._done + len(waiting))
-        counts = f"{self._done}/{total}  {_clock_time(self._clock() - self._start)}"
-        room = columns - len(counts) - 2
-        if room < _LEAST:
+        counts = f"{self._done}/{total}  {_format_duration(self._clock() - self._start)}"
+        free_columns = columns - len(counts) - 2
+        if free_columns < _MIN_NAME_WIDTH:
             return counts[:columns]
-        names = _cut(_waited_for(waiting), room - _LEAST - 2) if waiting else ""
-        name = _cut(self._several or self._task, room - (_width(names) + 2 if names else 0))
+        names = _truncate(_format_pending(waiting), free_columns - _MIN_NAME_WIDTH - 2) if waiting else ""
+        name = _truncate(self._concurrent_tasks or self._task, free_columns - (_width(names) + 2 if names else 0))
         return "  ".join(filter(None, (counts, name, names)))
 
     @staticmethod
@@ -153,28 +154,28 @@ class LiveLine(Reporter):
             return 80
 
 
-def _waited_for(hosts: Sequence[str]) -> str:
-    more = f" and {len(hosts) - _NAMED} more" if len(hosts) > _NAMED else ""
-    return f"waiting for {printable(', '.join(hosts[:_NAMED]))}{more}"
+def _format_pending(hosts: Sequence[str]) -> str:
+    more = f" and {len(hosts) - _MAX_NAMED_HOSTS} more" if len(hosts) > _MAX_NAMED_HOSTS else ""
+    return f"waiting for {printable(', '.join(hosts[:_MAX_NAMED_HOSTS]))}{more}"
 
 
-def _clock_time(seconds: float) -> str:
+def _format_duration(seconds: float) -> str:
     """Return seconds as `0:07` or `1:02:03`."""
     minutes, rest = divmod(int(seconds), 60)
     hours, minutes = divmod(minutes, 60)
     return f"{hours}:{minutes:02}:{rest:02}" if hours else f"{minutes}:{rest:02}"
 
 
-def _cut(text: str, columns: int) -> str:
+def _truncate(text: str, columns: int) -> str:
     """Truncate `text` to `columns`, with an ellipsis if needed."""
     if _width(text) <= columns:
         return text
-    kept = ""
+    prefix = ""
     for character in text:
-        if _width(kept + character) >= columns:
+        if _width(prefix + character) >= columns:
             break
-        kept += character
-    return f"{kept}…" if columns > 1 else ""
+        prefix += character
+    return f"{prefix}…" if columns > 1 else ""
 
 
 def _width(text: str) -> int:

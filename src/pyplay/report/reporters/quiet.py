@@ -1,4 +1,4 @@
-"""The reporter `null`: nothing of the run but warnings."""
+"""The reporter `null`, which prints only warnings."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 class QuietReporter(Reporter):
-    """Writes warnings to standard error, those that came with results included."""
+    """Writes warnings to standard error, including the warnings in task results."""
 
     def __init__(self, output: Output) -> None:
         self.output = output

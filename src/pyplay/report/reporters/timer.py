@@ -18,19 +18,19 @@ class TimerReporter(Reporter):
 
     def __init__(self, output: Output, clock: Callable[[], float] = time.monotonic) -> None:
         self._output, self._clock = output, clock
-        self._began = clock()
+        self._start_time = clock()
 
     def run_started(self, event: RunStart) -> None:
         """Record the start time."""
         del event
-        self._began = self._clock()
+        self._start_time = self._clock()
 
     def run_ended(self, event: RunEnd) -> None:
         """Write the elapsed time."""
         del event
-        minutes, seconds = divmod(int(self._clock() - self._began), 60)
+        minutes, seconds = divmod(int(self._clock() - self._start_time), 60)
         hours, minutes = divmod(minutes, 60)
         days, hours = divmod(hours, 24)
         self._output.banner("PLAYBOOK RECAP")
-        took = f"{days} days, {hours} hours, {minutes} minutes, {seconds} seconds"
-        self._output.line(f"Playbook run took {took}\n")
+        duration = f"{days} days, {hours} hours, {minutes} minutes, {seconds} seconds"
+        self._output.line(f"Playbook run took {duration}\n")

@@ -1,4 +1,4 @@
-"""The reporter `tree`: each host's last result in a file of its name."""
+"""The reporter `tree`: writes each host's last result to a file named after the host."""
 
 from __future__ import annotations
 
@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from pyplay.diagnostics.model import Diagnostic, Severity
 from pyplay.report.dump import dump
 from pyplay.report.events import HostEnd, Reporter, RunEnd
-from pyplay.report.shown import censored, clean
-from pyplay.report.whole_files import write_whole
+from pyplay.report.shown import censor, clean
+from pyplay.report.whole_files import write_atomically
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,9 +28,9 @@ class TreeReporter(Reporter):
         self._last: dict[str, str] = {}
 
     def host_ended(self, event: HostEnd) -> None:
-        """Keep the result of a host."""
+        """Store the host's result, replacing its previous one."""
         result = event.result
-        shown = clean(censored(result.result, private=result.private, looped=result.looped), action=event.action)
+        shown = clean(censor(result.result, private=result.private, looped=result.looped), action=event.action)
         self._last[result.host] = dump(shown)
 
     def run_ended(self, event: RunEnd) -> None:
@@ -39,7 +39,7 @@ class TreeReporter(Reporter):
         try:
             self._directory.mkdir(parents=True, exist_ok=True)
             for host, text in self._last.items():
-                write_whole(self._directory / host.replace("/", "_"), [self._output.mask(text)])
+                write_atomically(self._directory / host.replace("/", "_"), [self._output.mask(text)])
         except OSError as error:
             text = f"cannot write results to {self._directory}: {error.strerror or error}"
             self._warn(Diagnostic("tree", text, severity=Severity.WARNING, help="choose a writable directory"))

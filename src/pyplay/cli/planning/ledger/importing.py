@@ -14,7 +14,7 @@ from pyplay.ledger.writer import Writer
 from pyplay.plan.basis import planned_hosts
 from pyplay.plan.model import Verdict
 from pyplay.plan.reports import reports_of
-from pyplay.report.plan_text import counted
+from pyplay.report.plan_text import pluralize
 from pyplay.resources.model import Change
 from pyplay.startup.dataclass import replace
 
@@ -59,7 +59,7 @@ def left_out(plan: Plan) -> str:
         step.verdict is Verdict.UNDECIDED and step.is_work for host in planned.values() for step in host.steps
     )
     counts = {"failed or unreachable host": len(plan.hosts) - len(planned), "undecided task": undecided}
-    listed = ", ".join(counted(count, noun) for noun, count in counts.items() if count)
+    listed = ", ".join(pluralize(count, noun) for noun, count in counts.items() if count)
     return listed and f" Skipped: {listed}; run `pyplay plan` to see why."
 
 

@@ -16,7 +16,7 @@ from pyplay.ledger.moves import Move, check_order, moves_of
 from pyplay.ledger.projects import check_project, project_name
 from pyplay.ledger.store.connect import connect
 from pyplay.ledger.store.moved import MovedLedger
-from pyplay.report.names import Choice
+from pyplay.report.names import ReporterChoice
 from pyplay.report.shown import printable
 from pyplay.source.ownership import other_owner
 from pyplay.source.sealing import Key, ensure_key
@@ -32,7 +32,7 @@ DEFAULT = ".pyplay/ledger.db"
 
 def quiet_session(params: Mapping[str, Any]) -> Session:
     """Return the session of a command that runs no playbook: it reports only warnings."""
-    return Session(params, choose_reporters=lambda _: Choice("null"))
+    return Session(params, choose_reporters=lambda _: ReporterChoice("null"))
 
 
 def uses_ledger(session: Session) -> bool:

@@ -26,8 +26,8 @@ from pyplay.plan.removals.fates import Wanted, decide
 from pyplay.plan.removals.model import Fate, Orphans, Removal
 from pyplay.plan.removals.protection import RULE, against_removals, refuse
 from pyplay.plan.removals.runs import RunUndo
-from pyplay.report.masking import masked
-from pyplay.report.names import Choice
+from pyplay.report.masking import mask_value
+from pyplay.report.names import ReporterChoice
 from pyplay.report.removals_text import totals_text, write_removals
 from pyplay.startup.dataclass import replace
 
@@ -141,7 +141,7 @@ def _find_run(ledger: Ledger, name: str) -> Document:
 def _opened(params: Mapping[str, Any]) -> Generator[tuple[Session, Ledger]]:
     if not params["check"]:
         flow.check_can_ask(params, "add --auto-approve, or use --check to preview the changes")
-    session = Session(params, choose_reporters=lambda _: Choice("null"))
+    session = Session(params, choose_reporters=lambda _: ReporterChoice("null"))
     with session.screen.keeping_faults(), closing(open_ledger(session)) as ledger:
         session.check_limit()
         recover(session, ledger)
@@ -166,7 +166,7 @@ def _locked(remover: Remover, scopes: Iterable[str], stack: str, operation: str)
 def _show_and_do(remover: Remover, removals: Sequence[Removal], stack: str, operation: str) -> int:
     session, removals = remover.session, with_actions(removals, undoing=operation == "undo")
     orphans = Orphans(removals=tuple(removals), prunes=True, notes=remover.notes())
-    document = orphans_document(orphans, partial(masked, mask=session.secrets.mask))
+    document = orphans_document(orphans, partial(mask_value, mask=session.secrets.mask))
     write_removals(session.screen.output, document)
     session.screen.output.line(f"{operation.capitalize()}: {totals_text(document) or 'nothing to do'}.")
     if session.words.check or not removals:
