@@ -52,7 +52,7 @@ DIRECTORY = "/etc/apt/sources.list.d"
 _LINE = re.compile(r"^(deb|deb-src)\s+(?:\[([^\]]*)\]\s+)?(\S+)\s+(\S+)(.*)$")
 
 
-def normal(line):
+def normalize_line(line):
     """Normalize a source line by sorting options and collapsing spaces; return None for other lines."""
     match = _LINE.match(line.split("#")[0].strip() if "[" not in line else line.strip())
     if match is None:
@@ -62,7 +62,7 @@ def normal(line):
     return " ".join(words + [url, suite] + components.split("#")[0].split())
 
 
-def sources():
+def read_source_files():
     """Return {path: `files.Original`} for sources.list and for every .list file in sources.list.d."""
     by_file = {}
     for path in ["/etc/apt/sources.list"] + sorted(glob.glob(DIRECTORY + "/*.list")):
@@ -117,15 +117,15 @@ def fetch_key(module, owner, name):
 
 def compute_changes(lines_by_path, line, path, state):
     """Return {path: new lines} of the files that change."""
-    wanted = normal(line)
+    wanted = normalize_line(line)
     changes = {}
     if state == "absent":
         for source_file, lines in lines_by_path.items():
-            remaining = [other for other in lines if normal(other) != wanted]
+            remaining = [other for other in lines if normalize_line(other) != wanted]
             if remaining != lines:
                 changes[source_file] = remaining
         return changes
-    if any(normal(other) == wanted for lines in lines_by_path.values() for other in lines):
+    if any(normalize_line(other) == wanted for lines in lines_by_path.values() for other in lines):
         return changes
     return {path: lines_by_path.get(path, []) + [line]}
 
@@ -172,9 +172,9 @@ def run(module):
     line = args["repo"].strip()
     if line.startswith("ppa:"):
         line = ppa_line(module)
-    if normal(line) is None:
+    if normalize_line(line) is None:
         module.fail("%r is not a package source: expected deb [options] URL suite components" % args["repo"])
-    originals = sources()
+    originals = read_source_files()
     lines_by_path = {path: original.text().splitlines() for path, original in originals.items()}
     changes = compute_changes(lines_by_path, line, file_name(line, args["filename"]), args["state"])
     added = [path for path in changes if path not in lines_by_path]

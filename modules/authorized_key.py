@@ -82,7 +82,7 @@ def locate_file(module):
     return (os.path.realpath(path) if args["follow"] else path), entry
 
 
-def asked_keys(module):
+def requested_keys(module):
     """Return the keys in the `key` option, downloading them if the option is a URL."""
     args = module.args
     text = args["key"]
@@ -186,7 +186,7 @@ def run(module):
     """Bring the keys into the wanted state."""
     args = module.args
     path, entry = locate_file(module)
-    requested = asked_keys(module)
+    requested = requested_keys(module)
     manages_directory = entry is not None and args["manage_dir"] and args["state"] == "present"
     directory_changed = manages_directory and prepare_directory(module, path, entry)
     target = os.path.realpath(path) if args["follow"] else path

@@ -39,7 +39,7 @@ OPTIONS = {
 }
 
 
-def answers(module):
+def read_answers(module):
     """Return {question: answer} of the package."""
     _, out, _ = module.run_command(
         [module.find_program("debconf-show", required=True), module.args["name"]], check=True
@@ -51,7 +51,7 @@ def answers(module):
     return values
 
 
-def password_of(module):
+def read_password(module):
     """Return the stored password, which debconf-show hides, or None if there is none."""
     program = module.find_program("debconf-get-selections")
     if program is None:
@@ -67,7 +67,7 @@ def password_of(module):
     return None
 
 
-def spell(module):
+def format_answer(module):
     """Return the answer as debconf stores it."""
     value, kind = module.args["value"], module.args["vtype"]
     if kind == "boolean":
@@ -92,16 +92,16 @@ def is_same_answer(module, wanted, stored):
 def run(module):
     """Set the answer if it differs; without a question, return the current answers."""
     args = module.args
-    previous = answers(module)
+    previous = read_answers(module)
     result = {"changed": False, "msg": "", "current": previous}
     question = args["question"]
     if question is None:
         return result
-    wanted = spell(module)
+    wanted = format_answer(module)
     stored = previous.get(question)
     if args["vtype"] == "password":
         module.hide(wanted)
-        stored = password_of(module) if question in previous else None
+        stored = read_password(module) if question in previous else None
     if question in previous and is_same_answer(module, wanted, stored):
         return result
     result["changed"] = True

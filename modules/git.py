@@ -112,18 +112,18 @@ class Repository:
         """Whether `dest` is a directory."""
         return self.pin is not None and self.pin.complete
 
-    def there(self):
+    def exists(self):
         """Whether a repository is at `dest`."""
         return self.is_directory() and os.path.exists(os.path.join(self.pin.name, "HEAD" if self.bare else ".git"))
 
-    def ask(self, *words, **options):
+    def run_git(self, *words, **options):
         """Run git in the repository; return (status, stdout, stderr)."""
         options.update(cwd=options.get("cwd", self.dest), environment=self.environment, prepare=self.view)
         return self.module.run_command([self.git] + list(words), **options)
 
     def run_or_fail(self, *words, **options):
         """Run git; fail with its message if it fails."""
-        rc, out, err = self.ask(*words, **options)
+        rc, out, err = self.run_git(*words, **options)
         if rc != 0:
             text = (err or out).strip()
             command_line = " ".join((self.git,) + tuple(words))
@@ -132,10 +132,10 @@ class Repository:
 
     def head(self):
         """Return the commit that is checked out, or None if there is none."""
-        rc, out, _ = self.ask("rev-parse", "HEAD")
+        rc, out, _ = self.run_git("rev-parse", "HEAD")
         return out.strip() if rc == 0 else None
 
-    def modified(self):
+    def has_local_changes(self):
         """Whether tracked files have local changes."""
         if self.bare:
             return False
@@ -283,7 +283,7 @@ def fetch(repository, kind):
 
 def ensure_commit(repository, commit):
     """Fetch `commit` unless the repository has it already."""
-    if repository.ask("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
+    if repository.run_git("rev-parse", "--verify", "--quiet", commit + "^{commit}")[0] != 0:
         repository.run_or_fail("fetch", repository.args["remote"], commit)
 
 
@@ -323,9 +323,9 @@ def update_submodules(repository):
 def verify_signature(repository):
     """Check the signature of the version; fail if it is missing or its key is not allowed."""
     args = repository.args
-    tag = repository.ask("rev-parse", "--verify", "--quiet", "refs/tags/%s" % args["version"])[0] == 0
+    tag = repository.run_git("rev-parse", "--verify", "--quiet", "refs/tags/%s" % args["version"])[0] == 0
     words = ["verify-tag", "--raw", args["version"]] if tag else ["verify-commit", "--raw", "HEAD"]
-    rc, out, err = repository.ask(*words)
+    rc, out, err = repository.run_git(*words)
     if rc != 0:
         repository.module.fail("the signature of %s is not valid: %s" % (args["version"], (err or out).strip()), rc=rc)
     fingerprints = re.findall(r"VALIDSIG (\S+)(?:.* (\S+))?$", err, re.MULTILINE)
@@ -364,17 +364,17 @@ def update(repository, result):
     """Update an existing repository to the version."""
     args, module = repository.args, repository.module
     result["before"] = result["after"] = repository.head()
-    config_status, url, _ = repository.ask("config", "--get", "remote.%s.url" % args["remote"])
+    config_status, url, _ = repository.run_git("config", "--get", "remote.%s.url" % args["remote"])
     result["remote_url_changed"] = url.strip() != args["repo"]
     if not args["update"]:
         return
-    dirty = repository.modified()
+    dirty = repository.has_local_changes()
     if dirty and not args["force"]:
         module.fail("the repository %s has local changes: set force to discard them" % repository.dest, **result)
     commit, kind = repository.choose_commit(repository.remote_heads())
     target = commit
     if commit is None:
-        rc, out, err = repository.ask("rev-parse", "--verify", args["version"] + "^{commit}")
+        rc, out, err = repository.run_git("rev-parse", "--verify", args["version"] + "^{commit}")
         target = out.strip() if rc == 0 else None
     if target is None:
         details = {"rc": rc, "stdout": out, "stderr": err, "cmd": "%s rev-parse %s" % (repository.git, args["version"])}
@@ -403,7 +403,7 @@ def run(module):
         os.umask(int(text, 8))
     repository = Repository(module)
     result = {"changed": False, "before": None, "after": None}
-    if repository.there():
+    if repository.exists():
         update(repository, result)
     elif not args["clone"]:
         result.update(changed=True, after=repository.choose_commit(repository.remote_heads())[0])
@@ -422,7 +422,7 @@ def run(module):
                 check_out(repository, commit, kind)
             update_submodules(repository)
             result["after"] = repository.head()
-    if module.check_mode and not repository.there():
+    if module.check_mode and not repository.exists():
         return _with_diff(repository, result)
     if args["verify_commit"] and not module.check_mode:
         verify_signature(repository)
@@ -439,7 +439,7 @@ def _with_diff(repository, result):
     if not before:
         result["diff"] = {"prepared": ">> Newly checked out %s" % after}
         return result
-    rc, out, _ = repository.ask("diff", "%s..%s" % (before, after))
+    rc, out, _ = repository.run_git("diff", "%s..%s" % (before, after))
     if rc == 0:
         result["diff"] = {"prepared": out}
     else:

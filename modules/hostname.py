@@ -151,7 +151,7 @@ class Scutil(HostnameFile):
         """Do nothing, because `write` changes the current name as well."""
 
 
-def choose(module):
+def choose_backend(module):
     """Return the backend that reads and sets this host's name. The `use` option overrides the detection."""
     use = module.args["use"]
     if use is None:
@@ -194,7 +194,7 @@ def run(module):
     name = module.args["name"]
     if len(name) > 64 or not name or any(letter.isspace() or letter == "/" for letter in name):
         module.fail("%r is not a valid host name" % name)
-    backend = choose(module)
+    backend = choose_backend(module)
     persistent, current = backend.read(), backend.current()
     changed = name != persistent or name != current
     if changed and not module.check_mode:

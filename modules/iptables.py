@@ -235,7 +235,7 @@ def add_extension_conditions(rule, args):
     rule.add_verbatim("--reject-with", args["reject_with"])
 
 
-def words_of(args, version):
+def rule_arguments(args, version):
     """Return the rule's arguments, starting with `-w SECONDS` if `wait` is set. Raises ValueError."""
     rule = Rule()
     add_basic_conditions(rule, args)
@@ -340,7 +340,7 @@ def run(module):
     }
     result["changed"] = False
     try:
-        words = words_of(args, args["ip_version"])
+        words = rule_arguments(args, args["ip_version"])
     except ValueError as error:
         module.fail(str(error))
     rule_words = words[2:] if args["wait"] is not None else words
@@ -360,7 +360,7 @@ def run(module):
                 text = "there is no chain %s in the table %s" % (args["chain"], args["table"])
                 module.fail(text, lacks=("chain", args["chain"]))
         else:
-            rule = words_of(args, "ipv6" if program == "ip6tables" else "ipv4")
+            rule = rule_arguments(args, "ipv6" if program == "ip6tables" else "ipv4")
             result["changed"] = manage_rule(tables, rule) or result["changed"]
     return result
 

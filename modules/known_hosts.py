@@ -38,7 +38,7 @@ OPTIONS = {
 _KEY_TYPE = re.compile(r"(ssh-|ecdsa-|sk-)[\w@.-]+$")
 
 
-def fits(pattern, name):
+def matches_host(pattern, name):
     """Whether a line's first field, a list of names or a hashed name, matches the server.
 
     Source: sshd(8), SSH_KNOWN_HOSTS FILE FORMAT: |1|salt|HMAC-SHA1 of the name|.
@@ -76,7 +76,7 @@ def requested_line(module):
     parsed = parse(text)
     if parsed is None:
         module.fail("key must be a known_hosts line: names, key type and key", rc=1)
-    if not fits(parsed[1], name):
+    if not matches_host(parsed[1], name):
         module.fail("the key is for %s, not for %s" % (parsed[1], name), rc=1)
     words = text.split(None, 2 if parsed[0] else 1)
     if module.args["hash_host"] and not parsed[1].startswith("|1|"):
@@ -95,7 +95,7 @@ def edit(module, lines):
     result = []
     for line in lines:
         parts = parse(line)
-        if parts is None or not fits(parts[1], args["name"]) or parts[2] != wanted[2]:
+        if parts is None or not matches_host(parts[1], args["name"]) or parts[2] != wanted[2]:
             result.append(line)
         elif _is_same_key(parts, wanted):
             if parts[1].startswith("|1|") == args["hash_host"]:
@@ -111,7 +111,7 @@ def _should_remove(parts, name, wanted):
     If the task gives a key (`wanted`), only that key is removed. Otherwise all of the server's lines are removed,
     except those with a marker such as @revoked.
     """
-    if parts is None or not fits(parts[1], name):
+    if parts is None or not matches_host(parts[1], name):
         return False
     return not parts[0] if wanted is None else _is_same_key(parts, wanted)
 

@@ -82,7 +82,7 @@ def split_names(names):
     return [text for text in requirements if text]
 
 
-def canonical(name):
+def normalize_name(name):
     """Return a package's normalized name: `Foo_Bar` becomes `foo-bar`. Source: PEP 503."""
     return re.sub(r"[-_.]+", "-", name).lower()
 
@@ -210,7 +210,7 @@ class Pip:
             "stderr": err,
         }
         rows = (line.partition("==") for line in out.splitlines())
-        versions = {canonical(name): version for name, equals, version in rows if equals}
+        versions = {normalize_name(name): version for name, equals, version in rows if equals}
         self.module.notes.setdefault("listings", []).append(versions)
         return versions
 
@@ -237,7 +237,7 @@ def is_met(name, installed):
     match = _REQUIREMENT.match(name)
     if match is None or "://" in name or os.sep in name or match.group(3).startswith("@"):
         return None
-    version = installed.get(canonical(match.group(1)))
+    version = installed.get(normalize_name(match.group(1)))
     if version is None:
         return False
     conditions = match.group(3).split(";")[0].strip()

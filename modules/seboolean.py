@@ -24,7 +24,7 @@ OPTIONS = {
 }
 
 
-def running(module):
+def current_value(module):
     """Return the value that is in effect, or None if it cannot be queried."""
     rc, out, err = module.run_command([module.find_program("getsebool", required=True), module.args["name"]])
     match = re.search(r"--> (on|off)", out)
@@ -35,7 +35,7 @@ def running(module):
     return match.group(1) == "on"
 
 
-def kept(module):
+def persistent_value(module):
     """Return the boolean's persistent value, or None if semanage does not list the boolean."""
     _, out, _ = module.run_command([module.find_program("semanage", required=True), "boolean", "-l", "-n"], check=True)
     for line in out.splitlines():
@@ -51,10 +51,10 @@ def run(module):
     if not files.selinux_enabled() and not args["ignore_selinux_state"]:
         module.fail("SELinux is disabled on this host (use ignore_selinux_state to set booleans anyway)")
     state = args["state"]
-    current = running(module)
+    current = current_value(module)
     changed = current is not None and current != state
     if args["persistent"]:
-        changed = changed or kept(module) != state
+        changed = changed or persistent_value(module) != state
     if changed and not module.check_mode:
         value = "%s=%s" % (args["name"], "on" if state else "off")
         if current is None:

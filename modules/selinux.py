@@ -53,7 +53,7 @@ def running_mode():
         return "disabled"
 
 
-def setting(text, name):
+def read_setting(text, name):
     """Return a setting of the configuration file, or None if it has none."""
     match = re.search(r"^\s*%s=\s*(\S*)" % name, text, re.MULTILINE)
     return match.group(1) if match else None
@@ -84,16 +84,16 @@ def run(module):
         module.fail("%s does not exist; is SELinux installed?" % path)
     original = files.Original(path)
     text = original.text()
-    policy = args["policy"] or setting(text, "SELINUXTYPE")
+    policy = args["policy"] or read_setting(text, "SELINUXTYPE")
     if policy and not os.path.isdir(os.path.join(os.path.dirname(path), policy)) and state != "disabled":
         module.fail("the policy %s is not installed in %s" % (policy, os.path.dirname(path)))
     changes, after, current_mode = [], text, running_mode()
-    if policy and setting(text, "SELINUXTYPE") != policy:
+    if policy and read_setting(text, "SELINUXTYPE") != policy:
         after = with_setting(after, "SELINUXTYPE", policy)
-        changes.append("policy in the file changed from %s to %s" % (setting(text, "SELINUXTYPE"), policy))
-    if setting(text, "SELINUX") != state:
+        changes.append("policy in the file changed from %s to %s" % (read_setting(text, "SELINUXTYPE"), policy))
+    if read_setting(text, "SELINUX") != state:
         after = with_setting(after, "SELINUX", state)
-        changes.append("mode in the file changed from %s to %s" % (setting(text, "SELINUX"), state))
+        changes.append("mode in the file changed from %s to %s" % (read_setting(text, "SELINUX"), state))
     reboot = False
     if current_mode != state:
         if "disabled" in (current_mode, state):

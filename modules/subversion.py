@@ -116,7 +116,7 @@ class Svn:
         """Undo local changes; return whether there were any."""
         return "Reverted " in self.call(["revert", "-R", self.dest])[1]
 
-    def state(self):
+    def revision_and_url(self):
         """Return [revision, URL] of the working copy."""
         return parse_info(self.call(["info", self.dest])[1])
 
@@ -130,9 +130,9 @@ class Svn:
         _, local_info = self.call(["info", self.dest])
         _, remote_info = self.call(["info", "-r", self.revision, self.repo])
         current, wanted = parse_info(local_info)[0], parse_info(remote_info)[0]
-        return current, wanted, number(current) != number(wanted)
+        return current, wanted, revision_number(current) != revision_number(wanted)
 
-    def remote(self):
+    def remote_revision(self):
         """Return the repository's revision line from svn info, such as `Revision: 42`."""
         return parse_info(self.call(["info", "-r", self.revision, self.repo])[1])[0]
 
@@ -142,7 +142,7 @@ def changes_files(out):
     return any(re.match(r"[ABDUCGE]", line[:1]) and line[1:3].strip() == "" for line in out.splitlines() if line[:1])
 
 
-def number(line):
+def revision_number(line):
     """Return the number in a line such as `Revision: 42`."""
     return int(re.search(r"\d+", line).group())
 
@@ -162,15 +162,15 @@ def create(svn, module):
     if module.check_mode:
         return {"changed": True}
     if not args["export"] and not args["checkout"]:
-        return {"changed": False, "after": svn.remote()}
+        return {"changed": False, "after": svn.remote_revision()}
     if args["export"]:
         svn.export(args["force"])
         return {"changed": True}
     if svn.view is not None:
-        svn.remote()  # a wrong address must not leave an empty directory behind
+        svn.remote_revision()  # a wrong address must not leave an empty directory behind
         svn.enforce_pin(pinning.pin_or_create(svn.dest))
     svn.checkout(False)
-    return {"changed": True, "before": None, "after": svn.state()}
+    return {"changed": True, "before": None, "after": svn.revision_and_url()}
 
 
 def refresh(svn, module):
@@ -184,7 +184,7 @@ def refresh(svn, module):
         if dirty and not args["force"]:
             module.fail("there are local changes in %s (set force to discard them)" % svn.dest)
         return {"changed": behind or dirty, "before": current, "after": wanted}
-    before = svn.state()
+    before = svn.revision_and_url()
     files_changed = False
     if svn.has_local_changes():
         if not args["force"]:
@@ -193,7 +193,7 @@ def refresh(svn, module):
     if args["switch"]:
         files_changed = svn.switch() or files_changed
     files_changed = svn.update() or files_changed
-    after = svn.state()
+    after = svn.revision_and_url()
     return {"changed": files_changed or before != after, "before": before, "after": after}
 
 
@@ -205,10 +205,10 @@ def run(module):
         module.fail("dest is required unless checkout, update and export are all off")
     svn = Svn(module)
     if not dest:
-        return {"changed": False, "after": svn.remote()}
+        return {"changed": False, "after": svn.remote_revision()}
     if args["export"] or not os.path.exists(dest):
         if not args["export"] and not args["checkout"] and module.check_mode:
-            return {"changed": False, "after": svn.remote()}
+            return {"changed": False, "after": svn.remote_revision()}
         return create(svn, module)
     if svn.is_working_copy():
         return refresh(svn, module)
@@ -219,7 +219,7 @@ def run(module):
     svn.checkout(True)
     if args["force"] and svn.has_local_changes():
         svn.revert()
-    return {"changed": True, "before": None, "after": svn.state()}
+    return {"changed": True, "before": None, "after": svn.revision_and_url()}
 
 
 if __name__ == "__main__":

@@ -35,7 +35,7 @@ OPTIONS = {
 }
 
 
-def plain(text):
+def normalize_value(text):
     """Normalize a value: strip white space, and write booleans as 1 and 0."""
     text = text.strip()
     return {"yes": "1", "true": "1", "on": "1", "no": "0", "false": "0", "off": "0"}.get(text.lower(), text)
@@ -88,7 +88,7 @@ def run(module):
     name, path = args["name"], args["sysctl_file"]
     if not name.strip():
         module.fail("name is empty")
-    value = None if args["state"] == "absent" else plain(args["value"])
+    value = None if args["state"] == "absent" else normalize_value(args["value"])
     if value == "":
         module.fail("value is empty")
     try:

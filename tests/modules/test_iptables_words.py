@@ -19,6 +19,6 @@ def test_an_extension_is_loaded_once(load: Any, options: dict[str, Any], extensi
     iptables = load("iptables")
     for match in ([], [extension]):
         args = validate(iptables.OPTIONS, {"chain": "INPUT", "match": match, **options}).args
-        words = iptables.words_of(args, "ipv4")
+        words = iptables.rule_arguments(args, "ipv4")
         assert words.count(extension) == 1
         assert words[words.index(extension) - 1] == "-m"

@@ -60,10 +60,10 @@ class Git(Checkout):
 
     def _observe(self):
         repository = self.code["Repository"](self.module)
-        if not repository.there():
+        if not repository.exists():
             return None
-        url = repository.ask("config", "--get", "remote.%s.url" % self.args["remote"])[1].strip()
-        return {"repo": without_login(url), "commit": repository.head(), "modified": repository.modified()}
+        url = repository.run_git("config", "--get", "remote.%s.url" % self.args["remote"])[1].strip()
+        return {"repo": without_login(url), "commit": repository.head(), "modified": repository.has_local_changes()}
 
     def revise(self, targets, result):
         """Add the commit. Check mode does not look at submodules."""
@@ -90,15 +90,15 @@ class Subversion(Checkout):
 
     def _observe(self):
         svn = self.code["Svn"](self.module)
-        revision, url = (line.partition(":")[2].strip() for line in svn.state())
+        revision, url = (line.partition(":")[2].strip() for line in svn.revision_and_url())
         return {"repo": without_login(url), "revision": revision, "modified": svn.has_local_changes()}
 
     def revise(self, targets, result):
         """Add the revision, and a switch to another address, which check mode does not see."""
         if not targets or not self.module.check_mode or (targets[-1].before and not self.args["update"]):
             return
-        target, line = targets[-1], result.get("after") or self.code["Svn"](self.module).remote()
-        self.want(target, "revision", str(self.code["number"](line)), self.fixed)
+        target, line = targets[-1], result.get("after") or self.code["Svn"](self.module).remote_revision()
+        self.want(target, "revision", str(self.code["revision_number"](line)), self.fixed)
         if (
             target.before
             and self.args["switch"]

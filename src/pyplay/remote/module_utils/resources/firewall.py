@@ -29,11 +29,11 @@ class Rules(Survey):
             return [
                 Target("iptables", chain + " policy", lambda: {"policy": ask("policy")}, {"policy": args["policy"]})
             ]
-        words = self.code["words_of"](dict(args, wait=None), version)
+        words = self.code["rule_arguments"](dict(args, wait=None), version)
         own = Target("iptables", chain, lambda: {} if ask("has_chain") else None, wanted)
         if not words:
             return [own if args["chain_management"] else Target.read("iptables", chain)]
-        asked = self.code["words_of"](args, version)
+        asked = self.code["rule_arguments"](args, version)
         rule = Target("iptables", " ".join([chain] + words), lambda: {} if ask("has_rule", asked) else None, wanted)
         rule.need("iptables", chain, own.before is not None)
         return [own, rule] if args["chain_management"] and self.present else [rule]

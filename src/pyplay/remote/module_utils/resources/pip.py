@@ -28,7 +28,7 @@ class Packages(Survey):
     def revise(self, targets, result):
         """Add the named packages and their affected dependencies."""
         matches = filter(None, map(_NAME.match, self.code["split_names"](self.args["name"] or [])))
-        named = sorted({self.code["canonical"](match.group(1)) for match in matches})
+        named = sorted({self.code["normalize_name"](match.group(1)) for match in matches})
         listings = self.module.notes.get("listings") or [{}]
         before, after = listings[0], listings[-1]
         if self.module.check_mode and (result.get("changed") or result.get("failed")):
@@ -73,7 +73,7 @@ class Packages(Survey):
         pairs = [
             word.rpartition("-") for word in " ".join(re.findall(r"^Would install (.*)", out, re.MULTILINE)).split()
         ]
-        return None if rc else {self.code["canonical"](name): version for name, _, version in pairs}
+        return None if rc else {self.code["normalize_name"](name): version for name, _, version in pairs}
 
     def _package(self, environment, name, before, after, implied):
         old, new = (

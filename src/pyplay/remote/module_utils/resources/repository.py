@@ -16,12 +16,12 @@ class AptSource(Survey):
 
     def targets(self):
         """Return the source."""
-        line, normal = self.args["repo"].strip(), self.code["normal"]
+        line, normal = self.args["repo"].strip(), self.code["normalize_line"]
         if line.startswith("ppa:"):
             line = self.code["ppa_line"](self.module.copy_with(state="absent"))  # which fetches no key
 
         def places():
-            sources = self.code["sources"]().items()
+            sources = self.code["read_source_files"]().items()
             return [path for path, file in sources if normal(line) in map(normal, file.text().splitlines())]
 
         writes = places() or [self.code["file_name"](line, self.args["filename"])]

@@ -10,7 +10,7 @@ class Hostname(Survey):
 
     def targets(self):
         """Return the persistent name and the `live` one."""
-        way, name = self.code["choose"](self.module), self.args["name"]
+        way, name = self.code["choose_backend"](self.module), self.args["name"]
 
         def look():
             return {"name": way.read(), "live": way.current()}
@@ -27,13 +27,13 @@ class Debconf(Survey):
         database = ["/var/cache/debconf/"]
         if args["question"] is None:
             return [Target.read("debconf", args["name"], reads=database)]
-        wanted = self._attributes(self.code["spell"](self.module))
+        wanted = self._attributes(self.code["format_answer"](self.module))
         return [Target("debconf", "%s#%s" % (args["name"], args["question"]), self._observe, wanted, writes=database)]
 
     def _observe(self):
-        value = self.code["answers"](self.module).get(self.args["question"])
+        value = self.code["read_answers"](self.module).get(self.args["question"])
         if value is not None and self.args["vtype"] == "password":
-            value = self.code["password_of"](self.module)
+            value = self.code["read_password"](self.module)
         return None if value is None else self._attributes(value)
 
     def _attributes(self, value):
@@ -50,8 +50,10 @@ class Boolean(Survey):
         return [target]
 
     def _observe(self):
-        kept = self.code["kept"](self.module) if self.args["persistent"] else None
-        return with_values({"state": self.code["running"](self.module), "persistent": kept}, "state", "persistent")
+        kept = self.code["persistent_value"](self.module) if self.args["persistent"] else None
+        return with_values(
+            {"state": self.code["current_value"](self.module), "persistent": kept}, "state", "persistent"
+        )
 
 
 class Selinux(Survey):
@@ -64,7 +66,7 @@ class Selinux(Survey):
         real = self.paths.real(self.args["configfile"])
 
         def look():
-            text, setting = files.Original(real).text(), self.code["setting"]
+            text, setting = files.Original(real).text(), self.code["read_setting"]
             return {"state": setting(text, "SELINUX"), "policy": setting(text, "SELINUXTYPE")}
 
         return [

@@ -42,7 +42,7 @@ class AuthorizedKeys(part.PartSurvey):
         usual = os.path.join(entry.pw_dir if entry else "/home/" + args["user"], ".ssh/authorized_keys")
         real = self.paths.real(args["path"] or usual, args["follow"])
         shown = "~%s/.ssh/authorized_keys" % args["user"] if real == self.paths.real(usual, args["follow"]) else real
-        asked = sorted({_fingerprint(key.line()) for key in self.code["asked_keys"](self.module)})
+        asked = sorted({_fingerprint(key.line()) for key in self.code["requested_keys"](self.module)})
         keys = [self.part(real, fingerprint, shown) for fingerprint in asked]
         if args["exclusive"] and self.present:
             for other in sorted(set(map(_fingerprint, files.Original(real).text().splitlines())) - {None, *asked}):
@@ -70,7 +70,11 @@ class KnownHost(part.PartSurvey):
     def select(self, selector, lines):
         """Return the attributes of a host's keys of one type, or of all if the selector names none."""
         name, _, kind = selector.partition(" ")
-        rows = [row for row in map(self.code["parse"], lines) if row and self.code["fits"](row[1], self.args["name"])]
+        rows = [
+            row
+            for row in map(self.code["parse"], lines)
+            if row and self.code["matches_host"](row[1], self.args["name"])
+        ]
         return part.content_of([" ".join((row[0], name, row[3])) for row in rows if kind in ("", row[2])])
 
     def targets(self):

@@ -43,7 +43,7 @@ class Parameter(part.PartSurvey):
         target = self.part(self.paths.real(args["sysctl_file"]), name)
         target.writes.append("/proc/sys/" if args["reload"] else _proc_path(name))
         if self.present:
-            target.wanted["value"] = self.code["plain"](args["value"])
+            target.wanted["value"] = self.code["normalize_value"](args["value"])
         if self.present and args["sysctl_set"]:
             target.observe = lambda: observe(target.identity)
             target.before = target.observe()
