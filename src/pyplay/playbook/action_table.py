@@ -1,7 +1,8 @@
 """The action table: the traits of each action that the parser, the engine, workers and reporters rely on.
 
-A new module or action needs its own file and one row here. The column defaults are conservative, and also apply to user
-and collection modules, which have no row.
+Code that treats some actions specially calls `traits_of(action)` and reads a column, instead of comparing names. A new
+module or action needs its own file and one row here. The column defaults are conservative. They also apply to modules
+from users and collections, which have no row.
 
 Source: the indexes of ansible.builtin and ansible.posix, and the observed behaviour of ansible-core 2.21.
 """
@@ -35,47 +36,60 @@ ANY_FACTS = FactNames(prefixes=("",))
 
 @dataclass(frozen=True, slots=True)
 class ActionTraits:
-    """One row: an action, a module, or a statement such as `include_tasks`.
+    """One row of the table. It describes an action, a module, or a statement such as `include_tasks`.
+
+    The *controller side* of an action is the code that runs in a worker before and after the module, like an action
+    plugin in Ansible. A *plan* is the prediction that `pyplay plan` makes.
 
     Attributes:
-        name: Its name within `collection`.
-        collection: Where it belongs.
-        file: The file in `pyplay.actions` whose `run` is its controller side; without one, the module is just shipped.
-        statement: The parser or the engine carries it out, so its name cannot be a template.
-        text: How a string argument is parsed: key=value pairs, free text, or a command line.
-        bare: It is commonly written without any argument.
+        name: The action's name within `collection`.
+        collection: The collection that the action belongs to.
+        file: The file in `pyplay.actions` whose `run` function is the controller side. If this is empty, the
+            module is simply sent to the host.
+        statement: The parser or the engine executes the action itself, so its name cannot be a template.
+        text: How a string argument is parsed: as key=value pairs, as free text, or as a command line.
+        bare: The action is commonly written without any argument, like `ping:`.
         local_file: The options that may name a file on the controller.
-        subdir: The directory of a role in which its files are searched.
-        terse_errors: It reports unknown options without listing the known ones, as scripts expect of it.
-        talks: It may talk to its host.
-        computes: Its result is known as soon as its arguments are evaluated.
-        once_per_batch: It runs once for all hosts, regardless of `run_once`.
-        ordered: Its results are processed in host order.
-        passes_async: Its controller side lets the module run in the background.
-        ahead: The one module that it calls, once, if that call may be sent ahead of its turn.
-        harmless: Its controller side only chooses a module or prints something, so a host's data may name it.
-        detects: It runs the module that a fact names, such as the host's package manager.
-        writes_here: It creates files on the controller.
-        layer: The variable layer that receives the `ansible_facts` of its result; None drops them.
-        facts: What the built-in module may return as facts. A host could use others to replace users' variables.
-        sets_variables: It may set variables whose names do not start with `ansible_`.
-        args_are_variables: Its arguments become variables, which stay trusted as far as users wrote them.
-        makes: The options that name all paths it creates on a host; None if it may create anything.
-        reads: It only reads, so check mode cannot predict its result for something that does not exist yet.
-        shown: How reporters present its result.
-        result_keys: The keys that its result always has, which a plan may rely on.
-        sure_facts: The `facts` that it always sets, which a plan may rely on.
-        expression: The option that takes an expression without delimiters.
-        regroups: It changes the inventory.
-        loads_variables: Its purpose is to set variables whose names are not in the playbook.
-        touches: What the graph strategy assumes it reads and writes on its host.
-        surveys: The kinds of resources, and the absolute paths, that it reads without naming them in its options.
-        fence: The graph strategy runs nothing else on any host at the same time.
-        waits: It waits for something on its host, which a plan never does.
-        may_stop: It exists to stop or steer hosts, so a plan shows it when it is undecided.
-        whole_file: The playbook determines the whole content of the file that it writes.
-        moving_source: Its source can change while its arguments stay the same.
-        exact_check: Its check mode is cheap, and returns the result of a real run if there is nothing to change.
+        subdir: The directory of a role in which the action's files are searched, such as `templates`.
+        terse_errors: The error for an unknown option does not list the valid options. This matches ansible-core,
+            whose message scripts may rely on.
+        talks: The action may connect to its host.
+        computes: The result is known as soon as the arguments are evaluated, as for `set_fact` and `debug`.
+        once_per_batch: The action runs once for all hosts of the batch, regardless of `run_once`.
+        ordered: The results are processed in the order of the hosts, not in the order of arrival.
+        passes_async: The controller side supports `async`, by running the module in the background.
+        ahead: The module that the action calls, if it makes exactly one call and that call may be sent to the host
+            before the previous task has finished (look-ahead).
+        harmless: The controller side only chooses a module or prints a message. It is therefore safe to run even
+            if the action's name was computed from data that a host returned.
+        detects: A fact decides which module runs. For example, `package` runs the host's package manager.
+        writes_here: The action creates files on the controller.
+        layer: The variable layer that receives the `ansible_facts` of the result. None discards them.
+        facts: The facts that the built-in module may return. Other facts are not accepted, because a compromised
+            host could use them to override the user's variables.
+        sets_variables: The action may set variables whose names do not start with `ansible_`.
+        args_are_variables: The arguments become variables, as with `set_fact`. Text that the user wrote stays
+            trusted, which means that templates in it may be rendered.
+        makes: The options that name all the paths that the action creates on a host. None means that it may create
+            any path.
+        reads: The action only reads. In check mode its result is unreliable if an earlier task would have created
+            the thing that it reads.
+        shown: How reporters present the result.
+        result_keys: The keys that are always in the result. A plan may assume that they exist.
+        sure_facts: The facts that the action always sets. A plan may assume that they exist.
+        expression: The option whose value is a Jinja expression without `{{ }}`, such as `that` of `assert`.
+        regroups: The action changes the inventory.
+        loads_variables: The action exists to set variables whose names do not appear in the playbook.
+        touches: What the action reads and writes on its host. The graph strategy orders tasks by this.
+        surveys: The kinds of resource and the absolute paths that the action reads although no option names them.
+            For example, `getent` reads users, groups and /etc/.
+        fence: Under the graph strategy, no other task runs on any host while this action runs.
+        waits: The action waits for a condition on its host. A plan does not run such actions.
+        may_stop: The action exists to stop hosts or change the flow of the play. A plan therefore lists the task
+            if it cannot predict the outcome.
+        whole_file: The playbook determines the whole content of the file that the action writes.
+        moving_source: The source can change while the arguments stay the same, like a URL or a git branch.
+        exact_check: Check mode is cheap, and if there is nothing to change it returns the same result as a real run.
     """
 
     name: str
@@ -124,7 +138,7 @@ class ActionTraits:
 
     @property
     def may_manage(self) -> bool:
-        """Whether it may have resources for the ledger: commands and reads have none."""
+        """Whether the action can manage resources, such as files or packages. Commands and read-only actions cannot."""
         return self.talks and not (self.statement or self.reads or self.text == "command" or self.shown == "facts")
 
     @property
@@ -139,7 +153,7 @@ def _builtin(name: str, **columns: Any) -> ActionTraits:
 
 
 def _module(name: str, **columns: Any) -> ActionTraits:
-    """Return the row of a module that has no action and sets no facts: it may be sent ahead."""
+    """Return the row of a module that has no controller side and sets no facts, and so qualifies for look-ahead."""
     return _builtin(name, ahead=name, **columns)
 
 
@@ -150,7 +164,7 @@ def _action(name: str, **columns: Any) -> ActionTraits:
 
 
 def _local(name: str, file: str = "", **columns: Any) -> ActionTraits:
-    """Return the row of an action that talks to no host."""
+    """Return the row of an action that runs entirely on the controller."""
     return _action(name, file=f"local/{file or name}", talks=False, makes=(), **columns)
 
 
@@ -162,7 +176,7 @@ DATA = "pyplay.builtin.data"
 
 _PATH = ("path", "dest", "destfile", "name")
 _HOST_NAMES = FactNames(("ansible_domain", "ansible_fqdn", "ansible_hostname", "ansible_nodename"))
-_GATHERED = FactNames(("gather_subset", "module_setup"), ("ansible_", "facter_", "ohai_"))
+_GATHERED_FACTS = FactNames(("gather_subset", "module_setup"), ("ansible_", "facter_", "ohai_"))
 _DEST, _SRC = ("dest",), ("src",)
 _OUTPUT = ("rc", "stdout", "stderr", "stdout_lines", "stderr_lines")
 _COMMAND = (*_OUTPUT, "cmd", "start", "end", "delta")
@@ -171,7 +185,7 @@ _KUBERNETES = (
     "k8s_drain", "k8s_exec", "k8s_info", "k8s_json_patch", "k8s_log", "k8s_rollback", "k8s_scale", "k8s_service",
 )  # fmt: skip
 
-_NOTHING = Footprint(independent=True)
+_TOUCHES_NOTHING = Footprint(independent=True)
 _READS_FILES = Footprint(independent=True, reads=(*_PATH, "paths", "src"))
 _EDITS_FILE = Footprint(independent=True, writes=_PATH)
 _WRITES_FILE = Footprint(independent=True, writes=_DEST, reads=_SRC)
@@ -217,7 +231,7 @@ TABLE: tuple[ActionTraits, ...] = (
         layer=None,
         shown="message",
         expression="var",
-        touches=_NOTHING,
+        touches=_TOUCHES_NOTHING,
     ),
     _module("dnf", touches=_INSTALLS),
     _module("dnf5", touches=_INSTALLS),
@@ -252,7 +266,7 @@ TABLE: tuple[ActionTraits, ...] = (
     _statement("import_playbook"),
     _statement("import_role"),
     _statement("import_tasks"),
-    _statement("include_role", sets_variables=True, writes_here=True),  # the included tasks may do either
+    _statement("include_role", sets_variables=True, writes_here=True),  # the included tasks may do both
     _statement("include_tasks", sets_variables=True, writes_here=True),
     _local(
         "include_vars",
@@ -312,10 +326,15 @@ TABLE: tuple[ActionTraits, ...] = (
         surveys=("service", "/etc/systemd/", "/usr/lib/systemd/", "/lib/systemd/", "/etc/init.d/"),
     ),
     _local(
-        "set_fact", computes=True, layer="set_facts", sets_variables=True, args_are_variables=True, touches=_NOTHING
+        "set_fact",
+        computes=True,
+        layer="set_facts",
+        sets_variables=True,
+        args_are_variables=True,
+        touches=_TOUCHES_NOTHING,
     ),
     _local("set_stats", terse_errors=True, ordered=True, fence=True),
-    _builtin("setup", facts=_GATHERED, bare=True, makes=(), shown="facts", loads_variables=True),
+    _builtin("setup", facts=_GATHERED_FACTS, bare=True, makes=(), shown="facts", loads_variables=True),
     _action(
         "shell",
         text="command",
@@ -386,19 +405,19 @@ SHORT_NAMES: Mapping[str, ActionTraits] = {
 }
 """The rows by unqualified name."""
 
-_SPELLINGS = {row.full_name: row for row in TABLE} | {
+_ROWS_BY_ANY_NAME = {row.full_name: row for row in TABLE} | {
     prefix + name: row for prefix in ("", *CORE_PREFIXES) for name, row in SHORT_NAMES.items()
 }
-_UNKNOWN = ActionTraits("", "")
+_DEFAULT_TRAITS = ActionTraits("", "")
 _FACTS = [row.facts for row in TABLE if row.facts is not NO_FACTS]
 
 
 def traits_of(action: str) -> ActionTraits:
     """Return the row of `action` (a short or full name), or the defaults if it has none."""
-    row = _SPELLINGS.get(action)
+    row = _ROWS_BY_ANY_NAME.get(action)
     if row is not None:
         return row
-    return _overridden(action) if action.startswith(OVERRIDE_PREFIX) else _UNKNOWN
+    return _override_traits(action) if action.startswith(OVERRIDE_PREFIX) else _DEFAULT_TRAITS
 
 
 def is_builtin_fact(name: str) -> bool:
@@ -406,8 +425,11 @@ def is_builtin_fact(name: str) -> bool:
     return any(name in names for names in _FACTS)
 
 
-def _overridden(action: str) -> ActionTraits:
-    """Return the row of a user's action plugin that overrides a built-in and keeps its syntax and result handling."""
-    row = SHORT_NAMES.get(action.removeprefix(OVERRIDE_PREFIX), _UNKNOWN)
-    kept = ("text", "bare", "subdir", "once_per_batch", "ordered", "layer", "args_are_variables", "shown")
-    return ActionTraits("", "", **{column: getattr(row, column) for column in kept})
+def _override_traits(action: str) -> ActionTraits:
+    """Return the row for a user's action plugin that overrides a built-in action.
+
+    The plugin keeps the built-in's argument syntax and result handling. All other columns get the defaults.
+    """
+    row = SHORT_NAMES.get(action.removeprefix(OVERRIDE_PREFIX), _DEFAULT_TRAITS)
+    columns = ("text", "bare", "subdir", "once_per_batch", "ordered", "layer", "args_are_variables", "shown")
+    return ActionTraits("", "", **{column: getattr(row, column) for column in columns})

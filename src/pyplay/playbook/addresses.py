@@ -1,10 +1,15 @@
-"""Addresses: names of tasks that are the same in every run, and that survive most edits of a playbook.
+"""Addresses: names for tasks that are the same in every run and survive most edits of a playbook.
+
+Plans and the ledger (the database of applied resources) use addresses to recognize a task in a later run. The parser
+assigns them. An address is a path of steps, and never contains line numbers:
 
     site.yml > Web servers > role:nginx > tasks/setup.yml > Install packages
 
-Each step is a playbook, play, role, file or task. A task's step is `id:ID`, its untemplated name, or `(module)`. The
-step of a role, import or include ends with a digest of its arguments (`@1f3a…`). The second of two equal steps in one
-place gets `#2`. A loop's item adds `[key]`. Line numbers are not used.
+- Each step is a playbook, play, role, file or task.
+- A task's step is `id:ID` if it has an `id`, otherwise its unrendered name, otherwise `(module)`.
+- The step of a role, import or include with arguments ends with a digest of them, as in `role:nginx@1f3a…`.
+- If two siblings have the same step, the second gets the suffix `#2`, the third `#3`, and so on.
+- A loop item appends `[key]` to its task's address.
 """
 
 from __future__ import annotations
@@ -19,7 +24,7 @@ SEPARATOR = " > "
 
 
 class AddressScope:
-    """The scope at `address`, which assigns addresses to its direct children."""
+    """Assigns unique addresses to the direct children of `address`, such as the tasks of one file."""
 
     __slots__ = ("_counts", "_prefix")
 
@@ -36,7 +41,8 @@ class AddressScope:
             step = f"{step}@{_digest(list(arguments), {})}"
         count = self._counts[step] = self._counts.get(step, 0) + 1
         if ">" in step or "#" in step or step.endswith(("]", "'", '"')) or not step.isprintable():
-            step = repr(str(step))  # it could be mistaken for several steps, an ordinal, a key or a quoted step
+            # Quote a step that could be mistaken for several steps, a `#2` suffix, a loop key or a quoted step.
+            step = repr(str(step))
         return self._prefix + step if count == 1 else f"{self._prefix}{step}#{count}"
 
     def enter(self, step: str, *arguments: Any) -> AddressScope:
@@ -51,11 +57,13 @@ def file_step(path: str, directory: str) -> str:
 
 
 def loop_key(label: Any, directory: str = "") -> str:
-    """Return the address key of a loop item; `label` is its label, or the item itself if it has none.
+    """Return the `[key]` suffix of a loop item's address. `label` is the item's label, or else the item itself.
 
-    The key is a string or number, or such a `name`, `key` or `item` of a mapping; other items have the empty key. It is
-    never a digest: items may hold time stamps, and secrets that could be guessed from one. A path within `directory` is
-    made relative.
+    A string or number is its own key. For a mapping, the key is the value of `name`, `key` or `item`. Any other item
+    gets `[]`. A path inside `directory` is made relative.
+
+    The key is never a digest of the item, because items may contain time stamps, which change between runs, and
+    secrets, which could be guessed from a digest.
     """
     if is_map(label):
         label = next((label[name] for name in ("name", "key", "item") if name in label), None)
@@ -65,24 +73,28 @@ def loop_key(label: Any, directory: str = "") -> str:
     return f"[{key}]" if key.isprintable() and "]" not in key else "[]"
 
 
-def _digest(value: Any, known: dict[int, str]) -> str:
-    """Return 12 hex digits that do not depend on the order of keys. `known` caches YAML aliases."""
-    from hashlib import blake2s  # noqa: PLC0415  # 3 ms, and many playbooks pass no arguments
+def _digest(value: Any, cache: dict[int, str]) -> str:
+    """Return a digest of `value` as 12 hex digits. The order of a mapping's keys does not affect it.
 
-    if id(value) not in known:
-        known[id(value)] = ""  # for a value that contains itself
-        text = _canonical(value, known).encode("utf-8", "surrogatepass")
-        known[id(value)] = blake2s(text, digest_size=6).hexdigest()
-    return known[id(value)]
+    `cache` holds digests by object id, so that a value that YAML aliases repeat is hashed only once.
+    """
+    from hashlib import blake2s  # noqa: PLC0415  # the import takes 3 ms and is often not needed
+
+    if id(value) not in cache:
+        cache[id(value)] = ""  # stops the recursion if the value contains itself
+        text = _canonical(value, cache).encode("utf-8", "surrogatepass")
+        cache[id(value)] = blake2s(text, digest_size=6).hexdigest()
+    return cache[id(value)]
 
 
-def _canonical(value: Any, known: dict[int, str]) -> str:
+def _canonical(value: Any, cache: dict[int, str]) -> str:
     if isinstance(value, (VaultText, Secret, *SECRET_SCALARS)):
-        return "secret"  # a new password must not change the address, and could be guessed from a digest
+        # Changing a password must not change the address, and a password could be guessed from its digest.
+        return "secret"
     if is_map(value):
-        return "map " + " ".join(sorted(f"{key}:{_digest(member, known)}" for key, member in value.items()))
+        return "map " + " ".join(sorted(f"{key}:{_digest(member, cache)}" for key, member in value.items()))
     if is_list(value):
-        return "list " + " ".join(_digest(member, known) for member in value)
+        return "list " + " ".join(_digest(member, cache) for member in value)
     if isinstance(value, set):
         return "set " + " ".join(sorted(map(str, cast("set[Any]", value))))
     return f"{'text' if isinstance(value, str) else 'value'} {value}"

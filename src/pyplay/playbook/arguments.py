@@ -1,4 +1,8 @@
-"""Parse a task's module name and arguments, in every supported syntax."""
+"""Parse the module name and arguments of a task, in every syntax that Ansible accepts.
+
+The task parser calls `read_action`. Free-form text is stored as the argument `_raw_params` (`RAW`). A single template
+that supplies all options is stored as `_variable_params` (`VARIABLE`).
+"""
 
 from __future__ import annotations
 
@@ -38,7 +42,8 @@ class ActionUse:
     args: dict[str, Any] = field(default_factory=dict[str, Any])
     origins: dict[str, Origin] = field(default_factory=dict[str, "Origin"])
     local: bool = False
-    is_value: bool = False  # named by `action` or `local_action`; the module is looked up when the task is reached
+    # The task uses `action:` or `local_action:`. A missing module is then an error only when the task is reached.
+    is_long_form: bool = False
 
 
 def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
@@ -48,7 +53,7 @@ def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
     """
     value, origin = raw[key], raw.key_origins.get(key) or raw.origin
     local = key == "local_action"
-    if is_value := local or key == "action":
+    if is_long_form := local or key == "action":
         split = _split_action(space, key, value, origin)
         if split is None:
             return None
@@ -56,8 +61,10 @@ def read_action(space: Workspace, raw: SourceMap, key: str) -> ActionUse | None:
         origin = origin_of(raw[key]) or origin
     else:
         name = key
-    use = ActionUse(name=name if is_template(name) else str(name), origin=origin, local=local, is_value=is_value)
-    if not _take(space, use, value) or not _take_args(space, use, raw):
+    use = ActionUse(
+        name=name if is_template(name) else str(name), origin=origin, local=local, is_long_form=is_long_form
+    )
+    if not _add_module_value(space, use, value) or not _add_args_keyword(space, use, raw):
         return None
     return use
 
@@ -77,7 +84,7 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
         if text:
             rest.update({k: v for k, v in parse_kv(Trusted(text, origin_of(module))).items() if k not in rest})
         return name, rest
-    space.fault(
+    space.error(
         "bad-value", f"'{key}' takes a module name and its arguments, not {describe(value)}", origin,
         hint="use the module name as the key: 'module: {option: value}'",
     )  # fmt: skip
@@ -86,13 +93,13 @@ def _split_action(space: Workspace, key: str, value: Any, origin: Origin | None)
 
 def _first_word(text: str) -> tuple[str, str]:
     """Split `text` into its first word and the rest. A leading template counts as one word."""
-    end = next((end for start, end in _words(text) if start == 0), 0) if text.startswith("{{") else 0
+    end = next((end for start, end in _word_spans(text) if start == 0), 0) if text.startswith("{{") else 0
     if not end:
         end = len((text.split(maxsplit=1) or [""])[0])
     return text[:end], text[end:].strip()
 
 
-def _words(text: str) -> list[tuple[int, int]]:
+def _word_spans(text: str) -> list[tuple[int, int]]:
     try:
         return split_spans(text)
     except UnbalancedError:  # reported when the arguments are parsed
@@ -100,7 +107,7 @@ def _words(text: str) -> list[tuple[int, int]]:
 
 
 def _merge_args(options: SourceMap) -> None:
-    """Merge the `args` of `action: {module: …, args: {…}}` into the sibling options, which take precedence."""
+    """Move the options under `args` in `action: {module: …, args: {…}}` up one level. Existing options win."""
     inner = options.get("args")
     if not is_map(inner):
         return
@@ -113,47 +120,47 @@ def _merge_args(options: SourceMap) -> None:
                 options.key_origins[key] = origins[key]
 
 
-def _take(space: Workspace, use: ActionUse, value: Any) -> bool:
-    """Add the value of the module's key to `use`; return whether it is valid."""
+def _add_module_value(space: Workspace, use: ActionUse, value: Any) -> bool:
+    """Add the arguments written under the module's name to `use`. Return whether they are valid."""
     if value is None or value == "":
         return True
     if is_map(value):
-        _put(use, value, getattr(value, "key_origins", {}))
+        _add_options(use, value, getattr(value, "key_origins", {}))
         return True
     if not isinstance(value, str):
         if is_list(value):
-            space.fault(
+            space.error(
                 "bad-arguments", f"module '{use.name}' takes a mapping of options, not a list",
                 origin_of(value) or use.origin, hint="write 'option: value' lines without '-'",
             )  # fmt: skip
             return False
         value = Trusted(str(value).lower() if isinstance(value, bool) else str(value), use.origin)
-    return _take_text(space, use, value)
+    return _add_text(space, use, value)
 
 
-def _take_text(space: Workspace, use: ActionUse, text: str) -> bool:
-    free = builtin.takes_free_form(use.name)
-    whole = str(text).strip()
-    if not free and is_one_template(whole):
-        _take_template(space, use, text)
+def _add_text(space: Workspace, use: ActionUse, text: str) -> bool:
+    is_free_form = builtin.takes_free_form(use.name)
+    stripped = str(text).strip()
+    if not is_free_form and is_one_template(stripped):
+        _add_template(space, use, text)
         return True
-    before = len(use.args)
-    with space.noting():
+    count_before = len(use.args)
+    with space.recording_errors():
         options = builtin.RAW_OPTIONS if builtin.takes_command_line(use.name) else None
         parsed = parse_kv(text, raw_options=options)
-        if RAW in parsed and not free and builtin.is_builtin(use.name) and not is_template(parsed[RAW]):
+        if RAW in parsed and not is_free_form and builtin.is_builtin(use.name) and not is_template(parsed[RAW]):
             space.warn(
                 "free-form", f"module '{use.name}' takes no free-form arguments: the task will fail",
                 origin_of(text) or use.origin,
-                label=f"'{parsed[RAW]}' is not an option", length=len(whole) if "\n" not in whole else 0,
+                label=f"'{parsed[RAW]}' is not an option", length=len(stripped) if "\n" not in stripped else 0,
                 hint="write options as 'option: value' or option=value, and quote values that contain spaces",
             )  # fmt: skip
-        _put(use, parsed, parsed.key_origins)
+        _add_options(use, parsed, parsed.key_origins)
         return True
-    return len(use.args) > before
+    return len(use.args) > count_before
 
 
-def _take_args(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
+def _add_args_keyword(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
     """Add the task's `args` to `use`. Arguments under the module's key take precedence."""
     value = raw.get("args")
     if value is None:
@@ -161,17 +168,17 @@ def _take_args(space: Workspace, use: ActionUse, raw: SourceMap) -> bool:
     if is_map(value):
         mapping: dict[Any, Any] = value
         origins = getattr(value, "key_origins", {})
-        _put(use, {k: v for k, v in mapping.items() if k not in use.args}, origins)
+        _add_options(use, {k: v for k, v in mapping.items() if k not in use.args}, origins)
         return True
     if is_template(value):
-        _take_template(space, use, value)
+        _add_template(space, use, value)
         return True
     origin = origin_of(value) or raw.key_origins.get("args")
-    space.fault("bad-value", f"'args' takes a mapping, not {describe(value)}", origin, hint=key_hint(value))
+    space.error("bad-value", f"'args' takes a mapping, not {describe(value)}", origin, hint=key_hint(value))
     return False
 
 
-def _take_template(space: Workspace, use: ActionUse, template: str) -> None:
+def _add_template(space: Workspace, use: ActionUse, template: str) -> None:
     """Accept a template that supplies all options. This is unsafe if facts are injected as variables."""
     use.args.setdefault(VARIABLE, template)
     if space.settings.inject_facts_as_vars:
@@ -183,7 +190,7 @@ def _take_template(space: Workspace, use: ActionUse, template: str) -> None:
         )  # fmt: skip
 
 
-def _put(use: ActionUse, options: Mapping[Any, Any], origins: Mapping[Any, Origin]) -> None:
+def _add_options(use: ActionUse, options: Mapping[Any, Any], origins: Mapping[Any, Origin]) -> None:
     for name, value in options.items():
         origin = origins.get(name)
         use.args[Trusted(name, origin) if is_template(name) else str(name)] = value  # set_fact renders names
@@ -196,21 +203,21 @@ def check_names(space: Workspace, use: ActionUse, short: str) -> None:
     for name in use.args:
         if name.startswith("_ansible_"):
             message = f"'{name}' is not allowed: names that start with '_ansible_' are reserved"
-            space.fault("reserved-name", message, use.origins.get(name) or use.origin, length=len(name))
+            space.error("reserved-name", message, use.origins.get(name) or use.origin, length=len(name))
     if short == "set_fact":
         for name in use.args:
             if name in RESERVED:
                 space.services.warn(reserved_variable(name, use.origins.get(name)))
 
 
-def check_options(space: Workspace, use: ActionUse, known: tuple[str, ...]) -> None:
+def check_options(space: Workspace, use: ActionUse, valid_names: tuple[str, ...]) -> None:
     """Record an error for each unknown option of an include or import."""
     for name in use.args:
-        if name not in known and name not in (RAW, VARIABLE):
+        if name not in valid_names and name not in (RAW, VARIABLE):
             origin, length = text_place.name_place(name, use.args, use.origins)
-            space.fault(
+            space.error(
                 "unknown-option", f"'{use.name}' has no option '{name}'", origin or use.origin,
-                length=length, hint=did_you_mean(name, known) or "variables go under 'vars'",
+                length=length, hint=did_you_mean(name, valid_names) or "variables go under 'vars'",
             )  # fmt: skip
 
 
@@ -220,9 +227,9 @@ def check_meta(space: Workspace, use: ActionUse) -> None:
     if is_template(action):
         return
     if action not in builtin.META_ACTIONS:
-        known = builtin.META_ACTIONS
-        space.fault(
+        choices = builtin.META_ACTIONS
+        space.error(
             "unknown-meta", f"unknown meta action '{action}'" if action else "'meta' needs an action",
             origin_of(action) or use.origin, length=len(str(action or "")),
-            hint=did_you_mean(str(action), known) or f"choose from {', '.join(known)}",
+            hint=did_you_mean(str(action), choices) or f"choose from {', '.join(choices)}",
         )  # fmt: skip

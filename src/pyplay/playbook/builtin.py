@@ -1,4 +1,4 @@
-"""Names of built-in modules and actions, their routing, and which of them accept free-form text."""
+"""The names of built-in modules and actions: resolve short names, and look up which accept free-form text."""
 
 from __future__ import annotations
 
@@ -16,8 +16,8 @@ BUILTIN = frozenset(name for name, row in SHORT_NAMES.items() if row.collection 
 ALIASES = {"yum": "dnf"}
 """Legacy short names and the built-in modules that they map to."""
 
-_FULL = {name: row.full_name for name, row in SHORT_NAMES.items()}
-"""Full names, built once because thousands of tasks share them."""
+_FULL_NAMES = {name: row.full_name for name, row in SHORT_NAMES.items()}
+"""Full names by short name. They are built once, so that thousands of tasks share the same strings."""
 
 RAW_OPTIONS = frozenset({
     "creates", "removes", "chdir", "executable", "stdin", "stdin_add_newline", "strip_empty_ends", "warn",
@@ -31,17 +31,18 @@ ROLE_OPTIONS = option_names("include_role")
 
 
 def resolve_action(name: str) -> str:
-    """Return the full name of action `name`: built-ins get `ansible.builtin.`, and legacy short names are redirected.
+    """Return the full name of the action `name`: `copy` becomes `ansible.builtin.copy`, `yum` becomes `….dnf`.
 
-    A user's module may override a bare name, so module lookup must use the name as written.
+    Names that are not built in are returned unchanged. A user's module may override a short name, so code that searches
+    for the module's file must use the name as written, not this result.
     """
     short = short_name(name)
     short = ALIASES.get(short, short)
-    return _FULL.get(short, name)
+    return _FULL_NAMES.get(short, name)
 
 
 def is_builtin(name: str) -> bool:
-    """Whether `name`, bare or full, is a built-in."""
+    """Whether `name` is the short or full name of a built-in module."""
     short = short_name(name)
     return short in BUILTIN or short in ALIASES
 
@@ -51,8 +52,8 @@ def nearest_full_name(name: str) -> str | None:
     prefix, _, short = name.rpartition(".")
     if prefix.count(".") != 1 or nearest(prefix, CORE_COLLECTIONS) is None:
         return None
-    meant = nearest(short, BUILTIN)
-    return f"{BUILTIN_PREFIX}{meant}" if meant else None
+    match = nearest(short, BUILTIN)
+    return f"{BUILTIN_PREFIX}{match}" if match else None
 
 
 def takes_free_form(name: str) -> bool:
@@ -66,5 +67,5 @@ def takes_command_line(name: str) -> bool:
 
 
 def _is_windows_command(name: str) -> bool:
-    """Whether `name` runs a command line on Windows: playbooks with such tasks must still parse."""
+    """Whether `name` runs a command line on Windows. Playbooks with such tasks must parse without errors."""
     return name.rpartition(".")[2] in ("win_command", "win_shell")

@@ -1,7 +1,9 @@
-"""The order in which a play's tasks run.
+"""Flatten a parsed play into the list of blocks that the engine runs.
 
-Source: the Ansible documentation, "Playbook execution": pre_tasks, roles, tasks, post_tasks, handlers flushed after
-pre_tasks, after roles with tasks, and after post_tasks.
+The order is pre_tasks, roles, tasks, post_tasks. Handlers are flushed three times: after pre_tasks, after tasks, and
+after post_tasks.
+
+Source: the Ansible documentation, "Playbook execution".
 """
 
 from __future__ import annotations
@@ -25,9 +27,9 @@ def compile_play(play: Play) -> list[Block]:
 
 
 def compile_handlers(play: Play) -> list[Block]:
-    """Return a play's handlers in definition order: from its roles, from the play itself, from imported roles.
+    """Return a play's handlers in order: those of its `roles`, then its own, then those of imported roles.
 
-    If a role is used twice in the same way, its handlers appear once.
+    If a role is used twice with the same parameters, its handlers appear only once.
     """
     seen: set[object] = set()
     sections: tuple[list[Block], list[Block]] = ([], [])

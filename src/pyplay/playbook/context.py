@@ -1,4 +1,7 @@
-"""The parsing context of a task: its play, role and file, and the keywords that it inherits."""
+"""The parsing context of a task: its play, role and file, and the keywords that it inherits.
+
+A `Context` is immutable. Whenever the parser descends into a block, role or file, it derives a new context.
+"""
 
 from __future__ import annotations
 
@@ -23,9 +26,15 @@ if TYPE_CHECKING:
 class Context:
     """The context in which a task list is parsed.
 
-    `fields` are the inherited attributes, in the form that `Task` stores. `file` is the file being read and `trail` the
-    chain of files that led to it. `include_dirs` are the directories of the enclosing includes as written, nearest
-    first.
+    Attributes:
+        play: The play that the tasks belong to.
+        file: The file being read. It is empty between a dynamic include and the role that the include loads.
+        trail: The chain of imports and includes that led to `file`.
+        addresses: Assigns the tasks' addresses (their stable names; see `addresses.py`).
+        fields: The inherited attributes, in the form that `Task` stores.
+        role: The innermost enclosing role.
+        handler: Whether the tasks are handlers.
+        include_dirs: The directory part of each enclosing import or include, as written, nearest first.
     """
 
     play: Play
@@ -36,8 +45,9 @@ class Context:
     role: Role | None = None
     handler: bool = False
     include_dirs: tuple[str, ...] = ()
-    dynamic_roles: frozenset[int] = frozenset()  # roles that enclose this context through a dynamic include
-    role_conditions: int = 0  # the number of leading inherited conditions that come from `roles` and `dependencies`
+    dynamic_roles: frozenset[int] = frozenset()  # ids of the roles outside the nearest dynamic include_role
+    # How many of the inherited `when` conditions, counted from the first, come from `roles` or `dependencies` entries.
+    role_conditions: int = 0
 
     def inherit(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
         """Return the context for the children of an object with the keywords `values` and the vars `variables`."""
@@ -47,9 +57,10 @@ class Context:
         return replace(self, fields=fields)
 
     def inherit_entry(self, values: Mapping[str, Any], variables: Mapping[str, Any] | None = None) -> Context:
-        """Return the context of the role in an entry of `roles` or `dependencies` with these keywords and `vars`.
+        """Return the context for a role listed in `roles` or `dependencies`, given the entry's keywords and `vars`.
 
-        An entry's conditions are evaluated before those enclosing the import or include of the outermost role.
+        The entry's `when` conditions are evaluated after those of outer entries, but before the conditions inherited
+        from around the import_role or include_role that started the chain of dependencies.
         """
         inner = self.inherit({name: value for name, value in values.items() if name != "when"})
         if variables:  # lower precedence than the vars of enclosing blocks and imports
@@ -58,10 +69,10 @@ class Context:
             )
         if not values.get("when"):
             return inner
-        around: tuple[Any, ...] = self.fields.get("when", ())
-        entries = added(around[: self.role_conditions], values["when"])
-        fields = {**inner.fields, "when": added(entries, around[self.role_conditions :])}
-        return replace(inner, fields=fields, role_conditions=len(entries))
+        conditions: tuple[Any, ...] = self.fields.get("when", ())
+        entry_conditions = accumulate(conditions[: self.role_conditions], values["when"])
+        fields = {**inner.fields, "when": accumulate(entry_conditions, conditions[self.role_conditions :])}
+        return replace(inner, fields=fields, role_conditions=len(entry_conditions))
 
     def inherited(self, values: Mapping[str, Any]) -> dict[str, Any]:
         """Return the inheritable attributes of a task in this context that has the keywords `values`."""
@@ -71,22 +82,24 @@ class Context:
             if row is None:
                 continue
             if row.name == "collections":  # a search path: the innermost is searched first
-                fields[row.field] = added(value, fields.get(row.field, ()))
+                fields[row.field] = accumulate(value, fields.get(row.field, ()))
             elif row.adds:
-                fields[row.field] = added(fields.get(row.field, ()), value)
+                fields[row.field] = accumulate(fields.get(row.field, ()), value)
             else:
-                if isinstance(value, str) and "{{" in value:  # it may render to `omit`
+                # Keep the inherited value, which applies if the template renders to `omit`.
+                if isinstance(value, str) and "{{" in value:
                     outer: Mapping[str, tuple[Any, ...]] = fields.get("outer", {})
-                    around = fields.get(row.field)
-                    fields["outer"] = {**outer, row.field: (around, *outer.get(row.field, ()))}
+                    previous = fields.get(row.field)
+                    fields["outer"] = {**outer, row.field: (previous, *outer.get(row.field, ()))}
                 fields[row.field] = value
         return fields
 
     def with_params(self, *params: Mapping[str, Any], merging: bool = False) -> Context:
-        """Return the context of tasks that a dynamic include with the variables `params` brings in.
+        """Return the context for the tasks of a dynamic include that passes the variables `params`.
 
-        Even if mappings are merged across layers (`merging`), an include's vars replace the vars of enclosing blocks,
-        so they are added to the block vars as well (observed with ansible-core 2.21).
+        `merging` means `hash_behaviour = merge`. Even then, an include's variables replace those of enclosing blocks
+        instead of being merged with them (observed with ansible-core 2.21). They are therefore added to `block_vars`,
+        too.
         """
         non_empty = tuple(mapping for mapping in params if mapping)
         if not non_empty:
@@ -96,31 +109,31 @@ class Context:
             fields["block_vars"] = (*self.fields.get("block_vars", ()), *non_empty)
         return replace(self, fields=fields)
 
-    def searching(self, collections: tuple[str, ...]) -> Context:
-        """Return the context in which bare names are searched in `collections`."""
+    def with_collections(self, collections: tuple[str, ...]) -> Context:
+        """Return a context in which short module and role names are searched in `collections`."""
         return replace(self, fields={**self.fields, "collections": collections})
 
     def enter_file(
         self, path: str, written: str, origin: Origin | None, *, dynamic: bool = False, arguments: Any = None
     ) -> Context:
-        """Return the context of the file at `path`, which was imported or included as `written` at `origin`.
+        """Return the context for the file at `path`. The import or include at `origin` names it as `written`.
 
-        A `dynamic` file is included at run time, so importing an enclosing file from it is not a cycle. `arguments` are
-        the `vars` of an import.
+        `dynamic` means that the file is included at run time. Such a file may import one of the files that led to it
+        without causing a cycle error. `arguments` are the `vars` of an import, which become part of the address.
         """
         directory = os.path.dirname(written)  # noqa: PTH120  # text as written, not a Path
         dirs = (directory, *self.include_dirs) if written else self.include_dirs
         addresses = self.addresses.enter(file_step(path, self.role.path if self.role else self.play.basedir), arguments)
-        trail = self.trail.to(path, origin, dynamic=dynamic)
-        return replace(self, file=path, trail=trail, include_dirs=dirs, addresses=addresses).placed()
+        trail = self.trail.extend(path, origin, dynamic=dynamic)
+        return replace(self, file=path, trail=trail, include_dirs=dirs, addresses=addresses).with_search_dirs()
 
     def enter_role(self, role: Role, file: str) -> Context:
         """Return the context for the tasks in `file` of `role`. Only the role's own `collections` are searched."""
         fields = {**self.fields, "role": role, "collections": role.collections}
-        trail = self.trail.to(file, role.origin)
-        return replace(self, role=role, fields=fields, file=file, trail=trail, include_dirs=()).placed()
+        trail = self.trail.extend(file, role.origin)
+        return replace(self, role=role, fields=fields, file=file, trail=trail, include_dirs=()).with_search_dirs()
 
-    def at(self, addresses: AddressScope) -> Context:
+    def with_addresses(self, addresses: AddressScope) -> Context:
         """Return the context whose tasks get their addresses from `addresses`."""
         return replace(self, addresses=addresses)
 
@@ -128,17 +141,21 @@ class Context:
         """Return the context for handlers."""
         return replace(self, handler=True, addresses=self.addresses.enter("handlers:"))
 
-    def within_dynamic(self, origin: Origin) -> Context:
-        """Return the context inside the dynamic include at `origin`, where reusing a role is not a cycle."""
+    def enter_dynamic_include(self, origin: Origin) -> Context:
+        """Return the context inside the include_role at `origin`. Using an enclosing role again there is no cycle."""
         ids = [role.id for role in (self.role, *self.role.parents)] if self.role else []
         return replace(
-            self, dynamic_roles=self.dynamic_roles.union(ids), file="", trail=self.trail.to("", origin, dynamic=True)
+            self,
+            dynamic_roles=self.dynamic_roles.union(ids),
+            file="",
+            trail=self.trail.extend("", origin, dynamic=True),
         )
 
-    def placed(self) -> Context:
-        """Return the context with the directories in which its tasks search files, nearest first.
+    def with_search_dirs(self) -> Context:
+        """Return a context whose `search_dirs` lists the directories where tasks search for files, nearest first.
 
-        Source: observed with ansible-core as `ansible_search_path`: role, parent roles, file's directory, playbook.
+        The order is: the role, its parent roles, the directory of the current file, the playbook's directory.
+        Source: `ansible_search_path`, as observed with ansible-core.
         """
         roles = (self.role, *self.role.parents) if self.role else ()
         dirs = [role.path for role in roles]
@@ -146,7 +163,10 @@ class Context:
         return replace(self, fields={**self.fields, "search_dirs": tuple(dict.fromkeys(dirs))})
 
     def static_variables(self, extra: Mapping[str, Any]) -> Mapping[str, Any]:
-        """Return the variables available to import names at parse time, highest precedence first."""
+        """Return the variables that templates may use at parse time, for example in the name of an imported file.
+
+        `extra` are the extra vars, which have the highest precedence.
+        """
         layers: list[Any] = [extra, *reversed(self.fields.get("include_params", ()))]
         layers += reversed(self.fields.get("block_vars", ()))
         roles = (self.role, *self.role.parents) if self.role else ()
@@ -161,8 +181,8 @@ class Context:
         return ChainMap(*layers)
 
 
-def added(outer: tuple[Any, ...], inner: tuple[Any, ...]) -> tuple[Any, ...]:
-    """Return the values of a cumulative keyword, outermost first, without repeating outer strings."""
+def accumulate(outer: tuple[Any, ...], inner: tuple[Any, ...]) -> tuple[Any, ...]:
+    """Join the outer and inner values of a cumulative keyword such as `when` or `tags`, dropping repeated strings."""
     if not outer:
         return inner
     return (*outer, *(item for item in inner if not isinstance(item, str) or item not in outer))

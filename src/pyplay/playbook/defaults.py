@@ -16,37 +16,40 @@ if TYPE_CHECKING:
     from pyplay.playbook.context import Context
     from pyplay.playbook.workspace import Workspace
 
-GROUP = "group/"
+GROUP_PREFIX = "group/"
 
 
 def check_defaults(space: Workspace, levels: Iterable[Any], context: Context | None) -> None:
-    """Record an error for each name in the module_defaults `levels` that is neither a module nor a group.
+    """Record an error for each name in `module_defaults` that is neither a module nor a group of modules.
 
-    A later role may supply the module, so missing names are looked up again at the end.
+    `levels` are the mappings that the keyword lists. A role that is parsed later may supply a module, so an unknown
+    name is looked up again when loading ends.
     """
     for level in levels:
         if is_map(level):
             for key in level:
-                _check(space, level, key, context)
+                _check_name(space, level, key, context)
 
 
-def _check(space: Workspace, level: dict[Any, Any], key: Any, context: Context | None, *, at_end: bool = False) -> None:
+def _check_name(
+    space: Workspace, level: dict[Any, Any], key: Any, context: Context | None, *, at_end: bool = False
+) -> None:
     name = str(key)
     if "{{" in name or builtin.is_builtin(name):
         return
     role = context.role if context is not None else None
-    roles = [each.path for each in (role, *role.parents)] if role is not None else []
+    roles = [member.path for member in (role, *role.parents)] if role is not None else []
     collections = context.fields.get("collections", ()) if context is not None else ()
     try:
-        if name.startswith(GROUP):
-            space.services.check_group(name.removeprefix(GROUP))
+        if name.startswith(GROUP_PREFIX):
+            space.services.check_group(name.removeprefix(GROUP_PREFIX))
         else:
             space.services.route_module(name, collections, roles)
     except PlaybookError as error:
         if not at_end and error.diagnostics[0].code == "unknown-module":
-            space.judge_at_end(partial(_check, space, level, key, context, at_end=True))
+            space.defer_check(partial(_check_name, space, level, key, context, at_end=True))
             return
         origins = level.key_origins if isinstance(level, SourceMap) else {}
-        for fault in error.diagnostics:
+        for diagnostic in error.diagnostics:
             origin = origins.get(key) or origin_of(level)
-            space.fault(fault.code, fault.message, origin, length=len(name), hint=fault.help)
+            space.error(diagnostic.code, diagnostic.message, origin, length=len(name), hint=diagnostic.help)

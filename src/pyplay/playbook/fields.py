@@ -1,4 +1,8 @@
-"""Validate keyword values against the table and convert them to the form that the model stores."""
+"""Validate the value of one keyword, and convert it to the form that the model stores.
+
+Each keyword has a type (`Takes`) in `keywords.py`, and `READERS` maps each type to its conversion function. These
+functions raise BadValueError, which `read_field` turns into an error or warning with a location.
+"""
 
 from __future__ import annotations
 
@@ -56,40 +60,40 @@ class BadNameError(BadValueError):
 def read_field(space: Workspace, row: Keyword, value: Any, origin: Origin | None, *, late: bool = False) -> Any:
     """Return the converted `value` of the keyword `row`, or record an error at `origin` and return None.
 
-    With `late`, an invalid value that is only read at run time is kept, with a warning. The task fails if it is
-    reached, but its conditions may skip it (observed with ansible-core 2.21).
+    If `late` is true and the keyword is only evaluated at run time, an invalid value is kept and merely causes a
+    warning. The task then fails when it runs, but its conditions may skip it (observed with ansible-core 2.21).
     """
     try:
         parsed = READERS[row.takes](value)
     except BadValueError as error:
         if row.bad_value == "dropped":
-            _warn(space, row.name, error, value, origin, then="it is ignored")
+            _warn(space, row.name, error, value, origin, consequence="it is ignored")
             return tuple(item for item in _list(value) if is_map(item) or is_template(item))
-        if late and row.takes in READ_LATE and row.bad_value != "fatal":
+        if late and row.takes in _RUN_TIME_TYPES and row.bad_value != "fatal":
             _warn(space, row.name, error, value, origin)
             return _list(value) if row.takes is Takes.CONDITIONS else value
-        place, length = _place(error, value, origin)
+        place, length = _error_location(error, value, origin)
         hint = error.hint
         if isinstance(error, MisplacedKeyError) and origin is not None:
             hint, length = f"{hint}: indent it by {origin.column - 1} spaces", len(error.key)
-        space.fault("bad-value", error.message_for(row.name), place, hint=hint, length=length)
+        space.error("bad-value", error.message_for(row.name), place, hint=hint, length=length)
         return None
     if row.takes in (Takes.VARS, Takes.NAME):
-        _warn_of_names(space, parsed if is_map(parsed) else {parsed: None})
+        _warn_about_reserved_names(space, parsed if is_map(parsed) else {parsed: None})
     elif row.takes is Takes.TAGS:
-        _warn_of_tags(space, parsed, value, origin)
+        _warn_about_reserved_tags(space, parsed, value, origin)
     if isinstance(parsed, LoopControl):
-        for name, error in _loop_control_faults(parsed):
+        for name, error in _loop_control_errors(parsed):
             _warn(space, f"loop_control.{name}", error, getattr(parsed, name), parsed.origin or origin)
     return parsed
 
 
-def _warn_of_names(space: Workspace, variables: Mapping[Any, Any]) -> None:
+def _warn_about_reserved_names(space: Workspace, variables: Mapping[Any, Any]) -> None:
     for warning in reserved_variables(variables):
         space.services.warn(warning)
 
 
-def _warn_of_tags(space: Workspace, tags: tuple[Any, ...], value: Any, origin: Origin | None) -> None:
+def _warn_about_reserved_tags(space: Workspace, tags: tuple[Any, ...], value: Any, origin: Origin | None) -> None:
     for tag in tags:
         if tag in RESERVED_TAGS:
             message = f"the tag '{tag}' has a special meaning when tags are selected"
@@ -104,13 +108,13 @@ def _warn(
     value: Any,
     origin: Origin | None,
     *,
-    then: str = "the task will fail",
+    consequence: str = "the task will fail",
 ) -> None:
-    place, length = _place(error, value, origin)
-    space.warn("bad-value", f"{error.message_for(name)}: {then}", place, hint=error.hint, length=length)
+    place, length = _error_location(error, value, origin)
+    space.warn("bad-value", f"{error.message_for(name)}: {consequence}", place, hint=error.hint, length=length)
 
 
-def _place(error: BadValueError, value: Any, origin: Origin | None) -> tuple[Origin | None, int]:
+def _error_location(error: BadValueError, value: Any, origin: Origin | None) -> tuple[Origin | None, int]:
     length = len(value) if isinstance(value, str) and "\n" not in value else 0
     return error.origin or origin_of(value) or origin, length
 
@@ -129,7 +133,7 @@ def describe(value: Any) -> str:
 
 
 def key_hint(value: Any) -> str:
-    """Suggest a fix for a string that should be a mapping: add the space or colon after its first word."""
+    """Suggest a fix for a string that was meant as a mapping: both `a:1` and `a 1` should be `a: 1`."""
     match = re.fullmatch(r"([A-Za-z_]\w*)(?::(\S.*)| +(\S.*))", value) if isinstance(value, str) else None
     return f"write: {match[1]}: {match[2] or match[3]}" if match else ""
 
@@ -141,11 +145,11 @@ NAMES = (
 
 
 def invalid_name(name: Any) -> str:
-    """Return the message for an invalid variable name. Scripts match on its beginning."""
+    """Return the message for an invalid variable name. Users' scripts may match on its first words."""
     return f"Invalid variable name {describe(name)}"
 
 
-_CONSTANTS = frozenset(("True", "False", "None", "true", "false", "none", "not"))
+_RESERVED_WORDS = frozenset(("True", "False", "None", "true", "false", "none", "not"))
 
 
 def is_variable_name(name: Any) -> bool:
@@ -153,7 +157,7 @@ def is_variable_name(name: Any) -> bool:
 
     Source: the Ansible documentation, "Creating valid variable names"; seen with ansible-core 2.21.
     """
-    return isinstance(name, str) and name.isidentifier() and name.isascii() and name not in _CONSTANTS
+    return isinstance(name, str) and name.isidentifier() and name.isascii() and name not in _RESERVED_WORDS
 
 
 def _any(value: Any) -> Any:
@@ -163,11 +167,11 @@ def _any(value: Any) -> Any:
 def _bool(value: Any) -> Any:
     if isinstance(value, bool) or is_template(value):
         return value
-    meant = read_boolean(value)
-    if meant is None:
+    boolean = read_boolean(value)
+    if boolean is None:
         hint = did_you_mean(value, ("true", "false", "yes", "no")) if isinstance(value, str) else ""
         raise BadValueError(f"takes true or false, not {describe(value)}", hint)
-    return meant
+    return boolean
 
 
 def _number(value: Any) -> Any:
@@ -203,7 +207,7 @@ def _text(value: Any) -> Any:
 
 
 def _name(value: Any) -> Any:
-    """Return the name of `register`, or its mapping of names to expressions."""
+    """Validate the value of `register`: a variable name, or a mapping of variable names to expressions."""
     for name in value if is_map(value) else (value,):
         if not is_variable_name(name):
             raise BadNameError(name)
@@ -298,8 +302,8 @@ def _loop_control(value: Any) -> Any:
     return LoopControl(origin=origin_of(value), **fields)
 
 
-def _loop_control_faults(control: LoopControl) -> Iterator[tuple[str, BadValueError]]:
-    """Yield the errors in individual `loop_control` options, which are only read when the task is reached."""
+def _loop_control_errors(control: LoopControl) -> Iterator[tuple[str, BadValueError]]:
+    """Yield the name and the error of each invalid `loop_control` option."""
     for name, reader in _LOOP_READERS.items():
         value = getattr(control, name)
         try:
@@ -318,8 +322,8 @@ _LOOP_READERS: Mapping[str, Callable[[Any], Any]] = {
     "break_when": lambda conditions: _conditions(list(conditions)),
 }
 
-READ_LATE = frozenset({Takes.BOOL, Takes.INT, Takes.NUMBER, Takes.CONDITIONS})
-"""Kinds of values that are read only when a task is reached."""
+_RUN_TIME_TYPES = frozenset({Takes.BOOL, Takes.INT, Takes.NUMBER, Takes.CONDITIONS})
+"""The types of value that are not evaluated until the task runs."""
 
 
 READERS: Mapping[Takes, Callable[[Any], Any]] = {
@@ -340,5 +344,5 @@ READERS: Mapping[Takes, Callable[[Any], Any]] = {
     Takes.TASKS: _any,
     Takes.ROLES: _any,
     Takes.LOOP_CONTROL: _loop_control,
-    Takes.LIFECYCLE: lambda rules: (rules,),  # `lifecycle.parse` checks them
+    Takes.LIFECYCLE: lambda rules: (rules,),  # validated later, in `lifecycle/parse.py`
 }

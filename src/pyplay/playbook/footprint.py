@@ -1,4 +1,8 @@
-"""What a module touches on its host: one column of the action table."""
+"""Footprints: what a module reads and writes on its host.
+
+The footprint is the `touches` column of the action table. The graph strategy compares footprints to decide which tasks
+may run at the same time.
+"""
 
 from __future__ import annotations
 
@@ -10,17 +14,19 @@ PACKAGES = "packages"
 
 @dataclass(frozen=True, slots=True)
 class Footprint:
-    """What the tasks of one module touch.
+    """What the tasks of one module read and write.
 
     Attributes:
-        independent: It needs and changes nothing but what the other attributes name, so it is not a barrier.
-        writes: The options that name paths which it changes, including everything below them.
-        reads: The options that name paths which it reads.
-        parents: It makes missing directories above what it writes.
-        resource: The kind of resource that its option `name` names.
-        database: What all tasks with this database change together, one at a time.
-        programs: It runs programs that a package may install.
-        downloads: It reads from the network.
+        independent: The other attributes describe everything that the module needs or changes. If this is false, the
+            task is a barrier: it keeps its position relative to the other tasks.
+        writes: The options that name paths that the module changes, including everything below those paths.
+        reads: The options that name paths that the module reads.
+        parents: The module creates missing parent directories of the paths that it writes.
+        resource: The kind of resource that the module's `name` option identifies, such as `service`.
+        database: A shared store that the module changes, such as `accounts`. Tasks that change the same store run
+            one at a time.
+        programs: The module runs programs that an earlier task may install, such as git or tar.
+        downloads: The module reads from the network.
     """
 
     independent: bool = False

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Protocol
 from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.playbook import builtin, keywords
 from pyplay.playbook.arguments import RAW, check_options
-from pyplay.playbook.search import find_tasks_file, missing_tasks_file
+from pyplay.playbook.search import find_tasks_file, report_missing_tasks_file
 from pyplay.playbook.workspace import is_template
 
 if TYPE_CHECKING:
@@ -30,12 +30,12 @@ class ImportRole(Protocol):
     def __call__(
         self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
     ) -> list[Block]:
-        """Return the blocks of role `name`, given the `options` and `own` keywords of the import_role."""
+        """Return the blocks of the role `name`. `options` are the import's arguments and `own` its keywords."""
         ...
 
 
 class StaticImports:
-    """Expands imports in place."""
+    """Replaces each import_tasks and import_role with the tasks that it imports."""
 
     def __init__(self, space: Workspace, parse_list: ParseList, import_role: ImportRole) -> None:
         self.space, self.parse_list, self.import_role = space, parse_list, import_role
@@ -43,17 +43,20 @@ class StaticImports:
     def expand(
         self, short: str, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
     ) -> list[Task | Block]:
-        """Return the expansion of the import `use` with the keywords `values`, recording any errors."""
-        self._check(raw, use)
+        """Return the tasks that the import `use` expands to, recording any errors.
+
+        `short` is "import_tasks" or "import_role". `values` are the import's keywords, which the tasks inherit.
+        """
+        self._check_keywords(raw, use)
         inner = context.inherit(values, values.get("vars"))
         if short == "import_role":
-            return self._role(raw, use, values, inner)
-        return self._tasks(use, inner, values.get("vars"))
+            return self._expand_role(raw, use, values, inner)
+        return self._expand_tasks(use, inner, values.get("vars"))
 
-    def _check(self, raw: SourceMap, use: ActionUse) -> None:
+    def _check_keywords(self, raw: SourceMap, use: ActionUse) -> None:
         for key in map(str, raw):
             if key == "loop" or key.startswith(keywords.LOOP_PREFIX):
-                self.space.fault(
+                self.space.error(
                     "loop-on-import", f"'{use.name}' is expanded at parse time, so it cannot loop with '{key}'",
                     raw.key_origins.get(key), length=len(key), hint=f"use '{use.name.replace('import', 'include')}'",
                 )  # fmt: skip
@@ -63,53 +66,57 @@ class StaticImports:
                     hint="an import is not a task itself: put the keyword on the imported tasks",
                 )  # fmt: skip
 
-    def _tasks(self, use: ActionUse, context: Context, variables: Any) -> list[Task | Block]:
+    def _expand_tasks(self, use: ActionUse, context: Context, variables: Any) -> list[Task | Block]:
         check_options(self.space, use, ("file",))
         written = use.args.get("file", use.args.get(RAW))
-        name = self._render(written, use, context)
+        name = self._render_target(written, use, context)
         if name is None:
             return []
         path = find_tasks_file(self.space, name, context, static=True)
         if path is None:
-            missing_tasks_file(self.space, name, context, use.origins.get(RAW) or use.origins.get("file") or use.origin)
+            report_missing_tasks_file(
+                self.space, name, context, use.origins.get(RAW) or use.origins.get("file") or use.origin
+            )
             return []
         origin = use.origins.get(RAW) or use.origins.get("file") or use.origin
-        if (around := context.trail.round_to(path, origin)) is not None:
-            self._cycle(around, use)
+        if (cycle := context.trail.find_cycle(path, origin)) is not None:
+            self._report_cycle(cycle, use)
             return []
-        with self.space.noting():
+        with self.space.recording_errors():
             inner = context.enter_file(path, name, origin, arguments=variables)
             return self.parse_list(self.space.read(path), inner, path, None)
         return []
 
-    def _role(self, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context) -> list[Task | Block]:
+    def _expand_role(
+        self, raw: SourceMap, use: ActionUse, values: dict[str, Any], context: Context
+    ) -> list[Task | Block]:
         check_options(self.space, use, tuple(name for name in builtin.ROLE_OPTIONS if name != "apply"))
         options = dict(use.args)
-        name = self._render(options.pop("name", None) or options.pop("role", None), use, context)
+        name = self._render_target(options.pop("name", None) or options.pop("role", None), use, context)
         if name is None:
             return []
         for option in ("tasks_from", "vars_from", "defaults_from", "handlers_from"):
             if is_template(options.get(option)):
-                with self.space.noting():
+                with self.space.recording_errors():
                     options[option] = self.space.render_name(
                         options[option], context.static_variables(self.space.extra_vars)
                     )
         return list(self.import_role(name, options, values, context, use.origin or raw.origin))
 
-    def _render(self, written: Any, use: ActionUse, context: Context) -> str | None:
+    def _render_target(self, written: Any, use: ActionUse, context: Context) -> str | None:
         """Return the rendered import target, or record an error and return None."""
         if not isinstance(written, str) or not written.strip():
-            self.space.fault("no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name))
+            self.space.error("no-target", f"'{use.name}' does not say what to import", use.origin, length=len(use.name))
             return None
-        with self.space.noting():
+        with self.space.recording_errors():
             name = self.space.render_name(written, context.static_variables(self.space.extra_vars))
             return str(name).strip()
         return None
 
-    def _cycle(self, around: Cycle, use: ActionUse) -> None:
-        self.space.fault(
-            "import-cycle", f"these files import each other: {format_cycle(around.names)}",
+    def _report_cycle(self, cycle: Cycle, use: ActionUse) -> None:
+        self.space.error(
+            "import-cycle", f"these files import each other: {format_cycle(cycle.names)}",
             use.origin, length=len(use.name),
             hint="use 'include_tasks' for an import that depends on a condition",
-            notes=cycle_notes(around.names, around.origins),
+            notes=cycle_notes(cycle.names, cycle.origins),
         )  # fmt: skip

@@ -1,7 +1,8 @@
-"""The keyword table: each keyword's type, where it is valid, whether it is inherited, and the shortcuts it allows.
+"""The keyword table: each keyword's type, where it is valid, and whether it is inherited.
 
-It drives the parser, the docs, the editor schema and the shortcuts of workers. A new keyword needs a row here, an
-attribute in `model.py`, and the code that acts on it.
+The parser, `pyplay doc` and the editor schema are all derived from this table. Each row also lists the optimizations
+(see `Shortcut`) that remain safe in a task that uses the keyword. A new keyword needs a row here, an attribute in
+`model.py`, and the code that acts on it.
 
 Source: the Ansible documentation, "Playbook keywords".
 """
@@ -58,17 +59,22 @@ BELOW_PLAY = frozenset({ROLE, BLOCK, TASK, HANDLER})
 PLAYS, BLOCKS, HANDLERS = frozenset({PLAY}), frozenset({BLOCK}), frozenset({HANDLER})
 
 Shortcut = Literal["items_ahead", "skip_ahead", "task_ahead", "same_destination"]
-"""The optimizations that a worker may apply.
+"""The optimizations that a worker may apply to a task. The first three are together called look-ahead.
 
-In order: send loop items before earlier ones finish, decide early that a task is skipped, send a task before the
-previous one finishes, and reuse the destination of an earlier task.
+- items_ahead: send loop items to the host before earlier items have finished.
+- skip_ahead: decide that the task is skipped before the engine reaches it.
+- task_ahead: send the task to the host before the previous task has finished.
+- same_destination: reuse the connection, become and interpreter settings that were computed for an earlier task.
 """
 
 AHEAD = frozenset[Shortcut]({"items_ahead", "skip_ahead", "task_ahead"})
 _ALL = frozenset[Shortcut]({*AHEAD, "same_destination"})
-_JUDGES = _ALL - {"task_ahead"}  # the controller may override the outcome that the host reports
-_WAITS = _JUDGES - {"items_ahead"}  # each item waits for something, or runs on another host
-_KEEPS_STEP = _JUDGES - {"skip_ahead"}  # the controller has a say before the next task begins
+# For keywords with which the controller may override the outcome that the host reports.
+_IF_OVERRIDING = _ALL - {"task_ahead"}
+# For keywords that make each loop item wait, or run on another host.
+_IF_WAITING = _IF_OVERRIDING - {"items_ahead"}
+# For keywords that the controller must act on before the next task begins.
+_IF_BLOCKING = _IF_OVERRIDING - {"skip_ahead"}
 
 
 def _never(_value: Any) -> bool:
@@ -77,28 +83,30 @@ def _never(_value: Any) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Keyword:
-    """One keyword. The defaults are conservative: a keyword allows no shortcut unless its row says so.
+    """One row of the table. The defaults are conservative: no shortcut is allowed unless the row lists it.
 
     Attributes:
-        name: As playbooks write it.
-        takes: The type of its value.
-        on: The objects that accept it.
-        when: When a template in its value is rendered.
+        name: The keyword as it is written in playbooks.
+        takes: The type of the value.
+        on: The kinds of object that accept the keyword: play, role, block, task, handler.
+        when: When a template in the value is rendered.
         doc: One sentence for `pyplay doc` and the editor schema.
-        inherited: It applies to all tasks inside.
-        adds: Inner values are appended to outer ones; otherwise the innermost wins.
-        attribute: The attribute of `Task` or `Play` that holds it, where that differs from its name.
-        is_call: It specifies the module or its arguments, and has no attribute of its own.
-        on_include: It is allowed on include_tasks and include_role themselves, not only under `apply`.
-        on_import: It means something on import_tasks and import_role although it is not inherited.
-        described: `ansible_failed_task` holds it.
-        reads_result: It reads more of the task's result than `changed` and `failed`.
-        task_only: The actions of a lifecycle trigger do not inherit it from their task.
-        needs_playbook: An action on destroy cannot use it, because such actions run from the ledger alone.
-        bad_value: A value of the wrong kind is treated as `usual` for that kind, is `dropped` with a warning, or is
-            `fatal` even where the task would be skipped.
-        allows: The shortcuts that stay safe in a task that sets it.
-        harmless: Whether a value allows every kind of look-ahead, whatever `allows` says.
+        inherited: On a play, role or block, the keyword applies to all tasks inside.
+        adds: Inner values are appended to outer values. Otherwise the innermost value wins.
+        attribute: The attribute of `Task` or `Play` that holds the value, if it differs from `name`.
+        is_call: The keyword specifies the module or its arguments, and has no attribute of its own.
+        on_include: The keyword is allowed on include_tasks and include_role themselves, not only under `apply`.
+        on_import: The keyword has an effect on import_tasks and import_role, although it is not inherited.
+        described: The keyword appears in the variable `ansible_failed_task`.
+        reads_result: The keyword reads more of the task's result than `changed` and `failed`.
+        task_only: The actions of a task's `lifecycle.action_trigger` do not inherit the keyword from the task.
+        needs_playbook: A lifecycle action that runs on destroy cannot use the keyword. Such actions are stored in the
+            ledger, and run when their playbook may no longer exist.
+        bad_value: What happens if the value has the wrong type. With `usual`, the type's normal handling applies
+            (see `fields.read_field`). With `dropped`, the value is ignored with a warning. With `fatal`, it is an
+            error even if the task would be skipped.
+        allows: The shortcuts that remain safe in a task that sets the keyword.
+        harmless: A test on the value. If it passes, all look-ahead shortcuts are safe, regardless of `allows`.
     """
 
     name: str
@@ -122,7 +130,7 @@ class Keyword:
 
     @property
     def field(self) -> str:
-        """The attribute of `Task` or `Play` that holds it."""
+        """The attribute of `Task` or `Play` that holds the keyword's value."""
         return self.attribute or self.name
 
 
@@ -133,7 +141,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="A failure on one host ends the play on all hosts."),
     Keyword("args", Takes.ANY, TASKS, When.ITEM, on_include=True, on_import=True, is_call=True,
             doc="Extra module arguments; arguments under the module's name override them."),
-    Keyword("async", Takes.INT, TASKS, When.ITEM, attribute="async_seconds", allows=_WAITS, described=False,
+    Keyword("async", Takes.INT, TASKS, When.ITEM, attribute="async_seconds", allows=_IF_WAITING, described=False,
             needs_playbook=True,
             doc="Run the task in the background for at most this many seconds."),
     Keyword("always", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run after the block, whether or not it failed."),
@@ -148,7 +156,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("become_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to become."),
     Keyword("block", Takes.TASKS, BLOCKS, When.NEVER, doc="A group of tasks that share keywords and error handling."),
-    Keyword("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
+    Keyword("changed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_IF_OVERRIDING,
             harmless=lambda conditions: all(isinstance(condition, bool) for condition in conditions), reads_result=True,
             doc="Conditions under which the task counts as changed."),
     Keyword("check_mode", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_ALL, needs_playbook=True,
@@ -157,13 +165,13 @@ TABLE: tuple[Keyword, ...] = (
             doc="Collections searched for short names."),
     Keyword("connection", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="How the host is reached: ssh, local, …"),
-    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_KEEPS_STEP,
+    Keyword("debugger", Takes.TEXT, COMMON, When.TASK, inherited=True, on_include=True, allows=_IF_BLOCKING,
             doc="When the debugger starts: always, never, on_failed, on_unreachable, on_skipped."),
     Keyword("delay", Takes.NUMBER, TASKS, When.ITEM, allows=_ALL,
             doc="Seconds between retries of `until`."),
     Keyword("delegate_facts", Takes.BOOL, BELOW_PLAY, When.ITEM, inherited=True, allows=_ALL,
             doc="Assign facts to the host that the task is delegated to."),
-    Keyword("delegate_to", Takes.TEXT, BELOW_PLAY, When.ITEM, inherited=True, allows=_WAITS,
+    Keyword("delegate_to", Takes.TEXT, BELOW_PLAY, When.ITEM, inherited=True, allows=_IF_WAITING,
             doc="The host that runs the task on behalf of the current host."),
     Keyword("depends_on", Takes.TASK_NAMES, BLOCKS | {TASK}, When.NEVER, inherited=True, adds=True, on_include=True,
             allows=_ALL, described=False, task_only=True,
@@ -173,7 +181,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("environment", Takes.MAPS, COMMON, When.ITEM, inherited=True, adds=True, allows=_ALL, bad_value="dropped",
             doc="Environment variables for the module."),
     Keyword("fact_path", Takes.TEXT, PLAYS, When.PLAY, doc="Directory of local facts on the hosts."),
-    Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_JUDGES,
+    Keyword("failed_when", Takes.CONDITIONS, TASKS, When.RESULT, allows=_IF_OVERRIDING,
             harmless=lambda conditions: all(condition is False for condition in conditions),
             needs_playbook=True, reads_result=True,
             doc="Conditions under which the task counts as failed."),
@@ -188,7 +196,7 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("ignore_errors", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             task_only=True,
             doc="Continue on the host after a failure."),
-    Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_JUDGES,
+    Keyword("ignore_unreachable", Takes.BOOL, COMMON, When.ITEM, inherited=True, allows=_IF_OVERRIDING,
             doc="Keep an unreachable host in the play."),
     Keyword("lifecycle", Takes.LIFECYCLE, BLOCKS | TASKS, When.ITEM, inherited=True, adds=True, described=False,
             allows=frozenset({"same_destination"}), task_only=True, reads_result=True,
@@ -199,7 +207,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="Like `action`, delegated to localhost."),
     Keyword("loop", Takes.ANY, TASKS, When.TASK, on_include=True, allows=_ALL, needs_playbook=True,
             doc="A list; the task runs once for each of its items."),
-    Keyword("loop_control", Takes.LOOP_CONTROL, TASKS, When.TASK, on_include=True, allows=_WAITS, described=False,
+    Keyword("loop_control", Takes.LOOP_CONTROL, TASKS, When.TASK, on_include=True, allows=_IF_WAITING, described=False,
             harmless=lambda control: not (control.pause or control.break_when),
             doc="Loop options: loop_var, index_var, label, pause, extended, break_when."),
     Keyword("max_fail_percentage", Takes.NUMBER, PLAYS, When.PLAY,
@@ -212,7 +220,7 @@ TABLE: tuple[Keyword, ...] = (
             doc="The name shown in the output."),
     Keyword("no_log", Takes.BOOL, COMMON, When.ITEM, inherited=True, on_include=True, allows=_ALL,
             doc="Hide arguments and results from all output."),
-    Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_JUDGES,
+    Keyword("notify", Takes.TEXTS, BLOCKS | TASKS, When.RESULT, inherited=True, allows=_IF_OVERRIDING,
             harmless=lambda names: not any("{" in name for name in names), needs_playbook=True, task_only=True,
             doc="Handlers to run if the task changes something."),
     Keyword("order", Takes.TEXT, PLAYS, When.PLAY,
@@ -223,16 +231,16 @@ TABLE: tuple[Keyword, ...] = (
             doc="The port to connect to."),
     Keyword("post_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run after `tasks` and their handlers."),
     Keyword("pre_tasks", Takes.TASKS, PLAYS, When.NEVER, doc="Tasks that run before the roles."),
-    Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_KEEPS_STEP,
+    Keyword("register", Takes.NAME, TASKS, When.NEVER, on_include=True, allows=_IF_BLOCKING,
             harmless=lambda name: not str(name).startswith("ansible_"), needs_playbook=True, reads_result=True,
             doc="Variable that stores the result, or a mapping of variables to expressions over `_task.result`."),
     Keyword("remote_user", Takes.TEXT, COMMON, When.ITEM, inherited=True, allows=AHEAD,
             doc="The user to log in as."),
     Keyword("rescue", Takes.TASKS, BLOCKS, When.NEVER, doc="Tasks that run if a task in the block fails."),
-    Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_WAITS, needs_playbook=True,
+    Keyword("retries", Takes.INT, TASKS, When.ITEM, allows=_IF_WAITING, needs_playbook=True,
             doc="The number of retries for `until`."),
     Keyword("roles", Takes.ROLES, PLAYS, When.NEVER, doc="Roles that run between `pre_tasks` and `tasks`."),
-    Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_KEEPS_STEP,
+    Keyword("run_once", Takes.BOOL, COMMON, When.TASK, inherited=True, on_include=True, allows=_IF_BLOCKING,
             harmless=lambda value: not value, task_only=True,
             doc="Run the task on one host of the batch, and apply its result to all."),
     Keyword("serial", Takes.LIST, PLAYS, When.PLAY,
@@ -242,11 +250,11 @@ TABLE: tuple[Keyword, ...] = (
     Keyword("tags", Takes.TAGS, COMMON, When.PARSE, inherited=True, adds=True, on_include=True, allows=_ALL,
             doc="Labels for selecting tasks with --tags and --skip-tags."),
     Keyword("tasks", Takes.TASKS, PLAYS, When.NEVER, doc="The tasks of the play."),
-    Keyword("throttle", Takes.INT, COMMON, When.TASK, inherited=True, allows=_KEEPS_STEP, bad_value="fatal",
+    Keyword("throttle", Takes.INT, COMMON, When.TASK, inherited=True, allows=_IF_BLOCKING, bad_value="fatal",
             doc="Maximum number of hosts that run the task at the same time."),
-    Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_WAITS,
+    Keyword("timeout", Takes.NUMBER, COMMON, When.ITEM, inherited=True, on_include=True, allows=_IF_WAITING,
             doc="Time limit for the task, in seconds."),
-    Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_WAITS, needs_playbook=True, reads_result=True,
+    Keyword("until", Takes.CONDITIONS, TASKS, When.RESULT, allows=_IF_WAITING, needs_playbook=True, reads_result=True,
             doc="Retry the task until these conditions are true."),
     Keyword("validate_argspec", Takes.ANY, PLAYS, When.PLAY,
             doc="Whether variables are checked against the playbook's argument specification."),
@@ -282,7 +290,7 @@ TASK_FIELDS = tuple(row for row in TABLE if row.on & TASKS and not row.is_call)
 """The keywords that are attributes of `Task`."""
 
 RESULT_READERS = tuple(row.field for row in TASK_FIELDS if row.reads_result)
-"""The attributes of `Task` that read its result."""
+"""The attributes of `Task` whose values read the task's result, such as `register` and `until`."""
 
 DESTINATION = tuple(row for row in TASK_FIELDS if "same_destination" not in row.allows)
 """The keywords that may decide where and as whom a task runs."""

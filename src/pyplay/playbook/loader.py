@@ -1,4 +1,8 @@
-"""The package's entry point: load playbooks and dynamic includes as plays, blocks and tasks."""
+"""The package's entry point: load playbooks and dynamic includes as plays, blocks and tasks.
+
+The controller creates one `PlaybookLoader` per run. It loads the playbooks before the run starts, and the engine calls
+it again whenever hosts reach an include_tasks or include_role.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +14,7 @@ from pyplay.playbook.model import Block
 from pyplay.playbook.objects import LIFECYCLE_VARIABLE, read_keywords
 from pyplay.playbook.playparse import PlayParser
 from pyplay.playbook.roleparse import RoleParser, compile_role
-from pyplay.playbook.search import find_tasks_file, missing_tasks_file, searched_for_tasks
+from pyplay.playbook.search import find_tasks_file, report_missing_tasks_file, searched_for_tasks
 from pyplay.playbook.workspace import Workspace
 from pyplay.source import outside, yaml
 from pyplay.source.text import SourceMap
@@ -27,9 +31,10 @@ if TYPE_CHECKING:
 
 
 class PlaybookLoader:
-    """Loads playbooks and includes for one run; every file is parsed once.
+    """Loads the playbooks and includes of one run. Each file is read only once.
 
-    `tasks`, `roles` and `plays` hold every object created, by id.
+    `tasks`, `roles` and `plays` hold every object created so far, by id. `rescues` lists the contents of all `rescue`
+    sections.
     """
 
     def __init__(
@@ -50,8 +55,11 @@ class PlaybookLoader:
         self.plays: dict[int, Play] = self._space.plays
 
     def load_playbook(self, path: str) -> list[Play]:
-        """Return the plays of the playbook at `path`, imports expanded. Raises PlaybookError with every fault found."""
-        with self._space.collecting():
+        """Return the plays of the playbook at `path`, with imports expanded.
+
+        Raises PlaybookError with every error found.
+        """
+        with self._space.collecting_errors():
             return self._plays.parse_file(outside.abspath(path))
         return []
 
@@ -65,21 +73,21 @@ class PlaybookLoader:
         Files are resolved from `basedir`, by default the working directory. Raises PlaybookError with every error
         found.
         """
-        with self._space.collecting():
+        with self._space.collecting_errors():
             raw = yaml.load_text(text, name, vault=self._space.vault, on_warning=self._space.services.warn)
             return self._plays.parse_plays(raw, name, basedir=basedir or outside.getcwd())
         return []
 
     def load_plays(self, raw: Any, path: str) -> list[Play]:
-        """Return the plays of a value that was read from the file at `path`. Raises PlaybookError."""
-        with self._space.collecting():
+        """Return the plays in `raw`, the already parsed YAML of the file at `path`. Raises PlaybookError."""
+        with self._space.collecting_errors():
             return self._plays.parse_plays(raw, path)
         return []
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
-        """Return a synthetic task of `play` (fact gathering, ad-hoc commands) with a regular id.
+        """Create a task for `play` that is not written in any file, such as fact gathering or an ad-hoc command.
 
-        `fields` are attributes of `Task`; the play's own keywords are in `play.keywords`.
+        `fields` are attributes of `Task`. The task does not inherit the play's keywords, which are in `play.keywords`.
         """
         return self._plays.make_task(play, action, args, **fields)
 
@@ -93,18 +101,19 @@ class PlaybookLoader:
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> list[Block]:
-        """Return the tasks of the file `path` that the task `parent` includes.
+        """Return the tasks in the file `path`, which the task `parent` includes. Raises PlaybookError.
 
-        They inherit from the include's enclosing scopes and its `apply`, but not from its own keywords. Its `vars` and
-        `params` (rendered variables and loop variables) become their `include_params`. `apply` is the rendered form of
-        `parent.apply`. `key` is the loop item's address key. Raises PlaybookError.
+        The tasks inherit keywords from the blocks around the include and from its `apply`, but not from the include
+        task itself. The include's `vars` and `params` (rendered variables and loop variables) become their
+        `include_params`. `apply` is the rendered form of `parent.apply`. If the include loops, `key` is the `[key]`
+        suffix of the item's address.
         """
         space = self._space
-        with space.collecting():
+        with space.collecting_errors():
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
             file = find_tasks_file(space, path, context, static=False)
             if file is None:
-                missing_tasks_file(space, path, context, parent.arg_origins.get("_raw_params") or parent.origin)
+                report_missing_tasks_file(space, path, context, parent.arg_origins.get("_raw_params") or parent.origin)
                 return []
             if self._is_endless(context, parent):
                 return []
@@ -134,30 +143,31 @@ class PlaybookLoader:
         """Return the role `name` that the task `parent` includes, and its blocks (dependencies first).
 
         `options` come from include_role: tasks_from, vars_from, defaults_from, handlers_from, public, allow_duplicates,
-        rolespec_validate. Its handlers are `compile.role_handlers(role)`. Raises PlaybookError.
+        rolespec_validate. The other arguments are as for `load_tasks`. Use `compile.role_handlers` to get the role's
+        handlers. Raises PlaybookError.
         """
-        made: list[tuple[Role, list[Block]]] = []
-        with self._space.collecting():
+        results: list[tuple[Role, list[Block]]] = []
+        with self._space.collecting_errors():
             context = self._include_context(parent, handler=handler, params=params, apply=apply, key=key)
             variables = {**parent.vars, **(params or {})}
-            use = self._roles.use_of(name, options, {}, variables, parent.origin, public=False)
-            around = (context.role, *context.role.parents) if context.role else ()
-            inner = context.within_dynamic(parent.origin).searching(parent.collections)
+            use = self._roles.use_from_options(name, options, {}, variables, parent.origin, public=False)
+            parents = (context.role, *context.role.parents) if context.role else ()
+            inner = context.enter_dynamic_include(parent.origin).with_collections(parent.collections)
             endless = self._is_endless(context, parent)
-            role = None if endless else self._roles.make(use, inner, around, resolved=True)
+            role = None if endless else self._roles.make(use, inner, parents, resolved=True)
             if role is not None:
-                made.append((role, compile_role(role)))
-        return made[0]
+                results.append((role, compile_role(role)))
+        return results[0]
 
     def _is_endless(self, context: Context, parent: Task) -> bool:
         """Whether the include `parent` is in a file that includes itself endlessly. If so, record an error."""
-        around = context.trail.endless()
-        if around is None:
+        cycle = context.trail.find_endless_cycle()
+        if cycle is None:
             return False
-        self._space.fault(
-            "include-cycle", f"these files include each other endlessly: {format_cycle(around.names)}", parent.origin,
+        self._space.error(
+            "include-cycle", f"these files include each other endlessly: {format_cycle(cycle.names)}", parent.origin,
             hint="add a 'when' condition to one of the includes to stop the recursion",
-            notes=cycle_notes(around.names, around.origins),
+            notes=cycle_notes(cycle.names, cycle.origins),
         )  # fmt: skip
         return True
 
@@ -170,7 +180,7 @@ class PlaybookLoader:
         apply: Mapping[str, Any] | None = None,
         key: str = "",
     ) -> Context:
-        context = self._tasks.contexts[parent.id].at(AddressScope(parent.address + key))
+        context = self._tasks.contexts[parent.id].with_addresses(AddressScope(parent.address + key))
         if LIFECYCLE_VARIABLE in parent.vars:
             context = context.inherit({"lifecycle": (parent.vars[LIFECYCLE_VARIABLE],)})
         raw = parent.apply

@@ -1,11 +1,14 @@
-"""Plays, blocks, tasks and roles as values, untemplated, with inheritance already resolved.
+"""The parsed form of plays, blocks, tasks and roles, with inheritance resolved and templates not yet rendered.
 
-The parser fills these from the keyword table (`keywords.py`). A keyword that a task inherits (become, connection,
-environment …) is resolved when the task is made. The nearest value wins: the task's, then its blocks' from the
-innermost outward, then the role's, then the play's. So a task carries everything that it needs, and no chain of parents
-is searched at run time. None means "not set anywhere": the option, setting or documented default decides.
+The parser fills these classes from the keyword table (`keywords.py`). Inherited keywords (become, connection,
+environment …) are resolved when a task is created. The nearest value wins: first the task's own, then that of its
+blocks from the innermost outward, then the role's, then the play's. A task therefore carries everything that it needs,
+and no chain of parents is searched at run time. None means that the keyword is not set anywhere, so the command-line
+option, the setting or the default applies.
 
-Values are raw: `Trusted` strings may be templates. Source: the Ansible documentation, "Playbook keywords".
+Strings from playbooks have the type `Trusted`, which marks text whose templates may be rendered.
+
+Source: the Ansible documentation, "Playbook keywords".
 """
 
 from __future__ import annotations
@@ -47,7 +50,10 @@ class LoopControl:
 
 
 class DependsOn:
-    """One `depends_on` as it was written. The tasks of a block share one instance, which marks them as a group."""
+    """One occurrence of the `depends_on` keyword.
+
+    All tasks that inherit it from the same block share one instance, so the graph can treat them as a group.
+    """
 
     __slots__ = ("names",)
 
@@ -57,18 +63,18 @@ class DependsOn:
 
 @dataclass(slots=True, kw_only=True, eq=False, repr=False)
 class Role:
-    """One use of a role in a play: its variables and where its files are.
+    """One use of a role in a play, with its variables and the location of its files.
 
-    `name` is as written, without the collection; `fqcn` is fully qualified and is used in output.
+    `name` is the name as written, without the collection. `fqcn` is fully qualified and is used in output.
 
-    Two uses with the same name and parameters share `identity`; the second one is skipped on hosts that completed the
-    first, unless `allow_duplicates`.
+    Two uses with the same name and parameters have the same `identity`. Unless `allow_duplicates` is set, the second
+    use is skipped on hosts that completed the first.
 
-    `entry_vars` are the `vars` written beside the role's name in `roles` or `dependencies`. The role's tasks get them
-    through `block_vars`. The roles that it depends on see them too, but their own variables take precedence.
+    `entry_vars` are the `vars` of the role's entry in `roles` or `dependencies`. The role's tasks get them through
+    `block_vars`. The role's dependencies see them too, but a dependency's own variables take precedence.
 
-    `parents` are the roles that depend on or include this one, nearest first. `dependencies`, `handlers` and `tasks`
-    are filled after the role is created, because their items refer back to it.
+    `parents` are the roles that depend on or include this role, nearest first. `dependencies`, `handlers` and `tasks`
+    are filled after the role is created, because their items refer back to the role.
     """
 
     id: int
@@ -76,7 +82,7 @@ class Role:
     fqcn: str
     path: str
     identity: Any
-    entry: str = "main"  # its task file, as written
+    entry: str = "main"  # the value of `tasks_from`
     defaults: Mapping[str, Any] = field(default_factory=dict[str, Any])
     vars: Mapping[str, Any] = field(default_factory=dict[str, Any])
     params: Mapping[str, Any] = field(default_factory=dict[str, Any])
@@ -88,7 +94,8 @@ class Role:
     collections: tuple[str, ...] = ()
     handlers: list[Block] = field(default_factory=list["Block"])
     tasks: list[Block] = field(default_factory=list["Block"])
-    imported: bool = False  # by import_role or include_role: its tasks run there, not with the play's roles
+    # True for import_role and include_role. The tasks then run at that position, not with the play's `roles`.
+    imported: bool = False
     origin: Origin | None = None
 
 
@@ -96,11 +103,18 @@ class Role:
 class Task:
     """One task or handler. `id` is unique within a run and identifies the task to workers.
 
-    `args` are the module's raw arguments; free-form text is stored under `_raw_params`. `action` is the name as
-    written, `resolved_action` its full name (`ansible.builtin.copy`). `when`, `tags`, `environment` are inherited,
-    outermost first. `block_vars` are the `vars` of the enclosing blocks and static imports, outermost first;
-    `include_params` those of the dynamic includes that brought the task here (precedence level 21), outermost first.
-    If a keyword renders to `omit`, the value that it would have inherited applies: `outer` keeps those, by attribute.
+    Most attributes hold the keyword of the same name. For the cumulative keywords (`when`, `tags`, `environment`),
+    inherited values come first.
+
+    Attributes:
+        action: The module's name as written.
+        resolved_action: The module's full name, such as `ansible.builtin.copy`.
+        args: The module's unrendered arguments. Free-form text is stored under `_raw_params`.
+        block_vars: The `vars` of the enclosing blocks and static imports, outermost first.
+        include_params: The variables of the enclosing dynamic includes, outermost first. They have level 21 in
+            Ansible's variable precedence.
+        outer: For each attribute whose value is a template, the inherited values that it hides, nearest first. If
+            the template renders to `omit`, the next of these values applies.
     """
 
     id: int
@@ -111,7 +125,7 @@ class Task:
     kind: TaskKind = TaskKind.TASK
     name: str | None = None
     own_id: str | None = None  # the keyword `id`
-    address: str = ""  # the same in every run: see `addresses`
+    address: str = ""  # a name that is the same in every run; see `addresses.py`
     args: Mapping[str, Any] = field(default_factory=dict[str, Any])
     arg_origins: Mapping[str, Origin] = field(default_factory=dict[str, "Origin"])
     role: Role | None = None
@@ -135,7 +149,7 @@ class Task:
     tags: tuple[Any, ...] = ()
     notify: tuple[Any, ...] = ()
     listen: tuple[Any, ...] = ()
-    lifecycle: Any = None  # `lifecycle.rules.Rules`: the task's rules override its blocks'
+    lifecycle: Any = None  # a `lifecycle.rules.Rules`, merged from the task and its blocks
     # connection and user
     connection: Any = None
     port: Any = None
@@ -163,9 +177,7 @@ class Task:
     debugger: Any = None
     async_seconds: Any = None
     poll: Any = None
-    outer: Mapping[str, tuple[Any, ...]] = field(
-        default_factory=dict[str, tuple[Any, ...]]
-    )  # for `omit`, nearest first
+    outer: Mapping[str, tuple[Any, ...]] = field(default_factory=dict[str, tuple[Any, ...]])
     # includes
     apply: Mapping[str, Any] | None = None  # `apply` of include_tasks / include_role, raw keywords
     # Where relative paths are searched, nearest first. The subdirectory (files, templates, vars) is not appended yet.
@@ -188,7 +200,7 @@ class Task:
 
 @dataclass(slots=True, kw_only=True, eq=False, repr=False)
 class Block:
-    """Tasks with shared error handling. An implicit block is a plain list of tasks that the compiler wrapped."""
+    """Tasks with shared error handling. A block is `implicit` if it only wraps a plain list of tasks."""
 
     tasks: list[Task | Block] = field(default_factory=list["Task | Block"])
     rescue: list[Task | Block] = field(default_factory=list["Task | Block"])

@@ -1,4 +1,7 @@
-"""Read the keywords of one object, validating each against the table and explaining unknown ones."""
+"""Read the keywords of a play, role entry, block, task or handler, and report unknown keys with a suggestion.
+
+In this module, `kind` is one of "play", "role", "block", "task" and "handler".
+"""
 
 from __future__ import annotations
 
@@ -26,18 +29,19 @@ if TYPE_CHECKING:
 
 LIFECYCLE_VARIABLE = "pyplay_lifecycle"
 _DEPENDS_ON = "pyplay_depends_on"
-STRUCTURE = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
-_TEXTS = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
+_NESTED_TYPES = frozenset({keywords.Takes.TASKS, keywords.Takes.ROLES})
+_SCALAR_TYPES = frozenset({keywords.Takes.TAGS, keywords.Takes.BOOL, keywords.Takes.INT, keywords.Takes.NUMBER})
 KINDS = ("play", "block", "task", "handler", "role")
 
 
 def read_keywords(
     space: Workspace, raw: SourceMap, kind: str, context: Context | None = None, *, tags_later: bool = False
 ) -> dict[str, Any]:
-    """Return the keywords of the object `raw` by name, as the model holds them.
+    """Return the keywords of the YAML mapping `raw` by name, converted to the form that the model stores.
 
-    Keys without a value, and keys unknown to `kind`, are ignored. Task and role lists stay raw. Errors are recorded.
-    Templated tags are rendered with the static variables of `context`, unless `tags_later` is set.
+    Keys without a value and keys that are not keywords of `kind` are ignored. Lists of tasks and roles are returned
+    unparsed. Errors are recorded in `space`. Templates in tags are rendered with the variables that `context` knows at
+    parse time, unless `tags_later` is set.
     """
     table = keywords.keywords_of(kind)
     synonyms = keywords.SYNONYMS[kind]
@@ -46,7 +50,7 @@ def read_keywords(
         row = table.get(synonyms.get(key, key))
         if row is None or value is None:
             continue
-        if row.takes in STRUCTURE:
+        if row.takes in _NESTED_TYPES:
             values[row.name] = value
             continue
         parsed = read_field(space, row, value, raw.key_origins.get(key), late=kind != keywords.PLAY)
@@ -65,22 +69,25 @@ def read_keywords(
 
 
 def add_lifecycle(space: Workspace, values: dict[str, Any], kind: str) -> None:
-    """Add the `lifecycle` written under `vars`, where ansible-core accepts it."""
+    """Treat the variable `pyplay_lifecycle` as the `lifecycle` keyword.
+
+    This spelling lets a playbook also run under ansible-core, which would reject the keyword.
+    """
     rules = values["vars"][LIFECYCLE_VARIABLE]
     if kind == keywords.PLAY:
         message = f"'{LIFECYCLE_VARIABLE}' has no meaning on a play"
-        space.fault("bad-lifecycle", message, origin_of(rules), hint="write it on a task, block or role")
+        space.error("bad-lifecycle", message, origin_of(rules), hint="write it on a task, block or role")
     else:
         values["lifecycle"] = (*values.get("lifecycle", ()), rules)
 
 
 def _add_depends_on(space: Workspace, values: dict[str, Any], kind: str) -> None:
-    """Add the `depends_on` written under `vars`, where ansible-core accepts it."""
+    """Treat the variable `pyplay_depends_on` as the `depends_on` keyword, which ansible-core would reject."""
     written = values["vars"][_DEPENDS_ON]
     origin = origin_of(written) or origin_of(values["vars"])
     if kind in (keywords.PLAY, keywords.HANDLER):
         hint = "write it on a task, block or role"
-        space.fault("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, hint=hint)
+        space.error("bad-value", f"'{_DEPENDS_ON}' has no meaning on a {kind}", origin, hint=hint)
     elif written is not None and (parsed := read_field(space, keywords.KEYWORDS["depends_on"], written, origin)):
         values["depends_on"] = (*values.get("depends_on", ()), *parsed)
 
@@ -89,15 +96,21 @@ def _render_tags(space: Workspace, tags: tuple[Any, ...], context: Context | Non
     variables: Mapping[str, Any] = context.static_variables(space.extra_vars) if context else space.extra_vars
     rendered: list[Any] = []
     for tag in tags:
-        with space.noting():
+        with space.recording_errors():
             value = space.render_name(tag, variables)
             parts: list[Any] = value if is_list(value) else [value]
             rendered += [text for part in parts for text in (word.strip() for word in str(part).split(",")) if text]
     return tuple(rendered)
 
 
-def unknown_keyword(space: Workspace, raw: SourceMap, key: Any, kind: str, *, known: Collection[str] = ()) -> None:
-    """Record that `key` is invalid on a `kind`, with the closest keyword or the objects that do accept it."""
+def report_unknown_keyword(
+    space: Workspace, raw: SourceMap, key: Any, kind: str, *, known: Collection[str] = ()
+) -> None:
+    """Record an error for `key`, which is not a keyword of `kind`.
+
+    The hint names the closest keyword, or the kinds of object that do accept `key`. `known` overrides the list of valid
+    keywords.
+    """
     origin = raw.key_origins.get(key) or raw.origin
     text = str(key)
     table: Collection[str] = known or keywords.keywords_of(kind)
@@ -109,30 +122,35 @@ def unknown_keyword(space: Workspace, raw: SourceMap, key: Any, kind: str, *, kn
         message, hint = f"a {kind} does not take '{text}'", f"it is allowed on {places}"
     else:
         message = f"unknown keyword '{text}' on a {kind}"
-        match = nearest(text, _fitting(table, raw[key]))
+        match = nearest(text, _keywords_accepting(table, raw[key]))
         hint = f"did you mean '{match}'?" if match else f"run `pyplay doc -t keyword` to list the keywords of a {kind}"
-    space.fault("unknown-keyword", message, origin, length=len(text), hint=hint)
+    space.error("unknown-keyword", message, origin, length=len(text), hint=hint)
 
 
-def _fitting(table: Collection[str], value: Any) -> Collection[str]:
-    """Return the keywords that accept a value of this type. A list of mappings implies tasks or roles."""
+def _keywords_accepting(table: Collection[str], value: Any) -> Collection[str]:
+    """Return the keywords in `table` that could take `value`, to narrow down the suggestions for a typo."""
     holds_mappings = is_list(value) and any(map(is_map, value))
-    fitting = [
+    candidates = [
         name
         for name in table
-        if (row := keywords.KEYWORDS.get(name)) is None or (row.takes in STRUCTURE) <= (holds_mappings or value is None)
+        if (row := keywords.KEYWORDS.get(name)) is None
+        or (row.takes in _NESTED_TYPES) <= (holds_mappings or value is None)
     ]
     if holds_mappings:
-        return [name for name in fitting if name in keywords.KEYWORDS and keywords.KEYWORDS[name].takes not in _TEXTS]
-    return fitting
+        return [
+            name
+            for name in candidates
+            if name in keywords.KEYWORDS and keywords.KEYWORDS[name].takes not in _SCALAR_TYPES
+        ]
+    return candidates
 
 
 def check_keys(space: Workspace, raw: SourceMap, kind: str) -> None:
-    """Record an error for each key of `raw` that is invalid on a `kind`."""
+    """Record an error for each key of `raw` that is not a keyword of `kind`."""
     table, synonyms = keywords.keywords_of(kind), keywords.SYNONYMS[kind]
     for key in raw:
         if key not in table and key not in synonyms:
-            unknown_keyword(space, raw, key, kind)
+            report_unknown_keyword(space, raw, key, kind)
 
 
 def _item_hint(item: Any) -> str:
@@ -149,11 +167,14 @@ def _list_hint(value: Any) -> str:
 
 
 def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> list[tuple[SourceMap, Origin | None]]:
-    """Return the mappings in the list `value` with their origins, recording an error for any other type."""
+    """Return the mappings in the list `value`, each with its origin. Record an error for anything else.
+
+    `what` names the list in error messages.
+    """
     if value is None:
         return []
     if not is_list(value):
-        space.fault(
+        space.error(
             "not-a-list", f"'{what}' takes a list, not {describe(value)}", origin_of(value) or origin,
             hint=_list_hint(value),
         )  # fmt: skip
@@ -170,7 +191,7 @@ def as_items(space: Workspace, value: Any, what: str, origin: Origin | None) -> 
             space.warn("empty-item", f"an item of '{what}' is empty", origin_of(value) or origin, hint="remove its '-'")
         else:
             hint = _item_hint(item) if what != "plays" else "a playbook is a list of plays"
-            space.fault(
+            space.error(
                 "not-a-mapping", f"an item of '{what}' must be a mapping, not {describe(item)}",
                 origin_of(item) or origin_of(value) or origin, hint=hint,
                 length=len(item) if isinstance(item, str) and "\n" not in item else 0,

@@ -1,7 +1,9 @@
-"""Translate `include:`, which ansible-core 2.16 removed, into its replacements (`compat = 2.18`).
+"""Translate `include:`, which ansible-core 2.16 removed, into its replacements. Used only with `compat = 2.18`.
 
-Among tasks it was an import where the file's name is plain and there is no loop, else an include whose keywords the
-tasks inside inherit; `include: file.yml a=1` gave them variables. Among plays it was import_playbook.
+In a task list, `include` becomes import_tasks if the file name is not a template and there is no loop. Otherwise it
+becomes include_tasks, and its keywords move under `apply` so that the included tasks still inherit them. Inline
+variables, as in `include: file.yml a=1`, move under `vars`. `playparse.py` handles `include` in a list of plays.
+
 Source: the Ansible documentation of 2.9, "Including and importing".
 """
 
@@ -19,10 +21,10 @@ if TYPE_CHECKING:
     from pyplay.playbook.arguments import ActionUse
     from pyplay.playbook.workspace import Workspace
 
-_NAMES = ("file", "apply", RAW, VARIABLE)
+_INCLUDE_OPTIONS = ("file", "apply", RAW, VARIABLE)
 
 
-def rewritten(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
+def rewrite(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | None:
     """Rewrite the legacy include `raw` as import_tasks or include_tasks, with a warning.
 
     Returns None if it names no file.
@@ -33,18 +35,18 @@ def rewritten(space: Workspace, raw: SourceMap, use: ActionUse) -> SourceMap | N
     loops = any(key == "loop" or key.startswith(keywords.LOOP_PREFIX) for key in map(str, raw))
     name = "include_tasks" if loops or is_template(target) else "import_tasks"
     _warn(space, use, name)
-    left = ("include", "ansible.builtin.include", "ansible.legacy.include", "action", "args")
-    fields: dict[Any, Any] = {key: value for key, value in raw.items() if key not in left}
-    inline = {key: value for key, value in use.args.items() if key not in _NAMES}
+    dropped_keys = ("include", "ansible.builtin.include", "ansible.legacy.include", "action", "args")
+    fields: dict[Any, Any] = {key: value for key, value in raw.items() if key not in dropped_keys}
+    inline = {key: value for key, value in use.args.items() if key not in _INCLUDE_OPTIONS}
     if inline:
         outer: Any = raw.get("vars")
         fields["vars"] = SourceMap({**(outer if is_map(outer) else {}), **inline}, use.origin, use.origins)
     options = SourceMap({"file": target}, use.origin, use.origins)
     if name == "include_tasks":
         block = keywords.keywords_of(keywords.BLOCK)
-        handed = [key for key in fields if key in block and not block[key].on_include]
-        if handed:
-            options["apply"] = SourceMap({key: fields.pop(key) for key in handed}, raw.origin, raw.key_origins)
+        applied_keys = [key for key in fields if key in block and not block[key].on_include]
+        if applied_keys:
+            options["apply"] = SourceMap({key: fields.pop(key) for key in applied_keys}, raw.origin, raw.key_origins)
     fields[name] = options
     origins = {**raw.key_origins, name: use.origin} if use.origin else raw.key_origins
     return SourceMap(fields, raw.origin, origins)

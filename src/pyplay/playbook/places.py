@@ -1,4 +1,4 @@
-"""Where relative file names of a task are searched."""
+"""The directories in which the relative file names of a task are searched."""
 
 from __future__ import annotations
 

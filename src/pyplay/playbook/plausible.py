@@ -1,4 +1,8 @@
-"""Score how closely YAML nodes resemble plays, tasks and variables, to rank candidate fixes for broken YAML."""
+"""Score how much a YAML node tree looks like valid plays, tasks or variables.
+
+When a file has a YAML syntax error, `source/yaml_fixes.py` tries several repairs and suggests the one with the lowest
+penalty. The weights are heuristic.
+"""
 
 from __future__ import annotations
 
@@ -8,10 +12,10 @@ from pyplay.playbook import builtin, keywords
 from pyplay.playbook.action_table import traits_of
 from pyplay.startup.yaml_library import yaml
 
-_LISTS = frozenset({"tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always"})
-_BLOCKS = frozenset({"block", "rescue", "always"})
-_MAPPINGS = frozenset({"vars", "environment", "args"})
-_PLAYS = frozenset({"hosts", "import_playbook", "tasks", "pre_tasks", "post_tasks", "roles", "handlers"})
+_TASK_LIST_KEYS = frozenset({"tasks", "pre_tasks", "post_tasks", "handlers", "block", "rescue", "always"})
+_BLOCK_KEYS = frozenset({"block", "rescue", "always"})
+_MAPPING_KEYS = frozenset({"vars", "environment", "args"})
+_PLAY_KEYS = frozenset({"hosts", "import_playbook", "tasks", "pre_tasks", "post_tasks", "roles", "handlers"})
 _NOT_OPTIONS = frozenset({
     "when", "register", "notify", "loop", "become", "tags", "changed_when", "failed_when", "until", "delegate_to",
     "ignore_errors", "no_log", "become_user", "run_once", "loop_control",
@@ -21,111 +25,111 @@ _NOT_OPTIONS = frozenset({
 
 def objections(node: Any) -> float:
     """Return a penalty for the root node of a file; 0 for well-formed plays, tasks or variables."""
-    penalty = _oddities(node)
+    penalty = _syntax_penalty(node)
     if not isinstance(node, yaml.SequenceNode):
-        return penalty + (4.0 if _names(node) & _PLAYS else 0.0)
-    has_plays = any(_names(item) & _PLAYS for item in node.value)
+        return penalty + (4.0 if _keys(node) & _PLAY_KEYS else 0.0)
+    has_plays = any(_keys(item) & _PLAY_KEYS for item in node.value)
     for item in node.value:
-        if _names(item) & _PLAYS:
-            penalty += _of_play(item)
+        if _keys(item) & _PLAY_KEYS:
+            penalty += _play_penalty(item)
         else:
-            penalty += _of_task(item) + (3.0 if has_plays else 0.0)
+            penalty += _task_penalty(item) + (3.0 if has_plays else 0.0)
     return penalty
 
 
-def _oddities(node: Any) -> float:
+def _syntax_penalty(node: Any) -> float:
     """Score features that are unusual in any file: scalars that continue on the next line, multi-word keys."""
     if isinstance(node, yaml.ScalarNode):
-        goes_on = node.style not in ("|", ">") and node.end_mark.line > node.start_mark.line and bool(node.value)
-        return 2.0 if goes_on else 0.0
+        is_multiline = node.style not in ("|", ">") and node.end_mark.line > node.start_mark.line and bool(node.value)
+        return 2.0 if is_multiline else 0.0
     if isinstance(node, yaml.MappingNode):
         pairs: list[tuple[Any, Any]] = node.value
-        odd = sum(
+        penalty = sum(
             2.0 for key, _ in pairs if isinstance(key, yaml.ScalarNode) and key.style is None and " " in str(key.value)
         )
         if node.flow_style:
-            odd += sum(1.0 for _, value in pairs if not _is_given(value))
-        return odd + sum(_oddities(key) + _oddities(value) for key, value in pairs)
-    return sum(map(_oddities, node.value)) if isinstance(node, yaml.SequenceNode) else 0.0
+            penalty += sum(1.0 for _, value in pairs if not _has_value(value))
+        return penalty + sum(_syntax_penalty(key) + _syntax_penalty(value) for key, value in pairs)
+    return sum(map(_syntax_penalty, node.value)) if isinstance(node, yaml.SequenceNode) else 0.0
 
 
-def _names(node: Any) -> set[str]:
+def _keys(node: Any) -> set[str]:
     if not isinstance(node, yaml.MappingNode):
         return set()
     pairs: list[tuple[Any, Any]] = node.value
     return {str(key.value) for key, _ in pairs}
 
 
-def _of_play(node: Any) -> float:
+def _play_penalty(node: Any) -> float:
     penalty = 0.0
     pairs: list[tuple[Any, Any]] = node.value
     for key, value in pairs:
-        if key.value in _LISTS and key.value not in _BLOCKS:
-            penalty += _of_list(value)
+        if key.value in _TASK_LIST_KEYS and key.value not in _BLOCK_KEYS:
+            penalty += _task_list_penalty(value)
         elif key.value not in keywords.keywords_of(keywords.PLAY):
             penalty += 2.0
         else:
-            penalty += _of_value(key.value, value) + _misplaced(value, _LISTS | _PLAYS)
-    return penalty + _repeated(pairs)
+            penalty += _value_penalty(key.value, value) + _nesting_penalty(value, _TASK_LIST_KEYS | _PLAY_KEYS)
+    return penalty + _duplicate_penalty(pairs)
 
 
-def _of_list(node: Any) -> float:
+def _task_list_penalty(node: Any) -> float:
     if not isinstance(node, yaml.SequenceNode):
-        return 4.0 if _is_given(node) else 1.0
-    return sum(map(_of_task, node.value))
+        return 4.0 if _has_value(node) else 1.0
+    return sum(map(_task_penalty, node.value))
 
 
-def _of_task(node: Any) -> float:
+def _task_penalty(node: Any) -> float:
     if not isinstance(node, yaml.MappingNode):
         return 4.0
     penalty, modules = 0.0, 0
     pairs: list[tuple[Any, Any]] = node.value
-    names = _names(node)
-    table = keywords.keywords_of(keywords.BLOCK if names & _BLOCKS else keywords.TASK)
+    names = _keys(node)
+    table = keywords.keywords_of(keywords.BLOCK if names & _BLOCK_KEYS else keywords.TASK)
     for key, value in pairs:
         name = str(key.value)
-        if name in _BLOCKS:
-            penalty += _of_list(value)
+        if name in _BLOCK_KEYS:
+            penalty += _task_list_penalty(value)
         elif name in table and not (builtin.is_builtin(name) and name not in keywords.KEYWORDS):
-            penalty += _of_value(name, value) + _misplaced(value, _NOT_OPTIONS)
+            penalty += _value_penalty(name, value) + _nesting_penalty(value, _NOT_OPTIONS)
         elif not name.startswith(keywords.LOOP_PREFIX):
             modules += 1
-            penalty += _of_module(name, value)
-    wanted = 0 if names & _BLOCKS else 1
-    return penalty + 2.5 * abs(modules - wanted) + _repeated(pairs)
+            penalty += _module_penalty(name, value)
+    expected = 0 if names & _BLOCK_KEYS else 1
+    return penalty + 2.5 * abs(modules - expected) + _duplicate_penalty(pairs)
 
 
-def _of_module(name: str, value: Any) -> float:
+def _module_penalty(name: str, value: Any) -> float:
     penalty = 0.0 if builtin.is_builtin(name) or "." in name else 1.0
     if isinstance(value, yaml.SequenceNode):
         return penalty + 2.0
-    if not _is_given(value) and not traits_of(name).bare:
+    if not _has_value(value) and not traits_of(name).bare:
         return penalty + 1.0
-    return penalty + sum(2.5 for option in _names(value) if option in _NOT_OPTIONS)
+    return penalty + sum(2.5 for option in _keys(value) if option in _NOT_OPTIONS)
 
 
-def _misplaced(node: Any, names: frozenset[str]) -> float:
-    """Score keys that are nested too deeply."""
+def _nesting_penalty(node: Any, names: frozenset[str]) -> float:
+    """Return a penalty for each key in `names` found anywhere inside `node`, where it is indented too far."""
     if isinstance(node, yaml.MappingNode):
         pairs: list[tuple[Any, Any]] = node.value
-        return sum((2.5 if key.value in names else 0.0) + _misplaced(value, names) for key, value in pairs)
-    return sum(_misplaced(item, names) for item in node.value) if isinstance(node, yaml.SequenceNode) else 0.0
+        return sum((2.5 if key.value in names else 0.0) + _nesting_penalty(value, names) for key, value in pairs)
+    return sum(_nesting_penalty(item, names) for item in node.value) if isinstance(node, yaml.SequenceNode) else 0.0
 
 
-def _of_value(name: str, value: Any) -> float:
-    if not _is_given(value):
+def _value_penalty(name: str, value: Any) -> float:
+    if not _has_value(value):
         return 1.0
-    if name in _MAPPINGS:
+    if name in _MAPPING_KEYS:
         return 0.0 if isinstance(value, (yaml.MappingNode, yaml.SequenceNode)) else 2.0
     if name in ("name", "register", "when", "become"):
         return 2.0 if isinstance(value, yaml.MappingNode) and name != "register" else 0.0
     return 0.0
 
 
-def _is_given(value: Any) -> bool:
+def _has_value(value: Any) -> bool:
     return not (isinstance(value, yaml.ScalarNode) and not value.value)
 
 
-def _repeated(pairs: list[tuple[Any, Any]]) -> float:
+def _duplicate_penalty(pairs: list[tuple[Any, Any]]) -> float:
     names = [str(key.value) for key, _ in pairs]
     return 3.0 * (len(names) - len(set(names)))

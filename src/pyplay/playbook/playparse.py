@@ -1,4 +1,4 @@
-"""Playbooks and plays: from files to the model, imported playbooks expanded."""
+"""Parse playbook files into `Play` objects, expanding import_playbook."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from pyplay.diagnostics.suggest import did_you_mean, nearest
 from pyplay.playbook import keywords
 from pyplay.playbook.addresses import AddressScope, file_step
 from pyplay.playbook.arguments import RAW
-from pyplay.playbook.context import Context, added
+from pyplay.playbook.context import Context, accumulate
 from pyplay.playbook.fields import describe, is_variable_name
 from pyplay.playbook.model import Block, Play, Task, TaskKind
 from pyplay.playbook.objects import (
@@ -20,7 +20,7 @@ from pyplay.playbook.objects import (
     as_items,
     check_keys,
     read_keywords,
-    unknown_keyword,
+    report_unknown_keyword,
 )
 from pyplay.playbook.search import find_playbook
 from pyplay.playbook.trail import TrailLink
@@ -41,16 +41,17 @@ if TYPE_CHECKING:
     from pyplay.playbook.workspace import Workspace
 
 SECTIONS = ("pre_tasks", "tasks", "post_tasks", "handlers")
-IMPORTED = ("roles", "pre_tasks", "post_tasks", "tasks", "handlers")
-"""The order of imported roles.
+_IMPORTED_ROLE_ORDER = ("roles", "pre_tasks", "post_tasks", "tasks", "handlers")
+"""The order in which `play.roles` lists the roles that each section imports with import_role.
 
-Their variables are visible to the play, and the last one wins. Source: observed with ansible-core 2.21.
+The order matters because the variables of these roles are visible to the whole play, and the last role wins.
+Source: observed with ansible-core 2.21.
 """
-_AS_READ = frozenset(Play.__slots__) - {"hosts", "vars", "vars_files", "vars_prompt", "roles", *SECTIONS}
+_VERBATIM_FIELDS = frozenset(Play.__slots__) - {"hosts", "vars", "vars_files", "vars_prompt", "roles", *SECTIONS}
 """Play attributes that store the keyword of the same name unchanged."""
 ORDERS = ("inventory", "sorted", "reverse_sorted", "reverse_inventory", "shuffle")
-FLUSHES = 3
-NOTHING: Mapping[str, Any] = {}
+_FLUSH_POINTS = 3
+_EMPTY: Mapping[str, Any] = {}
 
 
 class PlayParser:
@@ -61,21 +62,21 @@ class PlayParser:
         self._playbooks = AddressScope()
 
     def parse_file(
-        self, path: str, values: Mapping[str, Any] = NOTHING, variables: Mapping[str, Any] = NOTHING,
+        self, path: str, values: Mapping[str, Any] = _EMPTY, variables: Mapping[str, Any] = _EMPTY,
         chain: TrailLink | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook at `path`.
 
         `values` (when, tags) and `variables` come from the imports that led to it.
         """
-        with self.space.noting():
+        with self.space.recording_errors():
             raw = self.space.read(path)
             return self.parse_plays(raw, path, values=values, variables=variables, chain=chain, addresses=addresses)
         return []
 
     def parse_plays(
-        self, raw: Any, path: str, *, basedir: str | None = None, values: Mapping[str, Any] = NOTHING,
-        variables: Mapping[str, Any] = NOTHING, chain: TrailLink | None = None, addresses: AddressScope | None = None,
+        self, raw: Any, path: str, *, basedir: str | None = None, values: Mapping[str, Any] = _EMPTY,
+        variables: Mapping[str, Any] = _EMPTY, chain: TrailLink | None = None, addresses: AddressScope | None = None,
     ) -> list[Play]:  # fmt: skip
         """Return the plays of the playbook document `raw`.
 
@@ -84,40 +85,41 @@ class PlayParser:
         start = origin_of(raw) or Origin(path, 1, 1)
         if not is_list(raw):
             what = "an empty file" if raw is None else describe(raw)
-            self.space.fault(
+            self.space.error(
                 "not-a-playbook", f"a playbook is a list of plays, not {what}", start,
                 hint="start each play with '- hosts: …'",
             )  # fmt: skip
             return []
         if not raw:
-            self.space.fault("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
-        if basedir:  # text without a file: the caller has already decided whether adjacent plugins apply
+            self.space.error("not-a-playbook", "this playbook contains no plays", start, hint="add '- hosts: …'")
+        # The plays are not from a file, and the caller has already decided whether plugins in `basedir` apply.
+        if basedir:
             self.space.collections.add_base_directory(basedir)
         else:
-            basedir = os.path.dirname(outside.abspath(path))  # noqa: PTH120  # links stay as written
+            basedir = os.path.dirname(outside.abspath(path))  # noqa: PTH120  # symlinks are not resolved
             self.space.add_playbook(basedir)
         addresses = addresses or self._playbooks.enter(os.path.basename(path))  # noqa: PTH119  # str, not Path
         plays: list[Play] = []
         for item, _ in as_items(self.space, raw, "plays", start):
             key = next((k for k in item if short_name(str(k)) in ("import_playbook", "include")), None)
             if key is not None and short_name(str(key)) == "include":
-                self._old_include(item, key)
+                self._report_old_include(item, key)
             if key is not None:
-                plays += self._import(item, key, path, values, variables, chain or TrailLink(path), addresses)
+                plays += self._import_playbook(item, key, path, values, variables, chain or TrailLink(path), addresses)
             else:
-                plays.append(self._play(item, path, basedir, values, variables, addresses=addresses))
+                plays.append(self._parse_play(item, path, basedir, values, variables, addresses=addresses))
         return plays
 
-    def _old_include(self, raw: SourceMap, key: str) -> None:
+    def _report_old_include(self, raw: SourceMap, key: str) -> None:
         """Report the removed play-level `include`: an error, or a warning if legacy spellings are accepted."""
         origin, hint = raw.key_origins.get(key) or raw.origin, "write 'import_playbook'"
-        if self.space.takes_old:
+        if self.space.accepts_legacy_syntax:
             message = f"'{key}' has been removed; treating it as 'import_playbook' (compat = 2.18)"
             self.space.warn("removed-include", message, origin, length=len(key), hint=hint)
         else:
-            self.space.fault("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
+            self.space.error("removed-include", f"'{key}' has been removed", origin, length=len(key), hint=hint)
 
-    def _import(  # noqa: PLR0917  # all of them are passed on
+    def _import_playbook(  # noqa: PLR0917  # all of them are passed on
         self, raw: SourceMap, key: str, path: str, values: Mapping[str, Any], variables: Mapping[str, Any],
         chain: TrailLink, addresses: AddressScope,
     ) -> list[Play]:  # fmt: skip
@@ -130,37 +132,37 @@ class PlayParser:
                     hint="put it on the imported plays",
                 )  # fmt: skip
             else:
-                unknown_keyword(self.space, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
+                report_unknown_keyword(self.space, raw, other, "import_playbook", known=keywords.ON_IMPORT_PLAYBOOK)
         own = read_keywords(self.space, raw, keywords.BLOCK)
         if LIFECYCLE_VARIABLE in own.get("vars", ()):
-            add_lifecycle(self.space, own, keywords.PLAY)  # an error: these become the variables of plays
+            add_lifecycle(self.space, own, keywords.PLAY)  # records an error, because plays have no lifecycle
         written = raw[key]
         origin = origin_of(written) or raw.key_origins.get(key) or raw.origin
         if not isinstance(written, str) or not written.strip():
-            self.space.fault("no-target", "'import_playbook' does not say what to import", origin)
+            self.space.error("no-target", "'import_playbook' does not say what to import", origin)
             return []
         import_vars: dict[str, Any] = {**variables, **(own.get("vars") or {})}
-        with self.space.noting():
+        with self.space.recording_errors():
             name = self._file_name(written, import_vars, path)
             target = find_playbook(self.space, name, os.path.dirname(path))  # noqa: PTH120
-            if not self.space.existing(target):
-                self.space.fault(
+            if not self.space.find_file(target):
+                self.space.error(
                     "missing-file", f"playbook '{name}' not found", origin, length=len(written),
                     hint=similar_file(target), notes=[f"searched: {target}"],
                 )  # fmt: skip
                 return []
-            if (around := chain.round_to(target, origin)) is not None:
-                self.space.fault(
-                    "import-cycle", f"these playbooks import each other: {format_cycle(around.names)}", origin,
-                    notes=cycle_notes(around.names, around.origins),
+            if (cycle := chain.find_cycle(target, origin)) is not None:
+                self.space.error(
+                    "import-cycle", f"these playbooks import each other: {format_cycle(cycle.names)}", origin,
+                    notes=cycle_notes(cycle.names, cycle.origins),
                 )  # fmt: skip
                 return []
             inner = {
-                name: added(values.get(name, ()), own.get(name, ()))
+                name: accumulate(values.get(name, ()), own.get(name, ()))
                 for name in ("when", "tags") if name in values or name in own
             }  # fmt: skip
             inside = addresses.enter(file_step(target, os.path.dirname(path)), own.get("vars"))  # noqa: PTH120
-            return self.parse_file(target, inner, import_vars, chain.to(target, origin), inside)
+            return self.parse_file(target, inner, import_vars, chain.extend(target, origin), inside)
         return []
 
     def _file_name(self, written: str, variables: Mapping[str, Any], path: str) -> str:
@@ -169,7 +171,7 @@ class PlayParser:
 
     # one play
 
-    def _play(
+    def _parse_play(
         self,
         raw: SourceMap,
         path: str,
@@ -181,70 +183,76 @@ class PlayParser:
     ) -> Play:
         check_keys(self.space, raw, keywords.PLAY)
         bare = Play(id=self.space.new_id(), path=path, basedir=basedir, origin=raw.origin or Origin(path))
-        start = Context(play=self._for_tags(bare, raw, variables), file=path, trail=TrailLink(path))
+        start = Context(play=self._with_vars_for_tags(bare, raw, variables), file=path, trail=TrailLink(path))
         own = read_keywords(self.space, raw, keywords.PLAY, start)
         for name in ("when", "tags"):
             if name in values:
-                own[name] = added(values[name], own.get(name, ()))
+                own[name] = accumulate(values[name], own.get(name, ()))
         if "user" in raw and "remote_user" in raw:
-            self.space.fault(
+            self.space.error(
                 "two-users", "both 'remote_user' and its old name 'user' are set", raw.key_origins.get("user"),
                 length=4, hint="remove one of them",
             )  # fmt: skip
         if owner := owner_of(path):
             own["collections"] = (owner, *(name for name in own.get("collections", ()) if name != owner))
         play = self.space.plays[bare.id] = replace(
-            self._with_vars(bare, _merged(own.get("vars"), variables), own.get("vars_files", ())),
+            self._with_vars(bare, _merge_vars(own.get("vars"), variables), own.get("vars_files", ())),
             address=addresses.add(own.get("name") or ",".join(own.get("hosts", ()))),
-            hosts=self._hosts(raw, own),
-            vars_prompt=self._prompts(own.get("vars_prompt", ()), raw),
+            hosts=self._parse_hosts(raw, own),
+            vars_prompt=self._parse_prompts(own.get("vars_prompt", ()), raw),
             keywords={name: value for name, value in own.items() if name in keywords.INHERITED},
-            **{name: own[name] for name in own.keys() & _AS_READ},
+            **{name: own[name] for name in own.keys() & _VERBATIM_FIELDS},
         )
         self._check_order(own.get("order"), raw)
-        self._parts(play, raw, replace(start, play=play, addresses=AddressScope(play.address)).inherit(own).placed())
-        play.flush_points.extend(self._flush(play) for _ in range(FLUSHES))
+        self._parse_sections(
+            play, raw, replace(start, play=play, addresses=AddressScope(play.address)).inherit(own).with_search_dirs()
+        )
+        play.flush_points.extend(self._make_flush_task(play) for _ in range(_FLUSH_POINTS))
         return play
 
-    def _for_tags(self, play: Play, raw: SourceMap, variables: Mapping[str, Any]) -> Play:
-        """Return `play` with its variables, unchecked, if a template among its tags needs them before they are read."""
+    def _with_vars_for_tags(self, play: Play, raw: SourceMap, variables: Mapping[str, Any]) -> Play:
+        """Return `play` with its `vars` and `vars_files` attached, if one of its tags is a template.
+
+        Tags are rendered while the play's keywords are being read, so the variables are needed before they have been
+        validated.
+        """
         if "{{" not in str(raw.get("tags")):
             return play
         own, files = raw.get("vars"), raw.get("vars_files")
         entries = tuple(files) if is_list(files) else (files,) if files else ()
-        return self._with_vars(play, _merged(own if is_map(own) else None, variables), entries)
+        return self._with_vars(play, _merge_vars(own if is_map(own) else None, variables), entries)
 
     def _with_vars(self, play: Play, variables: Mapping[str, Any], files: tuple[Any, ...]) -> Play:
         if not files:
             return replace(play, vars=variables)
-        known = {**variables, "playbook_dir": play.basedir, **self.space.extra_vars}
+        scope = {**variables, "playbook_dir": play.basedir, **self.space.extra_vars}
         return replace(
-            play, vars=variables, vars_files=files, file_vars=FileVars(self.space, files, play.basedir, known)
+            play, vars=variables, vars_files=files, file_vars=FileVars(self.space, files, play.basedir, scope)
         )
 
-    def _parts(self, play: Play, raw: SourceMap, context: Context) -> None:
-        """Parse roles and sections. The roles that they import come after the play's own, in core's order."""
+    def _parse_sections(self, play: Play, raw: SourceMap, context: Context) -> None:
+        """Parse the play's roles and task sections. In `play.roles`, imported roles follow the listed roles."""
         own = self.roles.parse_roles(raw.get("roles"), context, raw.key_origins.get("roles"))
         imported = {"roles": play.roles.copy()}
         for section in SECTIONS:
-            known, origin = len(play.roles), raw.key_origins.get(section)
+            role_count, origin = len(play.roles), raw.key_origins.get(section)
             inner = context.as_handler() if section == "handlers" else context
             if tasks := self.tasks.parse_list(raw.get(section), inner, section, origin):
                 getattr(play, section).append(Block(tasks=tasks, origin=origin))
-            imported[section] = play.roles[known:]
-        play.roles[:] = own + [role for section in IMPORTED for role in imported[section]]
+            imported[section] = play.roles[role_count:]
+        play.roles[:] = own + [role for section in _IMPORTED_ROLE_ORDER for role in imported[section]]
 
-    def _hosts(self, raw: SourceMap, own: dict[str, Any]) -> Any:
+    def _parse_hosts(self, raw: SourceMap, own: dict[str, Any]) -> Any:
         if "hosts" not in raw:
             if any(nearest(str(key), ("hosts",)) for key in raw if key not in keywords.keywords_of(keywords.PLAY)):
                 return ()  # misspelt; already reported
-            modules = [
+            task_keywords = [
                 key
                 for key in raw
                 if key in keywords.keywords_of(keywords.TASK) and key not in keywords.keywords_of(keywords.PLAY)
             ]
-            hint = "this looks like a task: put it under 'tasks' of a play" if modules else "add 'hosts: …' to it"
-            self.space.fault("no-hosts", "this play has no 'hosts'", raw.origin, hint=hint)
+            hint = "this looks like a task: put it under 'tasks' of a play" if task_keywords else "add 'hosts: …' to it"
+            self.space.error("no-hosts", "this play has no 'hosts'", raw.origin, hint=hint)
             return ()
         if raw["hosts"] is not None and "hosts" not in own:
             return ()  # invalid; already reported
@@ -252,14 +260,14 @@ class PlayParser:
         written = raw["hosts"] if is_list(raw["hosts"]) else [raw["hosts"]]
         for pattern in written:
             if not isinstance(pattern, str) and raw["hosts"] is not None:
-                self.space.fault(
+                self.space.error(
                     "bad-value", f"'hosts' takes host patterns, not {describe(pattern)}",
                     origin_of(pattern) or raw.key_origins.get("hosts"),
                     hint="quote names that YAML would read as a number or a boolean",
                 )  # fmt: skip
                 return ()
         if not any(str(pattern).strip() for pattern in patterns):
-            self.space.fault(
+            self.space.error(
                 "no-hosts",
                 "'hosts' is empty",
                 raw.key_origins.get("hosts"),
@@ -270,23 +278,23 @@ class PlayParser:
 
     def _check_order(self, order: Any, raw: SourceMap) -> None:
         if order is not None and not is_template(order) and order not in ORDERS:
-            self.space.fault(
+            self.space.error(
                 "bad-value", f"'order' takes {', '.join(ORDERS)}, not '{order}'", raw.key_origins.get("order"),
                 length=5, hint=did_you_mean(str(order), ORDERS),
             )  # fmt: skip
 
-    def _prompts(self, prompts: tuple[Any, ...], raw: SourceMap) -> tuple[Mapping[str, Any], ...]:
+    def _parse_prompts(self, prompts: tuple[Any, ...], raw: SourceMap) -> tuple[Mapping[str, Any], ...]:
         checked: list[Mapping[str, Any]] = []
         for prompt in prompts:
             if not is_map(prompt) or not is_variable_name(prompt.get("name")):
                 origin = origin_of(prompt) or raw.key_origins.get("vars_prompt")
-                self.space.fault("bad-value", "each item of 'vars_prompt' needs a 'name'", origin)
+                self.space.error("bad-value", "each item of 'vars_prompt' needs a 'name'", origin)
                 continue
             options: dict[Any, Any] = prompt
             origins = prompt.key_origins if isinstance(prompt, SourceMap) else {}
             for key in options:
                 if key not in keywords.VARS_PROMPT:
-                    self.space.fault(
+                    self.space.error(
                         "unknown-option", f"'vars_prompt' has no option '{key}'", origins.get(key),
                         length=len(str(key)),
                         hint=did_you_mean(str(key), keywords.VARS_PROMPT),
@@ -294,13 +302,13 @@ class PlayParser:
             checked.append(options)
         return tuple(checked)
 
-    def _flush(self, play: Play) -> Task:
+    def _make_flush_task(self, play: Play) -> Task:
         return self.make_task(
             play, "ansible.builtin.meta", {RAW: "flush_handlers"}, kind=TaskKind.META, implicit=True, tags=("always",)
         )
 
     def make_task(self, play: Play, action: str, args: Mapping[str, Any], **fields: Any) -> Task:
-        """Create and register a synthetic task for `play`."""
+        """Create and register a task for `play` that is not written in any file."""
         task = Task(
             id=self.space.new_id(), play_id=play.id, action=action, resolved_action=action, origin=play.origin,
             args=args, search_dirs=(play.basedir,),
@@ -310,9 +318,9 @@ class PlayParser:
         return task
 
 
-def _merged(own: Mapping[str, Any] | None, stronger: Mapping[str, Any]) -> Mapping[str, Any]:
-    """Return a play's variables, overridden by the variables of its imports."""
-    if not stronger:
+def _merge_vars(own: Mapping[str, Any] | None, overrides: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Return a play's `own` variables, overridden by the `vars` of the import_playbook entries that led to it."""
+    if not overrides:
         return own or {}
-    origins = dict(getattr(own, "key_origins", {})) | dict(getattr(stronger, "key_origins", {}))
-    return SourceMap({**(own or {}), **stronger}, origin_of(own), origins)
+    origins = dict(getattr(own, "key_origins", {})) | dict(getattr(overrides, "key_origins", {}))
+    return SourceMap({**(own or {}), **overrides}, origin_of(own), origins)

@@ -1,4 +1,8 @@
-"""Parse one use of a role in a play: read its files and build its dependencies and tasks."""
+"""Parse one use of a role in a play: read its files and build its dependencies and tasks.
+
+A role is used through a play's `roles`, another role's `dependencies`, import_role or include_role. Each of these is
+first turned into a `RoleUse`, from which `RoleParser.make` builds the `Role`.
+"""
 
 from __future__ import annotations
 
@@ -45,14 +49,14 @@ class RoleUse:
     vars_from: str = "main"
     defaults_from: str = "main"
     handlers_from: str = "main"
-    allow_duplicates: bool | None = None  # None: as the role's meta says
+    allow_duplicates: bool | None = None  # None: use the value in the role's meta/main.yml
     public: bool = True
     validate: bool = True
     imported: bool = False  # by import_role or include_role, not from `roles` or dependencies
 
 
 @dataclass(frozen=True, slots=True)
-class _Home:
+class _RoleLocation:
     """The name and directory of a role that has not been built yet."""
 
     name: str
@@ -71,63 +75,67 @@ class RoleParser:
 
     def parse_roles(self, raw: Any, context: Context, origin: Origin | None) -> list[Role]:
         """Return the roles listed in a play's `roles`, recording any errors."""
-        uses = self._uses(raw, context, "roles", origin)
+        uses = self._parse_entries(raw, context, "roles", origin)
         return [role for use in uses if (role := self.make(use, context, ())) is not None]
 
     def import_role(
         self, name: str, options: Mapping[str, Any], own: Mapping[str, Any], context: Context, origin: Origin | None
     ) -> list[Block]:
-        """Return the blocks that an import_role expands to; `context` already has its keywords and variables."""
+        """Return the blocks that an import_role expands to. `context` already has the import's keywords and vars."""
         values = {key: own[key] for key in ("when", "tags") if key in own}
-        use = self.use_of(name, options, values, own.get("vars") or {}, origin, public=True)
-        role = self.make(use, context, self._around(context), resolved=True)
+        use = self.use_from_options(name, options, values, own.get("vars") or {}, origin, public=True)
+        role = self.make(use, context, self._enclosing_roles(context), resolved=True)
         if role is None:
             return []
         context.play.roles.append(role)
         return compile_role(role)
 
-    def use_of(
+    def use_from_options(
         self, name: str, options: Mapping[str, Any], values: Mapping[str, Any], variables: Mapping[str, Any],
         origin: Origin | None, *, public: bool,
     ) -> RoleUse:  # fmt: skip
-        """Return the use that the options of import_role and include_role describe."""
-        files = {key: str(options[key]) for key in _FROM if options.get(key)}
+        """Return the `RoleUse` that the `options` of an import_role or include_role describe."""
+        files = {key: str(options[key]) for key in _FILE_OPTIONS if options.get(key)}
         return RoleUse(
             name=name, origin=origin, values=values, variables=variables, params={}, **files,
-            allow_duplicates=_truth(options.get("allow_duplicates"), default=True),
-            public=_truth(options.get("public"), default=self._shared(default=public)),
-            validate=_truth(options.get("rolespec_validate"), default=True), imported=True,
+            allow_duplicates=_as_boolean(options.get("allow_duplicates"), default=True),
+            public=_as_boolean(options.get("public"), default=self._is_public_by_default(default=public)),
+            validate=_as_boolean(options.get("rolespec_validate"), default=True), imported=True,
         )  # fmt: skip
 
     @staticmethod
-    def _around(context: Context) -> tuple[Role, ...]:
+    def _enclosing_roles(context: Context) -> tuple[Role, ...]:
         return (context.role, *context.role.parents) if context.role else ()
 
-    def _uses(self, raw: Any, context: Context, what: str, origin: Origin | None) -> list[RoleUse]:
+    def _parse_entries(self, raw: Any, context: Context, what: str, origin: Origin | None) -> list[RoleUse]:
         if raw is None:
             return []
         if not is_list(raw):
-            self.space.fault(
+            self.space.error(
                 "not-a-list", f"'{what}' takes a list, not {describe(raw)}", origin_of(raw) or origin,
                 hint="start each role with '- '",
             )  # fmt: skip
             return []
         items: list[Any] = raw
-        return [use for item in items if (use := self._use(item, context, what, origin_of(raw) or origin)) is not None]
+        return [
+            use
+            for item in items
+            if (use := self._parse_entry(item, context, what, origin_of(raw) or origin)) is not None
+        ]
 
-    def _use(self, item: Any, context: Context, what: str, origin: Origin | None) -> RoleUse | None:
+    def _parse_entry(self, item: Any, context: Context, what: str, origin: Origin | None) -> RoleUse | None:
         if isinstance(item, str):
-            name = self._name(item, context)
+            name = self._render(item, context)
             return RoleUse(
                 name=name, origin=origin_of(item) or origin, values={}, variables={}, params={},
-                public=self._shared(default=True),
+                public=self._is_public_by_default(default=True),
             )  # fmt: skip
         if not isinstance(item, SourceMap):
-            self.space.fault("not-a-role", f"an item of '{what}' must name a role, not {describe(item)}", origin)
+            self.space.error("not-a-role", f"an item of '{what}' must name a role, not {describe(item)}", origin)
             return None
         key = next((key for key in ("role", "name") if isinstance(item.get(key), str)), None)
         if key is None:
-            self.space.fault(
+            self.space.error(
                 "no-role", f"an item of '{what}' does not name a role", item.origin, hint="write 'role: NAME'"
             )
             return None
@@ -135,15 +143,15 @@ class RoleParser:
         entry = SourceMap({k: v for k, v in item.items() if k != "name"}, item.origin, item.key_origins)
         values = read_keywords(self.space, entry, keywords.ROLE, context)
         params = {k: v for k, v in item.items() if k not in table and k not in ("role", "name")}
-        self._warn_of_rules(item)
-        name, origin = self._name(item[key], context), origin_of(item[key]) or item.origin
+        self._warn_about_lifecycle_param(item)
+        name, origin = self._render(item[key], context), origin_of(item[key]) or item.origin
         return RoleUse(
             name=name, origin=origin, values=values, variables=values.get("vars") or {}, params=params,
-            public=self._shared(default=True),
+            public=self._is_public_by_default(default=True),
         )  # fmt: skip
 
-    def _warn_of_rules(self, entry: SourceMap) -> None:
-        """Warn of lifecycle rules among the parameters of a role. In Ansible they are a variable like any other."""
+    def _warn_about_lifecycle_param(self, entry: SourceMap) -> None:
+        """Warn if a role entry has a `lifecycle` key. As in Ansible, it is just a role parameter and sets no rules."""
         for key in ("lifecycle", LIFECYCLE_VARIABLE):
             if isinstance(rules := entry.get(key), SourceMap) and any(name in rules for name in keywords.LIFECYCLE):
                 self.space.warn(
@@ -151,14 +159,17 @@ class RoleParser:
                     entry.key_origins.get(key), length=len(key), hint=f"write `vars: {{{LIFECYCLE_VARIABLE}: ...}}`",
                 )  # fmt: skip
 
-    def _shared(self, *, default: bool) -> bool:
-        """Whether role variables are public unless specified: decided by `private_role_vars` if that is set."""
+    def _is_public_by_default(self, *, default: bool) -> bool:
+        """Whether a role's variables are visible to the rest of the play when `public` is not given.
+
+        The setting `private_role_vars` decides if the user has set it. Otherwise `default` applies.
+        """
         settings = self.space.settings
         return not settings.private_role_vars if "private_role_vars" in settings.origins else default
 
-    def _name(self, written: str, context: Context) -> str:
+    def _render(self, written: str, context: Context) -> str:
         if is_template(written):
-            with self.space.noting():
+            with self.space.recording_errors():
                 return str(self.space.render_name(written, context.static_variables(self.space.extra_vars)))
         return str(written)
 
@@ -167,67 +178,70 @@ class RoleParser:
     def make(self, use: RoleUse, context: Context, parents: tuple[Role, ...], *, resolved: bool = False) -> Role | None:
         """Return the role that `use` refers to, or record an error and return None.
 
-        `parents` are the roles that depend on it, include or import it, nearest first. With `resolved` the context
-        holds the keywords and variables of the use already.
+        `parents` are the roles that depend on, include or import this role, nearest first. `resolved` means that
+        `context` already contains the keywords and variables of `use`, as it does for imports and includes.
         """
-        beside = os.path.dirname(parents[0].path) if parents else None  # noqa: PTH120  # str, not Path
-        location = find_role(self.space, use.name, context, beside=beside)
+        sibling_dir = os.path.dirname(parents[0].path) if parents else None  # noqa: PTH120  # str, not Path
+        location = find_role(self.space, use.name, context, sibling_dir=sibling_dir)
         if location is None:
-            self._missing(use, context, beside)
+            self._report_missing_role(use, context, sibling_dir)
             return None
         path, fqcn = location
-        if self._cycle(use, path, parents, context):
+        if self._report_if_cycle(use, path, parents, context):
             return None
-        meta, home = self._meta(path), _Home(_short_name(fqcn), path)
+        meta, home = self._meta(path), _RoleLocation(_short_name(fqcn), path)
         role = Role(
             id=self.space.new_id(), name=home.name, fqcn=fqcn, path=path,
             entry=use.tasks_from, identity=_identity(path, use), params=use.params, parents=parents,
             public=use.public, origin=use.origin,
-            allow_duplicates=self._duplicates(use, meta, context), collections=_collections(meta, fqcn),
+            allow_duplicates=self._allows_duplicates(use, meta, context), collections=_collections(meta, fqcn),
             imported=use.imported, entry_vars={} if resolved else use.variables,
-            defaults=self._variables(home, "defaults", use.defaults_from, use),
-            vars=self._variables(home, "vars", use.vars_from, use),
+            defaults=self._read_variables(home, "defaults", use.defaults_from, use),
+            vars=self._read_variables(home, "vars", use.vars_from, use),
         )  # fmt: skip
         self.space.roles[role.id] = role
         self.space.services.add_role(path)
-        context = context.at(_addresses(use, fqcn, context))
+        context = context.with_addresses(_address_scope(use, fqcn, context))
         inner = replace(context, role_conditions=0) if resolved else context.inherit_entry(use.values, use.variables)
-        around = inner if resolved else context.inherit_entry(use.values)
-        outside = around.enter_role(role, os.path.join(path, "meta", "main.yml"))  # noqa: PTH118  # str, not Path
-        role.dependencies.extend(self._dependencies(role, meta, outside))
-        role.handlers.extend(self._handlers(role, use, inner))
-        role.tasks.extend(self._task_blocks(role, use, meta, inner))
+        entry_context = inner if resolved else context.inherit_entry(use.values)
+        meta_context = entry_context.enter_role(role, os.path.join(path, "meta", "main.yml"))  # noqa: PTH118  # str, not Path
+        role.dependencies.extend(self._make_dependencies(role, meta, meta_context))
+        role.handlers.extend(self._parse_handlers(role, use, inner))
+        role.tasks.extend(self._parse_tasks(role, use, meta, inner))
         return role
 
-    def _missing(self, use: RoleUse, context: Context, beside: str | None) -> None:
-        places = searched_for_role(self.space, use.name, context, beside)
+    def _report_missing_role(self, use: RoleUse, context: Context, sibling_dir: str | None) -> None:
+        places = searched_for_role(self.space, use.name, context, sibling_dir)
         names = {name for place in places if outside.is_dir(place) for name in outside.listdir(place)}
         match = nearest(use.name, names)
-        self.space.fault(
+        self.space.error(
             "missing-role", f"role '{use.name}' not found", use.origin, length=len(use.name),
             hint=f"did you mean '{match}'?" if match else _install_hint(use.name),
             notes=[f"searched: {', '.join(places)}"],
         )  # fmt: skip
 
-    def _cycle(self, use: RoleUse, path: str, parents: tuple[Role, ...], context: Context) -> bool:
+    def _report_if_cycle(self, use: RoleUse, path: str, parents: tuple[Role, ...], context: Context) -> bool:
+        """Record an error and return True if the role at `path` is already among its own `parents`."""
         chain = [role for role in parents if role.id not in context.dynamic_roles]
-        again = next((i for i, role in enumerate(chain) if (role.path, role.entry) == (path, use.tasks_from)), None)
-        if again is None:
+        repeat_index = next(
+            (i for i, role in enumerate(chain) if (role.path, role.entry) == (path, use.tasks_from)), None
+        )
+        if repeat_index is None:
             return False
-        circle = chain[again::-1]
-        names = [*(role.name for role in circle), use.name]
-        self.space.fault(
+        cycle = chain[repeat_index::-1]
+        names = [*(role.name for role in cycle), use.name]
+        self.space.error(
             "role-cycle", f"these roles depend on each other: {format_cycle(names)}", use.origin, length=len(use.name),
             hint="remove one of the dependencies, or use 'include_role' with a condition",
-            notes=cycle_notes(names, [*(role.origin for role in circle[1:]), use.origin]),
+            notes=cycle_notes(names, [*(role.origin for role in cycle[1:]), use.origin]),
         )  # fmt: skip
         return True
 
-    def _duplicates(self, use: RoleUse, meta: Mapping[str, Any], context: Context) -> bool:
+    def _allows_duplicates(self, use: RoleUse, meta: Mapping[str, Any], context: Context) -> bool:
         if use.allow_duplicates is not None:
             return use.allow_duplicates
         written = meta.get("allow_duplicates")
-        return _truth(self._name(written, context) if isinstance(written, str) else written, default=False)
+        return _as_boolean(self._render(written, context) if isinstance(written, str) else written, default=False)
 
     def _meta(self, path: str) -> Mapping[str, Any]:
         if path not in self._metas:
@@ -236,13 +250,13 @@ class RoleParser:
 
     def _read_meta(self, path: str) -> Mapping[str, Any]:
         meta: dict[str, Any] = {}
-        with self.space.noting():
+        with self.space.recording_errors():
             if file := role_file(self.space, path, "meta", "main"):
                 raw = self.space.read(file)
                 if is_map(raw):
                     meta.update(raw)
                 elif raw is not None:
-                    self.space.fault(
+                    self.space.error(
                         "bad-meta", f"a role's meta must be a mapping, not {describe(raw)}", origin_of(raw)
                     )
             if file := role_file(self.space, path, "meta", "argument_specs"):
@@ -255,17 +269,17 @@ class RoleParser:
     def _check_specs(self, specs: Any) -> None:
         """Record an error unless `specs` maps entry points to specifications."""
         if specs is not None and not is_map(specs):
-            shown = f"'argument_specs' must be a mapping of entry points, not {describe(specs)}"
-            self.space.fault("bad-meta", shown, origin_of(specs), hint="write 'main: {options: …}' below it")
+            message = f"'argument_specs' must be a mapping of entry points, not {describe(specs)}"
+            self.space.error("bad-meta", message, origin_of(specs), hint="write 'main: {options: …}' below it")
         for entry, spec in specs.items() if is_map(specs) else ():
             if spec is not None and not is_map(spec):
-                shown = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
-                self.space.fault("bad-meta", shown, origin_of(spec), hint="write 'options: …' below it")
+                message = f"the specification of '{entry}' must be a mapping, not {describe(spec)}"
+                self.space.error("bad-meta", message, origin_of(spec), hint="write 'options: …' below it")
 
-    def _variables(self, role: _Home, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
-        """Return the variables in `kind` (defaults, vars) of a role.
+    def _read_variables(self, role: _RoleLocation, kind: str, name: str, use: RoleUse) -> Mapping[str, Any]:
+        """Return the role's defaults or vars, depending on `kind`.
 
-        They come from the file `name`, or from all files of a directory of that name.
+        They come from the file `name`, or from all files in a directory of that name.
         """
         merged = SourceMap()
         directory = os.path.join(role.path, kind, name)  # noqa: PTH118  # str, not Path
@@ -273,10 +287,10 @@ class RoleParser:
         if not files:
             file = role_file(self.space, role.path, kind, name)
             if file is None and name != "main":
-                self._missing_part(role, kind, name, use)
+                self._report_missing_file(role, kind, name, use)
             files = [file] if file else []
         for file in files:
-            with self.space.noting():
+            with self.space.recording_errors():
                 raw = self.space.read(file)
                 if isinstance(raw, SourceMap):
                     for warning in reserved_variables(raw):
@@ -284,64 +298,65 @@ class RoleParser:
                     merged.update(raw)
                     merged.add_origins(raw)
                 elif raw is not None:
-                    self.space.fault(
+                    self.space.error(
                         "not-a-mapping", f"a variable file must contain a mapping, not {describe(raw)}", origin_of(raw)
                     )
         return merged
 
-    def _missing_part(self, role: Role | _Home, kind: str, name: str, use: RoleUse) -> None:
+    def _report_missing_file(self, role: Role | _RoleLocation, kind: str, name: str, use: RoleUse) -> None:
         directory = os.path.join(role.path, kind)  # noqa: PTH118  # str, not Path
         others = outside.listdir(directory) if outside.is_dir(directory) else []
         names = [os.path.splitext(other)[0] for other in others]  # noqa: PTH122  # str, not Path
         match = nearest(name, names)
-        self.space.fault(
+        self.space.error(
             "missing-role-file", f"role '{role.name}' has no {kind} '{name}'", use.origin,
             hint=f"did you mean '{match}'?" if match else "", notes=[f"searched: {directory}"],
         )  # fmt: skip
 
-    def _dependencies(self, role: Role, meta: Mapping[str, Any], context: Context) -> tuple[Role, ...]:
-        uses = self._uses(meta.get("dependencies"), context, "dependencies", role.origin)
-        around = (role, *role.parents)
-        return tuple(dependency for use in uses if (dependency := self.make(use, context, around)) is not None)
+    def _make_dependencies(self, role: Role, meta: Mapping[str, Any], context: Context) -> tuple[Role, ...]:
+        uses = self._parse_entries(meta.get("dependencies"), context, "dependencies", role.origin)
+        parents = (role, *role.parents)
+        return tuple(dependency for use in uses if (dependency := self.make(use, context, parents)) is not None)
 
-    def _handlers(self, role: Role, use: RoleUse, context: Context) -> list[Block]:
+    def _parse_handlers(self, role: Role, use: RoleUse, context: Context) -> list[Block]:
         file = role_file(self.space, role.path, "handlers", use.handlers_from)
         if file is None:
             if use.handlers_from != "main":
-                self._missing_part(role, "handlers", use.handlers_from, use)
+                self._report_missing_file(role, "handlers", use.handlers_from, use)
             return []
         inner = context.enter_role(role, file).as_handler()
-        with self.space.noting():
+        with self.space.recording_errors():
             return [Block(tasks=self.tasks.parse_list(self.space.read(file), inner, file, None), role=role)]
         return []
 
-    def _task_blocks(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Block]:
+    def _parse_tasks(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Block]:
         file = role_file(self.space, role.path, "tasks", use.tasks_from)
         if file is None and use.tasks_from != "main":
-            self._missing_part(role, "tasks", use.tasks_from, use)
+            self._report_missing_file(role, "tasks", use.tasks_from, use)
         inner = context.enter_role(role, file or os.path.join(role.path, "tasks", "main.yml"))  # noqa: PTH118  # plain text
         items: list[Task | Block] = []
         if use.validate:
-            items += self._spec_check(role, use, meta, inner)
+            items += self._make_validation_tasks(role, use, meta, inner)
         if file is not None:
-            with self.space.noting():
+            with self.space.recording_errors():
                 items += self.tasks.parse_list(self.space.read(file), inner, file, None)
-        end = self._implicit(role, inner, "role_complete")
+        end = self._make_meta_task(role, inner, "role_complete")
         return [Block(tasks=items, role=role), Block(tasks=[end], role=role, ends_role=True)]
 
-    def _spec_check(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Task]:
-        """Return the task that checks the role's variables, if the role describes them for this entry point."""
+    def _make_validation_tasks(self, role: Role, use: RoleUse, meta: Mapping[str, Any], context: Context) -> list[Task]:
+        """Return a list with the task that validates the role's arguments, or [] if it has no `argument_specs`."""
         specs = meta.get("argument_specs")
         if not is_map(specs):
             return []
         entry = use.tasks_from
-        if entry not in specs and entry.endswith((".yml", ".yaml", ".json")):  # ansible-core checks nothing here
+        # ansible-core skips the validation in this case.
+        if entry not in specs and entry.endswith((".yml", ".yaml", ".json")):
             entry = entry.rpartition(".")[0]
         spec: Any = specs.get(entry)
         if not is_map(spec):
             return []
-        about: str = spec.get("short_description") or ""
-        name = f"Validating arguments against arg spec '{entry}'{f' - {about}' if about else ''}"
+        description: str = spec.get("short_description") or ""
+        name = f"Validating arguments against arg spec '{entry}'{f' - {description}' if description else ''}"
         args = {
             "argument_spec": spec.get("options") or {},
             "provided_arguments": dict(use.params),
@@ -353,15 +368,15 @@ class RoleParser:
             },
         }
         tags = (*context.fields.get("tags", ()), "always")
-        return [self._task(role, context, "ansible.builtin.validate_argument_spec", args, name=name, tags=tags)]
+        return [self._make_task(role, context, "ansible.builtin.validate_argument_spec", args, name=name, tags=tags)]
 
-    def _implicit(self, role: Role, context: Context, action: str) -> Task:
+    def _make_meta_task(self, role: Role, context: Context, action: str) -> Task:
         fields: dict[str, Any] = {"kind": TaskKind.META, "implicit": True, "tags": ("always",), "when": ()}
-        return self._task(role, context, "ansible.builtin.meta", {"_raw_params": action}, **fields)
+        return self._make_task(role, context, "ansible.builtin.meta", {"_raw_params": action}, **fields)
 
-    def _task(self, role: Role, context: Context, action: str, args: dict[str, Any], **fields: Any) -> Task:
+    def _make_task(self, role: Role, context: Context, action: str, args: dict[str, Any], **fields: Any) -> Task:
         origin = role.origin or context.play.origin
-        fields["lifecycle"] = None  # the rules around a role are for its written tasks
+        fields["lifecycle"] = None  # inherited lifecycle rules do not apply to generated tasks
         task = Task(
             id=self.space.new_id(), play_id=context.play.id, action=action, resolved_action=action, origin=origin,
             args=args, address=context.addresses.add(f"(implicit {short_name(action)})"),
@@ -371,13 +386,13 @@ class RoleParser:
         return task
 
 
-_FROM = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
+_FILE_OPTIONS = ("tasks_from", "vars_from", "defaults_from", "handlers_from")
 
 
-def _addresses(use: RoleUse, fqcn: str, context: Context) -> AddressScope:
+def _address_scope(use: RoleUse, fqcn: str, context: Context) -> AddressScope:
     """Return the address scope of one use of a role. A dynamic include's address already covers its arguments."""
     entry = "" if use.tasks_from == "main" else f"/{use.tasks_from}"
-    included = not context.file  # see `Context.within_dynamic`
+    included = not context.file  # see `Context.enter_dynamic_include`
     arguments = () if included else (use.params, use.variables)
     return context.addresses.enter(f"role:{file_step(fqcn, context.play.basedir)}{entry}", *arguments)
 
@@ -403,17 +418,17 @@ def _variable_files(directory: str) -> list[str]:
     return list(filter(outside.is_file, paths))
 
 
-def _truth(value: Any, *, default: bool) -> bool:
-    meant = read_boolean(value)
-    return default if meant is None else meant
+def _as_boolean(value: Any, *, default: bool) -> bool:
+    boolean = read_boolean(value)
+    return default if boolean is None else boolean
 
 
 def _collections(meta: Mapping[str, Any], fqcn: str) -> tuple[str, ...]:
-    """Return the collections that a role searches: its own one first, then those that its meta names."""
+    """Return the collections in which a role searches for short names: its own, then those in its meta file."""
     parts = fqcn.split(".")
     own = (".".join(parts[:2]),) if len(parts) > 2 else ()
-    named: Any = meta.get("collections")
-    return (*own, *(str(name) for name in named)) if is_list(named) else own
+    listed: Any = meta.get("collections")
+    return (*own, *(str(name) for name in listed)) if is_list(listed) else own
 
 
 def _short_name(fqcn: str) -> str:
@@ -423,9 +438,10 @@ def _short_name(fqcn: str) -> str:
 
 
 def _identity(path: str, use: RoleUse) -> Any:
-    """Return the key that identifies duplicate uses of a role. Source: observed with ansible-core 2.21.
+    """Return the key that identifies duplicate uses of a role.
 
-    Parameters, `vars`, `when`, `tags` and the files used count; other keywords (become, …) do not.
+    The key covers the parameters, `vars`, `when`, `tags` and the files used, but not other keywords such as `become`.
+    Source: observed with ansible-core 2.21.
     """
     own = [dict(use.params), dict(use.variables), list(use.values.get("when", ())), list(use.values.get("tags", ()))]
     files = (use.tasks_from, use.vars_from, use.defaults_from, use.handlers_from)
@@ -433,7 +449,7 @@ def _identity(path: str, use: RoleUse) -> Any:
 
 
 def freeze(value: Any) -> Any:
-    """Return a hashable value that is equal for equal `value`s."""
+    """Return a hashable copy of `value`. Equal values give equal copies."""
     if is_map(value):
         return ("map", frozenset((key, freeze(item)) for key, item in value.items()))
     if is_list(value):

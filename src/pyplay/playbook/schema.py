@@ -23,7 +23,7 @@ Schema = dict[str, Any]
 _SCALAR = ["string", "number", "boolean", "null"]
 _VARIABLE = "^[A-Za-z_][A-Za-z0-9_]*$"
 _TASKS: Schema = {"type": ["array", "null"], "items": {"$ref": "#/$defs/item"}}
-_KINDS: Mapping[Takes, Schema] = {
+_TYPE_SCHEMAS: Mapping[Takes, Schema] = {
     Takes.ANY: {},
     Takes.BOOL: {"type": ["boolean", "string", "integer", "null"]},
     Takes.INT: {"type": ["integer", "string", "null"]},
@@ -58,8 +58,8 @@ _OPTION_TYPES = {"bool": "boolean", "int": "integer", "float": "number", "list":
 
 
 def playbook_schema(modules: Mapping[str, Mapping[str, Mapping[str, Any]]] | None = None) -> Schema:
-    """Return the schema. `modules` maps each module name to its options (type, choices, doc), as in OPTIONS."""
-    known = {name: _module(options) for name, options in (modules or {}).items()}
+    """Return the schema. `modules` maps each module's name to its `OPTIONS` table (type, choices, doc)."""
+    schemas = {name: _module(options) for name, options in (modules or {}).items()}
     return {
         "$schema": DIALECT,
         "title": "Playbook",
@@ -69,7 +69,7 @@ def playbook_schema(modules: Mapping[str, Mapping[str, Mapping[str, Any]]] | Non
             keywords.PLAY: _object(keywords.PLAY) | {"required": ["hosts"], "additionalProperties": False},
             keywords.ROLE: _role(),
             keywords.BLOCK: _object(keywords.BLOCK) | {"required": ["block"], "additionalProperties": False},
-            keywords.TASK: _task(known),
+            keywords.TASK: _task(schemas),
             "item": {"anyOf": [{"$ref": f"#/$defs/{keywords.BLOCK}"}, {"$ref": f"#/$defs/{keywords.TASK}"}]},
             "import_playbook": _import_playbook(),
         },
@@ -83,7 +83,7 @@ def _object(kind: str) -> Schema:
 
 
 def _keyword(row: Keyword) -> Schema:
-    schema = {"description": row.doc} | _KINDS[row.takes]
+    schema = {"description": row.doc} | _TYPE_SCHEMAS[row.takes]
     if row.name == "vars_prompt":
         options: Schema = {name: {} for name in VARS_PROMPT}
         prompt: Schema = {"type": "object", "properties": options, "required": ["name"], "additionalProperties": False}
@@ -111,8 +111,8 @@ def _task(modules: Mapping[str, Schema]) -> Schema:
 
 def _import_playbook() -> Schema:
     block = _object(keywords.BLOCK)["properties"]
-    known = {name: block.get(name, {"type": "string"}) for name in ON_IMPORT_PLAYBOOK}
-    properties = known | {"ansible.builtin.import_playbook": {"type": "string"}}
+    schemas = {name: block.get(name, {"type": "string"}) for name in ON_IMPORT_PLAYBOOK}
+    properties = schemas | {"ansible.builtin.import_playbook": {"type": "string"}}
     targets = [{"required": [name]} for name in ("import_playbook", "ansible.builtin.import_playbook")]
     return {"type": "object", "properties": properties, "anyOf": targets}
 

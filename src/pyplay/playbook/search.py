@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 join, dirname = os.path.join, os.path.dirname
 EXTENSIONS = (".yml", ".yaml", ".json", "")
-_OF_THEMSELVES = ("main", "argument_specs")  # role files that are loaded without being named
+_IMPLICIT_FILES = ("main", "argument_specs")  # role files that are loaded although the playbook does not name them
 
 
 def find_tasks_file(space: Workspace, name: str, context: Context, *, static: bool) -> str | None:
@@ -39,10 +39,10 @@ def _tasks_candidates(space: Workspace, name: str, context: Context, *, static: 
     subdir = "handlers" if context.handler else "tasks"
     if context.role:
         own = [join(context.role.path, subdir, name), join(context.role.path, "tasks", name)]
-        nested = [join(context.role.path, subdir, *parts, name) for parts in _nested(context.include_dirs)]
+        nested = [join(context.role.path, subdir, *parts, name) for parts in _nested_dirs(context.include_dirs)]
         yield from nested + own if static else own + nested
     else:
-        for parts in _nested(context.include_dirs):
+        for parts in _nested_dirs(context.include_dirs):
             yield join(context.play.basedir, *parts, name)
         if not static:
             yield join(context.play.basedir, name)
@@ -53,8 +53,11 @@ def _tasks_candidates(space: Workspace, name: str, context: Context, *, static: 
     yield join(context.play.basedir, name)
 
 
-def _nested(dirs: Sequence[str]) -> Iterator[tuple[str, ...]]:
-    """Yield the directories of the enclosing includes: first only the nearest, then that prefixed by each outer one."""
+def _nested_dirs(dirs: Sequence[str]) -> Iterator[tuple[str, ...]]:
+    """Yield ever longer paths made of the directories of the enclosing includes, which are given nearest first.
+
+    For example, `["c", "b", "a"]` yields `("c",)`, `("b", "c")` and `("a", "b", "c")`.
+    """
     for depth in range(1, len(dirs) + 1):
         parts = tuple(part for part in reversed(dirs[:depth]) if part)
         if parts:
@@ -66,11 +69,11 @@ def searched_for_tasks(space: Workspace, name: str, context: Context, *, static:
     return list(dict.fromkeys(map(os.path.normpath, _tasks_candidates(space, name, context, static=static))))
 
 
-def missing_tasks_file(space: Workspace, name: str, context: Context, origin: Origin | None) -> None:
+def report_missing_tasks_file(space: Workspace, name: str, context: Context, origin: Origin | None) -> None:
     """Record that the task file `name` is missing, listing the paths searched."""
     searched = searched_for_tasks(space, name, context, static=True)
     hint = next((text for path in searched if (text := similar_file(path))), "")
-    space.fault(
+    space.error(
         "missing-file", f"task file '{name}' not found", origin, length=len(name), hint=hint,
         notes=[f"searched: {', '.join(searched)}"],
     )  # fmt: skip
@@ -79,36 +82,43 @@ def missing_tasks_file(space: Workspace, name: str, context: Context, origin: Or
 # roles
 
 
-def find_role(space: Workspace, name: str, context: Context, *, beside: str | None = None) -> tuple[str, str] | None:
-    """Return the path and full name of role `name`; `beside` is the directory that contains the calling role."""
-    for candidate in _role_candidates(space, name, context, beside):
+def find_role(
+    space: Workspace, name: str, context: Context, *, sibling_dir: str | None = None
+) -> tuple[str, str] | None:
+    """Return the path and full name of the role `name`, or None if it is not found.
+
+    `sibling_dir` is the directory that contains the calling role. It is searched, too.
+    """
+    for candidate in _role_candidates(space, name, context, sibling_dir):
         path, full = candidate
         if outside.is_dir(path):
             if owner := owner_of(path):
-                space.collections.find(owner)  # reports a collection that requires another ansible-core
+                space.collections.find(owner)  # warns if the collection requires another version of ansible-core
             return os.path.normpath(path), full
     return None
 
 
-def searched_for_role(space: Workspace, name: str, context: Context, beside: str | None) -> list[str]:
+def searched_for_role(space: Workspace, name: str, context: Context, sibling_dir: str | None) -> list[str]:
     """Return the directories in which role `name` was searched."""
-    return list(dict.fromkeys(dirname(path) for path, _ in _role_candidates(space, name, context, beside)))
+    return list(dict.fromkeys(dirname(path) for path, _ in _role_candidates(space, name, context, sibling_dir)))
 
 
-def _role_candidates(space: Workspace, name: str, context: Context, beside: str | None) -> Iterator[tuple[str, str]]:
+def _role_candidates(
+    space: Workspace, name: str, context: Context, sibling_dir: str | None
+) -> Iterator[tuple[str, str]]:
     if os.path.isabs(name) or name.startswith("~"):  # noqa: PTH117
         yield outside.expanduser(name), name
         return
     basedir = context.play.basedir
     if parts := split_name(name):
-        *subdirs, own = parts[1].split(".")  # core omits the subdirectory from the role's name
+        *subdirs, own = parts[1].split(".")  # ansible-core omits the subdirectory from the role's name
         for root in space.collections.roots:
             yield join(root, *parts[0].split("."), "roles", *subdirs, own), f"{parts[0]}.{own}"
     for collection in context.fields.get("collections", ()):
         for root in space.collections.roots:
             yield join(root, *str(collection).split(".", 1), "roles", name), f"{collection}.{name}"
     places = [join(basedir, "roles"), *space.settings.roles_path]
-    places += [beside] if beside else []
+    places += [sibling_dir] if sibling_dir else []
     places.append(basedir)
     for place in places:
         yield os.path.normpath(join(place, name)), name  # the directory before a `..` need not exist
@@ -128,18 +138,19 @@ def find_playbook(space: Workspace, name: str, basedir: str) -> str:
     """Resolve the import_playbook target `name` from a file in `basedir`. The path may not exist."""
     name = outside.expanduser(name)
     local = os.path.normpath(join(basedir, name))
-    if space.existing(local):
+    if space.find_file(local):
         return local
     return _collection_file(space, name, "playbooks") or local
 
 
 def role_file(space: Workspace, role_path: str, kind: str, name: str) -> str | None:
-    """Return the file `name` (with or without its extension) in directory `kind` of a role, or None if it is missing.
+    """Return the path of the file `name` in the role's directory `kind` (tasks, vars …), or None if it is missing.
 
-    An explicit name is first tried exactly as written. Source: observed with ansible-core 2.21.
+    `name` may lack its extension. A name that the user gave, as with `tasks_from`, is first tried exactly as written.
+    Source: observed with ansible-core 2.21.
     """
-    if not outside.is_dir(join(role_path, kind)) and not os.path.isabs(name):  # noqa: PTH117  # most roles have few of them
+    if not outside.is_dir(join(role_path, kind)) and not os.path.isabs(name):  # noqa: PTH117  # fast path
         return None
     base = os.path.normpath(join(role_path, kind, name))
-    endings = EXTENSIONS if name in _OF_THEMSELVES else ("", *EXTENSIONS[:-1])
+    endings = EXTENSIONS if name in _IMPLICIT_FILES else ("", *EXTENSIONS[:-1])
     return space.first_existing(base + ending for ending in endings)

@@ -1,4 +1,7 @@
-"""The services that the playbook loader needs from higher packages: templates, modules, lookups and warnings."""
+"""The interface through which the parser renders templates, finds modules and lookups, and reports warnings.
+
+The packages that do this work are above `playbook` in the import order, so the caller passes in an implementation.
+"""
 
 from __future__ import annotations
 
@@ -13,19 +16,19 @@ if TYPE_CHECKING:
 
 
 class LoaderServices(Protocol):
-    """Everything outside the files that parsing a playbook depends on."""
+    """What the parser needs from the rest of pyplay."""
 
     @property
     def collections(self) -> Collections:
-        """The collections beside the playbooks, and those that are installed."""
+        """The installed collections, and the collections next to the playbooks."""
         ...
 
     def warn(self, warning: Diagnostic) -> None:
-        """Report something that does not stop the run."""
+        """Report a problem that does not stop the run."""
         ...
 
     def render(self, value: Any, variables: Mapping[str, Any]) -> Any:
-        """Return `value`, such as the name of a static import, rendered. Raises AuthorError."""
+        """Render the templates in `value`, such as the file name of a static import. Raises AuthorError."""
         ...
 
     def add_playbook(self, directory: str) -> None:
@@ -37,15 +40,15 @@ class LoaderServices(Protocol):
         ...
 
     def find_module(self, name: str, task: Task) -> bool | str:
-        """Return True if `task` can run the module `name`; otherwise False, or a hint on how to get it."""
+        """Return True if the module `name` exists for `task`. Otherwise return False or a hint on how to get it."""
         ...
 
     def route_module(
         self, name: str, collections: Sequence[str], roles: Sequence[str]
     ) -> tuple[str, Sequence[Diagnostic]]:
-        """Return the full name of a module, and the deprecations found while resolving it.
+        """Return the full name of the module `name`, and the deprecation notices found while resolving it.
 
-        It is searched in `collections` and in the directories `roles`. Raises PlaybookError.
+        The module is searched in `collections` and in the role directories `roles`. Raises PlaybookError.
         """
         ...
 
@@ -58,7 +61,7 @@ class LoaderServices(Protocol):
         ...
 
     def check_group(self, name: str) -> None:
-        """Raise PlaybookError if `module_defaults` cannot name this group of modules."""
+        """Raise PlaybookError unless `group/NAME` is a valid key of `module_defaults`."""
         ...
 
     def find_lookup(self, name: str) -> bool:

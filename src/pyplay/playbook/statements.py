@@ -1,6 +1,6 @@
-"""The options of tasks that the controller itself carries out: includes, imports, meta.
+"""The options of statements: the includes, imports and `meta`, which the controller executes itself.
 
-Same form as modules' OPTIONS.
+The tables have the same format as the `OPTIONS` table of a module.
 """
 
 from __future__ import annotations
@@ -61,9 +61,9 @@ STATEMENTS: dict[str, dict[str, Any]] = {
         {"_raw_params": {"type": "str", "choices": list(META_ACTIONS), "doc": "The action, in free form."}},
     ),
 }
-"""Option tables by short name; `doc` describes the statement.
+"""The description and options of each statement, by short name.
 
-Missing and unknown options are reported by the statement's parser.
+The parser, not the general option check, reports the missing and unknown options of statements.
 """
 
 

@@ -1,7 +1,9 @@
-"""Which tasks `--tags` and `--skip-tags` choose.
+"""Decide which tasks `--tags` and `--skip-tags` select.
 
-Source: the Ansible documentation, "Tags": `always` runs unless skipped, `never` only if asked for, `all`, `tagged`,
-`untagged` are groups.
+A task tagged `always` runs unless it is skipped explicitly. A task tagged `never` runs only if one of its tags is
+requested. On the command line, `all`, `tagged` and `untagged` select whole groups of tasks.
+
+Source: the Ansible documentation, "Tags".
 """
 
 from __future__ import annotations
@@ -21,23 +23,23 @@ def split_tags(values: Iterable[object]) -> list[str]:
 
 def matches(tags: Iterable[object], only: Collection[str], skip: Collection[str]) -> bool:
     """Whether a task with `tags` runs under `--tags only --skip-tags skip`; an empty `only` means all."""
-    own = set(map(str, tags)) or {UNTAGGED}
-    return _chosen(own, only) and not _skipped(own, skip)
+    task_tags = set(map(str, tags)) or {UNTAGGED}
+    return _is_selected(task_tags, only) and not _is_skipped(task_tags, skip)
 
 
-def _chosen(own: set[str], only: Collection[str]) -> bool:
+def _is_selected(task_tags: set[str], only: Collection[str]) -> bool:
     if not only:
         only = (ALL,)
-    if ALWAYS in own or not own.isdisjoint(only):
+    if ALWAYS in task_tags or not task_tags.isdisjoint(only):
         return True
-    if ALL in only and NEVER not in own:
+    if ALL in only and NEVER not in task_tags:
         return True
-    return TAGGED in only and own != {UNTAGGED} and NEVER not in own
+    return TAGGED in only and task_tags != {UNTAGGED} and NEVER not in task_tags
 
 
-def _skipped(own: set[str], skip: Collection[str]) -> bool:
+def _is_skipped(task_tags: set[str], skip: Collection[str]) -> bool:
     if not skip:
         return False
     if ALL in skip:
-        return ALWAYS not in own or ALWAYS in skip
-    return not own.isdisjoint(skip) or (TAGGED in skip and own != {UNTAGGED})
+        return ALWAYS not in task_tags or ALWAYS in skip
+    return not task_tags.isdisjoint(skip) or (TAGGED in skip and task_tags != {UNTAGGED})

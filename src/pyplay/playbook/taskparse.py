@@ -13,7 +13,7 @@ from pyplay.playbook.action_table import DATA
 from pyplay.playbook.arguments import RAW, VARIABLE, ActionUse, check_meta, check_names, check_options, read_action
 from pyplay.playbook.imports import StaticImports
 from pyplay.playbook.model import Block, Task, TaskKind
-from pyplay.playbook.objects import as_items, check_keys, read_keywords, unknown_keyword
+from pyplay.playbook.objects import as_items, check_keys, read_keywords, report_unknown_keyword
 from pyplay.playbook.workspace import is_template
 from pyplay.source.prefixes import BUILTIN_PREFIX, OVERRIDE_PREFIX, short_name
 from pyplay.source.text import SourceMap, Trusted, origin_of
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 BLOCK_KEYS = ("block", "rescue", "always")
 LOCALHOST = "localhost"
-OLD = "to accept the old syntax, set compat = 2.18 under [pyplay] in ansible.cfg"
+_COMPAT_NOTE = "to accept the old syntax, set compat = 2.18 under [pyplay] in ansible.cfg"
 _KINDS = {BUILTIN_PREFIX + kind: kind for kind in (TaskKind.META, TaskKind.INCLUDE_TASKS, TaskKind.INCLUDE_ROLE)}
 
 
@@ -45,19 +45,19 @@ class TaskParser:
     def parse_list(
         self, raw: Any, context: Context, what: str = "tasks", origin: Origin | None = None
     ) -> list[Task | Block]:
-        """Return the tasks and blocks in the list `raw`, the value of the key `what`, recording any errors."""
+        """Return the tasks and blocks in the list `raw`, recording any errors. `what` names the list in messages."""
         items: list[Task | Block] = []
         for item, _ in as_items(self.space, raw, what, origin or Origin(context.file)):
             if "block" in item or "rescue" in item or "always" in item:
                 if context.handler and what in BLOCK_KEYS:
-                    self._block_as_handler(item)
+                    self._report_block_as_handler(item)
                     continue
-                items.append(self._block(item, context))
+                items.append(self._parse_block(item, context))
             else:
-                items += self._task(item, context)
+                items += self._parse_task(item, context)
         return items
 
-    def _block(self, raw: SourceMap, context: Context) -> Block:
+    def _parse_block(self, raw: SourceMap, context: Context) -> Block:
         check_keys(self.space, raw, keywords.BLOCK)
         values = read_keywords(self.space, raw, keywords.BLOCK, context)
         if "block" not in raw:
@@ -76,7 +76,7 @@ class TaskParser:
 
     # one task
 
-    def _task(self, raw: SourceMap, context: Context) -> list[Task | Block]:
+    def _parse_task(self, raw: SourceMap, context: Context) -> list[Task | Block]:
         kind = keywords.HANDLER if context.handler else keywords.TASK
         key = self._action_key(raw, kind)
         if key is None:
@@ -91,22 +91,22 @@ class TaskParser:
         short = short_name(resolved)
         check_names(self.space, use, short)
         if context.handler and short in ("import_role", "include_role"):
-            self._role_as_handler(use)
+            self._report_role_as_handler(use)
             return []
         if short in ("import_tasks", "import_role") and resolved.startswith(BUILTIN_PREFIX):
             return self.imports.expand(short, raw, use, values, context)
         if (
             short == "include"
-            and self.space.takes_old
-            and (written := old_include.rewritten(self.space, raw, use)) is not None
+            and self.space.accepts_legacy_syntax
+            and (written := old_include.rewrite(self.space, raw, use)) is not None
         ):
-            return self._task(written, context)
+            return self._parse_task(written, context)
         if short in ("import_playbook", "include"):
-            self._misplaced(use, short)
+            self._report_unsupported(use, short)
             return []
         if self.space.services.is_overridden(use.name) and builtin.is_builtin(resolved):
             resolved = OVERRIDE_PREFIX + short_name(use.name)
-        task = self._make(raw, use, resolved, values, context)
+        task = self._make_task(raw, use, resolved, values, context)
         self._check_module(task, use)
         if not resolved.startswith(BUILTIN_PREFIX) and "{{" not in resolved and self.space.services.runs_once(task):
             task = self.space.tasks[task.id] = replace(task, run_once=True)
@@ -116,21 +116,23 @@ class TaskParser:
 
     def _resolve(self, use: ActionUse, values: dict[str, Any], context: Context) -> str | None:
         """Return the action's full name. If it was removed or is ambiguous, record an error and return None."""
-        known = builtin.resolve_action(use.name)
+        default_name = builtin.resolve_action(use.name)
         if "{{" in use.name:
-            return known
-        searched = context.inherit(values).fields.get("collections", ()) if "collections" in values else ()
-        searched = searched or context.fields.get("collections", ())
-        if not searched and known.startswith(BUILTIN_PREFIX):
-            return known
+            return default_name
+        collections = context.inherit(values).fields.get("collections", ()) if "collections" in values else ()
+        collections = collections or context.fields.get("collections", ())
+        if not collections and default_name.startswith(BUILTIN_PREFIX):
+            return default_name
         roles = [role.path for role in (context.role, *context.role.parents)] if context.role else []
         try:
-            name, notices = self.space.services.route_module(use.name, searched, roles)
+            name, notices = self.space.services.route_module(use.name, collections, roles)
         except PlaybookError as error:
-            errors = [fault for fault in error.diagnostics if fault.code != "unknown-module"]
-            for fault in errors:
-                self.space.fault(fault.code, fault.message, use.origin, hint=fault.help, length=len(use.name))
-            return None if errors else known
+            errors = [diagnostic for diagnostic in error.diagnostics if diagnostic.code != "unknown-module"]
+            for diagnostic in errors:
+                self.space.error(
+                    diagnostic.code, diagnostic.message, use.origin, hint=diagnostic.help, length=len(use.name)
+                )
+            return None if errors else default_name
         for notice in notices:
             self.space.warn(
                 notice.code, notice.message, use.origin,
@@ -149,80 +151,82 @@ class TaskParser:
             if key not in table and not (isinstance(key, str) and key.startswith(keywords.LOOP_PREFIX))
         ]
         names = [key for key in candidates if isinstance(key, str) and key not in keywords.KEYWORDS]
-        if not names and not long_forms:  # `gather_facts` is a keyword of plays and a module
+        if not names and not long_forms:  # `gather_facts` is both a play keyword and a module
             names = [key for key in candidates if isinstance(key, str) and builtin.is_builtin(key)]
         if len(names) + len(long_forms) > 1:
-            names = self._likely_modules(names, kind, named=bool(long_forms))
+            names = self._likely_modules(names, kind, has_long_form=bool(long_forms))
         for key in candidates:
             if key not in names:
-                unknown_keyword(self.space, raw, key, kind)
+                report_unknown_keyword(self.space, raw, key, kind)
         action_keys = long_forms + names
         if len(action_keys) > 1:
-            self._two_actions(raw, action_keys)
+            self._report_two_actions(raw, action_keys)
             return None
         if not action_keys:
             if not candidates:
-                self._no_action(raw)
+                self._report_no_action(raw)
             return None
         return action_keys[0]
 
-    def _likely_modules(self, names: list[str], kind: str, *, named: bool) -> list[str]:
+    def _likely_modules(self, names: list[str], kind: str, *, has_long_form: bool) -> list[str]:
         """Return the unknown keys that look like module names rather than misspelt keywords."""
-        sure = [name for name in names if builtin.is_builtin(name) or name.count(".") >= 2]
-        if sure or named:
+        definite = [name for name in names if builtin.is_builtin(name) or name.count(".") >= 2]
+        if definite or has_long_form:
             table = keywords.keywords_of(kind)
-            return sure + [name for name in names if name not in sure and nearest(name, table) is None]
-        spelt = [name for name in names if nearest(name, keywords.keywords_of(kind)) is None]
-        return spelt or names[:1]
+            return definite + [name for name in names if name not in definite and nearest(name, table) is None]
+        non_keywords = [name for name in names if nearest(name, keywords.keywords_of(kind)) is None]
+        return non_keywords or names[:1]
 
-    def _two_actions(self, raw: SourceMap, names: list[str]) -> None:
+    def _report_two_actions(self, raw: SourceMap, names: list[str]) -> None:
         first, second = names[0], names[1]
-        self.space.fault(
+        self.space.error(
             "two-actions", f"a task can run only one module, but this one names '{first}' and '{second}'",
             raw.key_origins.get(second) or raw.origin, length=len(second), label="the second one",
             hint="split it into two tasks: start the second with '- '",
             notes=[f"the first one is at {raw.key_origins[first]}"] if first in raw.key_origins else [],
         )  # fmt: skip
 
-    def _no_action(self, raw: SourceMap) -> None:
-        self.space.fault(
+    def _report_no_action(self, raw: SourceMap) -> None:
+        self.space.error(
             "no-action", "this task names no module", raw.origin,
             hint="add a module and its options, such as 'ansible.builtin.debug:'",
         )  # fmt: skip
 
-    def _role_as_handler(self, use: ActionUse) -> None:
-        self.space.fault(
+    def _report_role_as_handler(self, use: ActionUse) -> None:
+        self.space.error(
             "role-as-handler", f"'{use.name}' cannot be used as a handler", use.origin, length=len(use.name),
             hint="use 'include_tasks' with a task file, or run the role from a task",
         )  # fmt: skip
 
-    def _block_as_handler(self, raw: SourceMap) -> None:
-        """Record an error for a nested block among handlers, which nothing could notify. Core does the same."""
-        self.space.fault(
+    def _report_block_as_handler(self, raw: SourceMap) -> None:
+        """Record an error for a nested block among handlers, which cannot be notified. ansible-core does the same."""
+        self.space.error(
             "block-as-handler", "a block cannot be notified as a handler", raw.origin,
             hint="write its tasks as handlers that listen to one topic, or use 'include_tasks' with a task file",
         )  # fmt: skip
 
-    def _flush_as_handler(self, use: ActionUse) -> None:
-        self.space.fault(
+    def _report_flush_as_handler(self, use: ActionUse) -> None:
+        self.space.error(
             "flush-as-handler", "'meta: flush_handlers' cannot be used as a handler", use.origin, length=len(use.name),
             hint="flush from a task; handlers notified by other handlers run in the same flush",
         )  # fmt: skip
 
-    def _misplaced(self, use: ActionUse, short: str) -> None:
+    def _report_unsupported(self, use: ActionUse, short: str) -> None:
         if short == "include":
-            self.space.fault(
+            self.space.error(
                 "removed-include", "'include' has been removed", use.origin, length=len(use.name),
                 hint="use 'include_tasks' (loaded at run time) or 'import_tasks' (loaded at parse time)",
-                notes=[OLD],
+                notes=[_COMPAT_NOTE],
             )  # fmt: skip
             return
-        self.space.fault(
+        self.space.error(
             "misplaced-import", "a playbook cannot be imported by a task", use.origin, length=len(use.name),
             hint="put 'import_playbook' at the same level as the plays, or use 'import_tasks' for a list of tasks",
         )  # fmt: skip
 
-    def _make(self, raw: SourceMap, use: ActionUse, resolved: str, values: dict[str, Any], context: Context) -> Task:
+    def _make_task(
+        self, raw: SourceMap, use: ActionUse, resolved: str, values: dict[str, Any], context: Context
+    ) -> Task:
         fields = context.inherited(values)
         for name, value in values.items():
             row = keywords.KEYWORDS[name]
@@ -230,60 +234,61 @@ class TaskParser:
                 fields[row.field] = value
         if use.local:
             fields["delegate_to"] = Trusted(LOCALHOST, use.origin)
-        self._loop(raw, fields)
+        self._parse_loop(raw, fields)
         kind = _KINDS.get(resolved, TaskKind.HANDLER if context.handler else TaskKind.TASK)
-        number, fields["args"] = self.space.new_id(), use.args
+        task_id, fields["args"] = self.space.new_id(), use.args
         if kind is TaskKind.META:
             check_meta(self.space, use)
             if context.handler and use.args.get(RAW) == "flush_handlers":
-                self._flush_as_handler(use)
+                self._report_flush_as_handler(use)
         elif resolved in _KINDS:
-            self.contexts[number] = context
-            fields |= self._include(raw, use, context, of_role=kind is TaskKind.INCLUDE_ROLE)
-            if fields.get("vars"):  # its own names and conditions see them at the same precedence as included tasks
+            self.contexts[task_id] = context
+            fields |= self._parse_include(raw, use, context, of_role=kind is TaskKind.INCLUDE_ROLE)
+            # The include's file name and conditions see its vars at the same precedence as the included tasks do.
+            if fields.get("vars"):
                 fields["include_params"] = (*fields.get("include_params", ()), fields["vars"])
         fields["address"] = self._address(fields, resolved, context, raw.origin)
         if "lifecycle" in fields or resolved == DATA:
-            from pyplay.playbook.lifecycle.parse import rules_of  # noqa: PLC0415  # few playbooks have any
+            from pyplay.playbook.lifecycle.parse import parse_rules  # noqa: PLC0415  # rarely needed
 
-            fields["lifecycle"] = rules_of(
+            fields["lifecycle"] = parse_rules(
                 self.space, fields, resolved, context, self.parse_list, own=values.get("lifecycle", ())
             )
-        task = self.space.tasks[number] = Task(
-            id=number, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
+        task = self.space.tasks[task_id] = Task(
+            id=task_id, play_id=context.play.id, action=use.name, resolved_action=resolved, kind=kind,
             origin=raw.origin or use.origin or Origin(context.file), arg_origins=use.origins, **fields,
         )  # fmt: skip
         return task
 
     def _address(self, fields: dict[str, Any], action: str, context: Context, origin: Origin | None) -> str:
-        """Return the address of the task with these attributes. A bad or repeated `id` is recorded as an error."""
+        """Return the task's address (its stable name), recording an error for an invalid or duplicate `id`."""
         variables: Any = fields.get("vars")
         own_id = fields.get("own_id") or (variables and variables.get("pyplay_id"))
         if not own_id:
-            arguments = (fields["args"], variables) if "apply" in fields else ()  # of a dynamic include
+            arguments = (fields["args"], variables) if "apply" in fields else ()  # only dynamic includes have `apply`
             return context.addresses.add(fields.get("name") or f"({short_name(action)})", *arguments)
         origin = origin_of(own_id) or origin
         if not isinstance(own_id, str | int) or is_template(own_id):
-            self.space.fault(
+            self.space.error(
                 "bad-value", "an id must be a plain string", origin, hint="use a fixed name, without a template"
             )
         elif f"id:{own_id}" in context.addresses:
-            self.space.fault(
+            self.space.error(
                 "duplicate-id", f"an earlier task already has the id '{own_id}'", origin,
                 length=len(str(own_id)), hint="give each task of a play or file its own id",
             )  # fmt: skip
         return context.addresses.add(f"id:{own_id}")
 
-    def _loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
+    def _parse_loop(self, raw: SourceMap, fields: dict[str, Any]) -> None:
         loops = [key for key in map(str, raw) if (key == "loop" or key.startswith(keywords.LOOP_PREFIX))]
         if len(loops) > 1:
-            self.space.fault(
+            self.space.error(
                 "two-loops", f"a task can have only one loop, but this one has '{loops[0]}' and '{loops[1]}'",
                 raw.key_origins.get(loops[1]) or raw.origin, length=len(loops[1]),
                 hint="keep one of them, or loop over their product",
             )  # fmt: skip
         elif loops and raw[loops[0]] is None:
-            self.space.fault(
+            self.space.error(
                 "empty-loop", f"'{loops[0]}' has no value", raw.key_origins.get(loops[0]), length=len(loops[0]),
                 hint="provide a list; write [] for an empty one",
             )  # fmt: skip
@@ -295,42 +300,42 @@ class TaskParser:
     def _check_lookup(self, name: str | None, origin: Origin | None) -> None:
         if name is None or self.space.services.find_lookup(name):
             return
-        known = self.space.services.known_lookups()
-        self.space.fault(
+        lookups = self.space.services.known_lookups()
+        self.space.error(
             "unknown-lookup", f"unknown lookup '{name}'", origin, length=len(name) + len(keywords.LOOP_PREFIX),
-            hint=did_you_mean(name, known),
+            hint=did_you_mean(name, lookups),
         )  # fmt: skip
 
-    def _include(self, raw: SourceMap, use: ActionUse, context: Context, *, of_role: bool) -> dict[str, Any]:
+    def _parse_include(self, raw: SourceMap, use: ActionUse, context: Context, *, of_role: bool) -> dict[str, Any]:
         """Check a dynamic include, and return its attributes `args` and `apply`."""
         check_options(self.space, use, builtin.ROLE_OPTIONS if of_role else builtin.INCLUDE_TASKS_OPTIONS)
         for key in raw:
             if (row := keywords.keywords_of(keywords.TASK).get(key)) and not row.on_include:
-                note = self.space.fault if self.space.settings.invalid_task_attribute_failed else self.space.warn
-                note(
+                report = self.space.error if self.space.settings.invalid_task_attribute_failed else self.space.warn
+                report(
                     "keyword-on-include", f"'{key}' has no meaning on '{use.name}' itself", raw.key_origins.get(key),
                     length=len(key), hint=f"put it under 'apply', or use '{use.name.replace('include', 'import')}'",
                 )  # fmt: skip
         args: dict[str, Any] = dict(use.args)
-        apply = self._apply(args.pop("apply", None), context)
-        wanted = ("role", "name") if of_role else ("file", RAW)
-        if wanted[0] in args:
-            args.setdefault(wanted[1], args.pop(wanted[0]))
-        if wanted[1] not in args and VARIABLE not in args:
+        apply = self._parse_apply(args.pop("apply", None), context)
+        target_keys = ("role", "name") if of_role else ("file", RAW)
+        if target_keys[0] in args:
+            args.setdefault(target_keys[1], args.pop(target_keys[0]))
+        if target_keys[1] not in args and VARIABLE not in args:
             what = "role" if of_role else "file"
-            self.space.fault("no-target", f"'{use.name}' names no {what}", use.origin, length=len(use.name))
+            self.space.error("no-target", f"'{use.name}' names no {what}", use.origin, length=len(use.name))
         return {"args": args, "apply": apply}
 
-    def _apply(self, raw: Any, context: Context) -> SourceMap | None:
+    def _parse_apply(self, raw: Any, context: Context) -> SourceMap | None:
         if raw is None:
             return None
         if not isinstance(raw, SourceMap):
-            self.space.fault("bad-value", "'apply' takes a mapping of keywords", origin_of(raw))
+            self.space.error("bad-value", "'apply' takes a mapping of keywords", origin_of(raw))
             return None
         known = [key for key in keywords.keywords_of(keywords.BLOCK) if key not in BLOCK_KEYS]
         for key in raw:
             if key not in known:
-                unknown_keyword(self.space, raw, key, keywords.BLOCK, known=known)
+                report_unknown_keyword(self.space, raw, key, keywords.BLOCK, known=known)
         read_keywords(self.space, raw, keywords.BLOCK, context, tags_later=True)
         return raw
 
@@ -341,28 +346,28 @@ class TaskParser:
         if answer is True:
             return
         hint = answer or "install the collection that provides it, or put it in library/"
-        if meant := builtin.nearest_full_name(task.action):
-            hint = f"did you mean '{meant}'?"
+        if full_name := builtin.nearest_full_name(task.action):
+            hint = f"did you mean '{full_name}'?"
         elif not answer or task.action.count(".") < 2:
-            others = {*builtin.BUILTIN, *self.space.services.known_modules()}
-            match = nearest(task.action, others)
+            module_names = {*builtin.BUILTIN, *self.space.services.known_modules()}
+            match = nearest(task.action, module_names)
             if (
                 match is None
-                and not use.is_value
+                and not use.is_long_form
                 and (keyword := nearest(task.action, keywords.keywords_of(keywords.TASK)))
             ):
-                self.space.fault(
+                self.space.error(
                     "unknown-keyword", f"'{task.action}' is neither a keyword nor a module", use.origin,
                     length=len(task.action), hint=f"did you mean '{keyword}'?",
                 )  # fmt: skip
                 return
             hint = f"did you mean '{match}'?" if match else hint
-        if use.is_value:
+        if use.is_long_form:
             self.space.warn(
                 "unknown-module", f"module '{task.action}' not found: the task will fail", use.origin,
                 length=len(task.action), hint=hint,
             )  # fmt: skip
             return
-        self.space.fault(
+        self.space.error(
             "unknown-module", f"module '{task.action}' not found", use.origin, length=len(task.action), hint=hint
         )

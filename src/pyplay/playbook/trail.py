@@ -10,48 +10,56 @@ from pyplay.startup.dataclass import dataclass
 if TYPE_CHECKING:
     from pyplay.diagnostics.model import Origin
 
-DEEPEST = 400
-"""The maximum include depth. Anything deeper counts as endless; ansible-core runs out of stack earlier."""
+MAX_INCLUDE_DEPTH = 400
+"""Includes nested this deep are treated as endless recursion. ansible-core overflows its stack earlier."""
 
 
 @dataclass(frozen=True, slots=True)
 class TrailLink:
-    """A file in the chain, where the one `before` it refers to it, and whether it is included at run time."""
+    """One file in a chain of imports and includes.
+
+    Attributes:
+        path: The file. It is empty for an include_role, until the role's task file is entered.
+        origin: The location in the parent file that refers to this file.
+        parent: The link of the file that imported or included this file.
+        dynamic: Whether this file is included at run time, not imported.
+        depth: The number of dynamic includes in the chain so far.
+    """
 
     path: str
     origin: Origin | None = None
-    before: TrailLink | None = None
+    parent: TrailLink | None = None
     dynamic: bool = False
     depth: int = 0
 
-    def to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> TrailLink:
-        """Return the step to `path`, which this file names at `origin`."""
+    def extend(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> TrailLink:
+        """Return a new link for the file `path`, which this file refers to at `origin`."""
         return TrailLink(path, origin, self, dynamic, self.depth + dynamic)
 
-    def round_to(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Cycle | None:
+    def find_cycle(self, path: str, origin: Origin | None, *, dynamic: bool = False) -> Cycle | None:
         """Return the cycle that a reference to `path` at `origin` would close, or None.
 
         Unless `dynamic` is set, the search stops at the nearest file that was included at run time.
         """
         paths, origins = [path], [origin]
-        step: TrailLink | None = self
-        while step is not None:
-            if step.path:
-                paths.append(step.path)
-                if step.path == path:
+        link: TrailLink | None = self
+        while link is not None:
+            if link.path:
+                paths.append(link.path)
+                if link.path == path:
                     return Cycle(paths[::-1], origins[::-1])
-                origins.append(step.origin)
-            if step.dynamic and not dynamic:
+                origins.append(link.origin)
+            if link.dynamic and not dynamic:
                 break
-            step = step.before
+            link = link.parent
         return None
 
-    def endless(self) -> Cycle | None:
+    def find_endless_cycle(self) -> Cycle | None:
         """Return the cycle that contains this file, if includes have reached the maximum depth."""
-        step = self if self.path or self.before is None else self.before
-        if self.depth < DEEPEST or step.before is None:
+        link = self if self.path or self.parent is None else self.parent
+        if self.depth < MAX_INCLUDE_DEPTH or link.parent is None:
             return None
-        return step.before.round_to(step.path, step.origin, dynamic=True)
+        return link.parent.find_cycle(link.path, link.origin, dynamic=True)
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,13 +10,13 @@ from pyplay.source import outside
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
-_RENAME = "rename the file, and use the new name in the inventory or the play"
-_KINDS = {  # the ignored names (None: all), and the suggested fix
-    "become": (("sudo", "su", "doas"), _RENAME),
+_RENAME_HINT = "rename the file, and use the new name in the inventory or the play"
+_IGNORED_PLUGINS = {  # by plugin type: the ignored names (None means all), and the suggested fix
+    "become": (("sudo", "su", "doas"), _RENAME_HINT),
     "connection": (
         ("ssh", "paramiko_ssh", "local", "buildah", "chroot", "docker", "incus", "iocage", "jail", "kubectl",
          "libvirt_lxc", "lxc", "lxd", "machinectl", "nsenter", "nspawn", "oc", "podman"),
-        _RENAME,
+        _RENAME_HINT,
     ),
     "shell": (None, "set ansible_shell_type to sh, csh or fish"),
     "strategy": (("linear", "free", "host_pinned", "debug"), "remove the file, or run the play with ansible-core"),
@@ -24,7 +24,10 @@ _KINDS = {  # the ignored names (None: all), and the suggested fix
 
 
 def late_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
-    """Yield a warning for the callbacks of roles that are included during the run. ansible-core ignores them, too."""
+    """Yield a warning for each dynamically included role that has callback plugins.
+
+    Like ansible-core, pyplay loads callback plugins only before the run starts.
+    """
     for folder in filter(outside.is_dir, (f"{directory}/callback_plugins" for directory in directories)):
         message = "include_role does not load a role's callback plugins"
         hint = "use import_role, or move callback_plugins/ beside the playbook"
@@ -34,7 +37,7 @@ def late_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
 def unused_plugins(directories: Iterable[str]) -> Iterator[Diagnostic]:
     """Yield a warning for each ignored plugin in these playbook and role `directories`."""
     for directory in directories:
-        for kind, (names, hint) in _KINDS.items():
+        for kind, (names, hint) in _IGNORED_PLUGINS.items():
             folder = f"{directory}/{kind}_plugins"
             for file in sorted(outside.listdir(folder)) if outside.is_dir(folder) else ():
                 name = file.removesuffix(".py")

@@ -20,9 +20,10 @@ if TYPE_CHECKING:
 
 
 class FileVars(Mapping[str, Any]):
-    """The variables from `entries` for values rendered without a host: import names, `hosts`, `serial`, tags.
+    """The variables from a play's `vars_files`, for values that are rendered without a host.
 
-    The files are read on first access. File names that need host variables are skipped.
+    Such values are import names, `hosts`, `serial` and tags. The files are read on first access. A file whose name
+    needs host variables is skipped.
     """
 
     def __init__(self, space: Workspace, entries: tuple[Any, ...], basedir: str, variables: Mapping[str, Any]) -> None:
@@ -73,4 +74,5 @@ def choices(entry: Any) -> list[Any]:
 def places(name: str, basedir: str) -> list[str]:
     """Return the candidate paths of the file `name`, in search order."""
     path = outside.expanduser(name)
-    return [os.path.join(basedir, "vars", path), os.path.join(basedir, path)]  # noqa: PTH118  # an absolute one stays
+    # join keeps absolute paths
+    return [os.path.join(basedir, "vars", path), os.path.join(basedir, path)]  # noqa: PTH118

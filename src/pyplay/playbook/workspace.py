@@ -1,4 +1,8 @@
-"""State shared by the parsers of one run: settings, the file cache, the id counter and collected errors."""
+"""State shared by the parsers of one run: settings, the file cache, the id counter and collected errors.
+
+The parsers pass the `Workspace` around as `space`. They record errors in it and continue, so that the user sees all
+errors at once.
+"""
 
 from __future__ import annotations
 
@@ -23,13 +27,16 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
 
 
-class FaultCollector:
-    """Collects the diagnostics of an AuthorError in `faults`. A class for speed, since each task needs one."""
+class ErrorCollector:
+    """A context manager that catches an AuthorError and appends its diagnostics to `errors`.
 
-    __slots__ = ("_faults",)
+    It is entered for every task, and a class is faster than `contextlib.contextmanager`.
+    """
 
-    def __init__(self, faults: list[Diagnostic]) -> None:
-        self._faults = faults
+    __slots__ = ("_errors",)
+
+    def __init__(self, errors: list[Diagnostic]) -> None:
+        self._errors = errors
 
     def __enter__(self) -> None:
         """Do nothing."""
@@ -38,7 +45,7 @@ class FaultCollector:
         """Record and suppress an AuthorError."""
         if not isinstance(error, AuthorError):
             return False
-        self._faults.extend(error.diagnostics)
+        self._errors.extend(error.diagnostics)
         return True
 
 
@@ -55,14 +62,14 @@ class Workspace:
         self.roles: dict[int, Role] = {}
         self.plays: dict[int, Play] = {}
         self._ids = count(1)
-        self._faults: list[Diagnostic] = []
-        self._at_end: list[Callable[[], None]] = []
+        self._errors: list[Diagnostic] = []
+        self._deferred_checks: list[Callable[[], None]] = []
         self._files: dict[str, Any] = {}
-        self._exists: dict[str, str] = {}
+        self._existing_files: dict[str, str] = {}
 
     @property
-    def takes_old(self) -> bool:
-        """Whether syntax that ansible-core 2.18 accepted, or still explained, is accepted with a warning."""
+    def accepts_legacy_syntax(self) -> bool:
+        """Whether `compat = 2.18` is set, so that some removed syntax is accepted with a warning."""
         return self.settings.compat == "2.18"
 
     def new_id(self) -> int:
@@ -74,33 +81,33 @@ class Workspace:
         self.collections.add_base_directory(directory)
         self.services.add_playbook(directory)
 
-    # faults
+    # errors
 
     @contextmanager
-    def collecting(self) -> Generator[None]:
-        """Collect faults, and raise all of them as one PlaybookError at the end."""
-        outer, self._faults = self._faults, []
+    def collecting_errors(self) -> Generator[None]:
+        """Collect the errors recorded inside the `with` block, and raise them as one PlaybookError when it ends."""
+        outer, self._errors = self._errors, []
         try:
             yield
-            for check in self._at_end:
+            for check in self._deferred_checks:
                 check()
-            faults = self._faults
+            errors = self._errors
         finally:
-            self._faults = outer
-            self._at_end.clear()
-        if faults:
-            raise PlaybookError(dict.fromkeys(faults))
+            self._errors = outer
+            self._deferred_checks.clear()
+        if errors:
+            raise PlaybookError(dict.fromkeys(errors))
 
-    def judge_at_end(self, check: Callable[[], None]) -> None:
+    def defer_check(self, check: Callable[[], None]) -> None:
         """Defer `check`, which may record errors, until the current load is complete."""
-        self._at_end.append(check)
+        self._deferred_checks.append(check)
 
-    def fault(
+    def error(
         self, code: str, message: str, origin: Origin | None, *, label: str = "", hint: str = "", length: int = 0,
         notes: Sequence[str] = (),
     ) -> None:  # fmt: skip
-        """Record an error and continue; the enclosing `collecting` raises it."""
-        self._faults.append(
+        """Record an error and continue. The enclosing `collecting_errors` block raises it later."""
+        self._errors.append(
             Diagnostic(code, message, origin, label=label, help=hint, length=length, notes=tuple(notes))
         )
 
@@ -115,9 +122,9 @@ class Workspace:
         """Report a deprecated spelling; see `diagnostics.deprecated`."""
         self.services.warn(deprecated(code, words, origin, length))
 
-    def noting(self) -> FaultCollector:
+    def recording_errors(self) -> ErrorCollector:
         """Return a context manager that records and suppresses an AuthorError."""
-        return FaultCollector(self._faults)
+        return ErrorCollector(self._errors)
 
     # files
 
@@ -128,30 +135,30 @@ class Workspace:
             from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers import this module but parse no YAML
 
             self._files[path] = load_file(
-                path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, scorer=_objections
+                path, vault=self.vault, on_warning=self.services.warn, duplicates=policy, scorer=_implausibility
             )
         return self._files[path]
 
-    def existing(self, path: str) -> str | None:
-        """Return the normalised `path` if the file exists.
+    def find_file(self, path: str) -> str | None:
+        """Return the normalised `path` if the file exists, otherwise None.
 
         Misses are not cached, because a task may create the file later.
         """
-        normalized = self._exists.get(path)
+        normalized = self._existing_files.get(path)
         if normalized is None and outside.is_file(path):
-            normalized = self._exists[path] = os.path.normpath(path)
+            normalized = self._existing_files[path] = os.path.normpath(path)
         return normalized
 
     def first_existing(self, candidates: Iterable[str]) -> str | None:
         """Return the first of the files that exists."""
-        return next((normalized for path in candidates if (normalized := self.existing(path))), None)
+        return next((normalized for path in candidates if (normalized := self.find_file(path))), None)
 
     def render_name(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` with its templates rendered. Templating errors propagate."""
         return self.services.render(value, variables) if is_template(value) else value
 
 
-def _objections(node: Any) -> float:
+def _implausibility(node: Any) -> float:
     from pyplay.playbook.plausible import objections  # noqa: PLC0415  # only needed for invalid YAML
 
     return objections(node)

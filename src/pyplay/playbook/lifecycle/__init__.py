@@ -1,1 +1,4 @@
-"""The keyword `lifecycle`. Playbooks without it do not load this package."""
+"""The `lifecycle` keyword, a pyplay extension that controls how a task's resources are created and removed.
+
+This package is imported only for playbooks that use the keyword.
+"""

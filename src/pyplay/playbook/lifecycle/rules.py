@@ -1,4 +1,8 @@
-"""The lifecycle rules of a task. Values are raw: each may be a template, evaluated per host and loop item."""
+"""The parsed `lifecycle` rules of a task, modelled on Terraform's `lifecycle` block.
+
+`parse.py` builds them on the controller, and workers evaluate them. The values are not rendered yet: each may be a
+template, which is evaluated per host and loop item.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +55,7 @@ class Trigger:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Rules:
-    """All rules of one task. None means that a flag is not set; `places` holds each rule's origin."""
+    """All lifecycle rules of one task. None means that a rule is not set. `places` holds each rule's location."""
 
     prevent_destroy: Any = None
     destroy: Any = None
@@ -66,13 +70,13 @@ class Rules:
 
     @property
     def conditions(self) -> list[Any]:
-        """All that is written without delimiters."""
+        """All conditions in the rules. They are Jinja expressions, written without `{{ }}`."""
         checks = [check.condition for check in (*self.precondition, *self.postcondition)]
         return checks + [condition for trigger in self.action_trigger for condition in trigger.condition or ()]
 
     @property
     def values(self) -> list[Any]:
-        """All other values that may be templates, except the actions."""
+        """All values that may be templates, apart from the conditions and the actions."""
         return [
             *(getattr(self, name) for name in (*FLAGS, TRIGGERED_BY, "ignore_changes")),
             *(check.error_message for check in (*self.precondition, *self.postcondition)),
@@ -87,7 +91,7 @@ class Rules:
 
 @dataclass(frozen=True, slots=True)
 class Reference:
-    """An entry of `replace_triggered_by`: a `task`, perhaps only one `item` of its loop, or one `attribute`."""
+    """One entry of `replace_triggered_by`: a `task`, optionally narrowed to one loop `item` or one `attribute`."""
 
     task: str
     item: Any = None
@@ -95,33 +99,34 @@ class Reference:
 
 
 def reference_of(value: Any, origin: Origin | None) -> Reference:
-    """Return an entry of `replace_triggered_by`. Raises PlaybookError."""
+    """Parse one entry of `replace_triggered_by`. Raises PlaybookError if it is malformed."""
     parts = value if is_map(value) else {"task": value}
-    texts = isinstance(parts.get("task"), str) and isinstance(parts.get("attribute", ""), str)
-    if not texts or parts.keys() - {"task", "item", "attribute"}:
+    are_strings = isinstance(parts.get("task"), str) and isinstance(parts.get("attribute", ""), str)
+    if not are_strings or parts.keys() - {"task", "item", "attribute"}:
         hint = f"write the name or id of a task, or {{task: NAME, item: ITEM, attribute: NAME}}; {DATA} holds a value"
         raise PlaybookError.of("bad-lifecycle", f"'{TRIGGERED_BY}' takes tasks", origin_of(value) or origin, help=hint)
     return Reference(**parts)
 
 
 def literal_references(task: Task) -> list[Reference]:
-    """Return the entries of the task's `replace_triggered_by` whose task is known without rendering."""
+    """Return the entries of the task's `replace_triggered_by` whose task name is not a template."""
     written = task.lifecycle and task.lifecycle.replace_triggered_by
     entries = written if is_list(written) else [written] if written else []
-    references = (reference_of(each, None) for each in entries)
-    return [each for each in references if not is_template(each.task)]
+    references = (reference_of(entry, None) for entry in entries)
+    return [reference for reference in references if not is_template(reference.task)]
 
 
 def asks_for_replacement(task: Task) -> bool:
-    """Whether a new identity of the task's resource replaces the old one.
+    """Whether the task's old resource is removed when the task starts to manage a different one.
 
-    This is never so in playbooks written for Ansible.
+    An example is a `copy` task whose `dest` was edited. A task opts in by having `lifecycle` or an id, so playbooks
+    written for Ansible never do.
     """
     return bool(task.lifecycle or task.own_id or "pyplay_id" in task.vars)
 
 
 def check_recordable(action: Task) -> None:
-    """Raise PlaybookError unless `action` can run from the ledger, without its playbook."""
+    """Raise PlaybookError unless `action` can be stored in the ledger and run later without its playbook."""
     row = traits_of(action.resolved_action)
     used = [f"'{keyword.name}'" for keyword in TASK_FIELDS if keyword.needs_playbook and getattr(action, keyword.field)]
     if any(option in action.args for option in row.local_file) and not action.args.get("remote_src"):
@@ -136,7 +141,10 @@ def check_recordable(action: Task) -> None:
 
 
 def option_path(text: Any) -> tuple[Any, ...] | None:
-    """Return the option and the keys within it that an entry of `ignore_changes` names; None if it is malformed."""
+    """Split an entry of `ignore_changes` into the option and the keys inside it. Return None if it is malformed.
+
+    For example, `groups[0]` becomes `("groups", 0)`, and `labels.app` becomes `("labels", "app")`.
+    """
     match = _OPTION.match(text) if isinstance(text, str) else None
     path: list[Any] = [match[0]] if match else []
     while match is not None and match.end() < len(text):
