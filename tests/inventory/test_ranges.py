@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from pyplay.inventory.ranges import MOST_NAMES, RangeFault, expand_host, expand_range, split_port
+from pyplay.inventory.ranges import MAX_NAMES, HostRangeError, expand_host, expand_range, split_port
 
 
 @pytest.mark.parametrize(
@@ -34,7 +34,7 @@ def test_a_range_expands_to_these_names(text: str, expected: list[str]) -> None:
     "text", ["h[x]", "h[1:]", "h[01:3]", "h[1:3:0]", "h[1:3:-1]", "h[1:b]", "h[1:3", "h[b:a]", "h[1:2:3:4]"]
 )
 def test_a_range_that_cannot_be_read_is_an_error(text: str) -> None:
-    with pytest.raises(RangeFault):
+    with pytest.raises(HostRangeError):
         expand_range(text)
 
 
@@ -50,22 +50,22 @@ def test_a_range_that_cannot_be_read_is_an_error(text: str) -> None:
 )
 def test_a_range_makes_no_more_names_than_memory_holds(text: str) -> None:
     before = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-    with pytest.raises(RangeFault):
+    with pytest.raises(HostRangeError):
         expand_range(text)
     assert resource.getrusage(resource.RUSAGE_SELF).ru_maxrss - before < 50_000  # KiB
 
 
 def test_the_largest_allowed_range_is_expanded() -> None:
-    names = expand_range(f"h[1:{MOST_NAMES}]")
-    assert (len(names), names[0], names[-1]) == (MOST_NAMES, "h1", f"h{MOST_NAMES}")
+    names = expand_range(f"h[1:{MAX_NAMES}]")
+    assert (len(names), names[0], names[-1]) == (MAX_NAMES, "h1", f"h{MAX_NAMES}")
 
 
 @given(st.lists(st.integers(0, 300), min_size=1, max_size=3))
 def test_ranges_multiply(ends: list[int]) -> None:
     text = "h" + "".join(f"[0:{end}]" for end in ends)
     count = math.prod(end + 1 for end in ends)
-    if count > MOST_NAMES:
-        with pytest.raises(RangeFault, match="correct its end"):
+    if count > MAX_NAMES:
+        with pytest.raises(HostRangeError, match="correct its end"):
             expand_range(text)
     else:
         assert len(expand_range(text)) == count

@@ -10,7 +10,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from pyplay.diagnostics.model import Origin
-from pyplay.inventory.values import WordFault, parse_value, split_words
+from pyplay.inventory.values import WordSplitError, parse_value, split_words
 from pyplay.source.text import Trusted
 
 HERE = Origin("hosts", 3, 7)
@@ -92,7 +92,7 @@ def test_a_line_is_split_as_by_a_shell(line: str) -> None:
     try:
         expected = shlex.split(line, comments=True)
     except ValueError:
-        with pytest.raises(WordFault):
+        with pytest.raises(WordSplitError):
             split_words(line)
     else:
         assert [text for text, _ in split_words(line)] == expected

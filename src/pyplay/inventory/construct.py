@@ -1,6 +1,8 @@
-"""Hosts' variables and groups made from expressions: `compose`, `groups` and `keyed_groups`.
+"""Compute host variables and groups from expressions: the options `compose`, `groups` and `keyed_groups`.
 
-Source: the documentation of Ansible's `constructed` inventory plugin; other plugins take the same options.
+The `constructed` inventory plugin is built on these options, and third-party inventory plugins accept them too.
+
+Source: the documentation of Ansible's `constructed` inventory plugin.
 """
 
 from __future__ import annotations
@@ -24,9 +26,9 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Constructor:
-    """Applies the options in `config`, read from `path`, to hosts, and writes to `result`.
+    """Applies the options in `config` to one host at a time, and collects the outcome in `result`.
 
-    Without `strict`, expressions that fail are skipped.
+    `path` is the file that `config` was read from. Unless the option `strict` is set, failing expressions are skipped.
     """
 
     config: Mapping[str, Any]
@@ -40,51 +42,51 @@ class Constructor:
         return flag(self.config, "strict", default=False)
 
     def apply(self, host: str, variables: Mapping[str, Any]) -> None:
-        """Make variables and groups for `host`, whose variables so far are `variables`. Raises AuthorError."""
-        seen = dict(variables)
-        composed = self.compose(host, seen)
-        seen.update(composed)
+        """Compute the variables and groups of `host`, given its existing `variables`. Raises AuthorError."""
+        scope = dict(variables)
+        composed = self.compose(host, scope)
+        scope.update(composed)
         if composed:
             self.result.add_host(host, None, None, composed)
-        self.conditional_groups(host, seen)
+        self.conditional_groups(host, scope)
         for entry in self.entries():
-            self.keyed_group(host, entry, seen)
+            self.keyed_group(host, entry, scope)
 
     def compose(self, host: str, variables: Mapping[str, Any]) -> SourceMap:
-        """Return the variables that `compose` makes for `host`; later ones see earlier ones."""
-        made = SourceMap()
+        """Return the variables that `compose` defines for `host`. Each expression can use the earlier ones."""
+        composed = SourceMap()
         for name, expression in self.mapping("compose").items():
             try:
-                made[str(name)] = self.evaluate(expression, {**variables, **made})
+                composed[str(name)] = self.evaluate(expression, {**variables, **composed})
             except AuthorError as error:
-                self.failed(f"variable '{name}' of host '{host}'", error)
-        return made
+                self.raise_if_strict(f"variable '{name}' of host '{host}'", error)
+        return composed
 
     def conditional_groups(self, host: str, variables: Mapping[str, Any]) -> None:
         """Add `host` to the groups whose condition holds for it."""
         for name, condition in self.mapping("groups").items():
             try:
-                holds = condition if isinstance(condition, bool) else self.condition(condition, variables)
+                is_true = condition if isinstance(condition, bool) else self.condition(condition, variables)
             except AuthorError as error:
-                self.failed(f"group '{name}' for host '{host}'", error)
+                self.raise_if_strict(f"group '{name}' for host '{host}'", error)
                 continue
-            if holds:
+            if is_true:
                 self.result.add_host(host, self.result.group(safe_group_name(str(name))))
 
     def condition(self, expression: Any, variables: Mapping[str, Any]) -> bool:
         """Whether a condition holds. Raises AuthorError, also for a non-boolean value."""
-        holds = self.evaluate(expression, variables)
-        if not isinstance(holds, bool):
-            raise self.fault(f"the condition '{expression}' does not return a boolean", origin_of(expression))
-        return holds
+        is_true = self.evaluate(expression, variables)
+        if not isinstance(is_true, bool):
+            raise self.error(f"the condition '{expression}' does not return a boolean", origin_of(expression))
+        return is_true
 
     def keyed_group(self, host: str, entry: Mapping[str, Any], variables: Mapping[str, Any]) -> None:
-        """Add `host` to the groups that the value of `key` names."""
+        """Add `host` to the groups that are named after the value of the entry's `key` expression."""
         try:
             value = self.evaluate(entry["key"], variables)
             parent = self.template(entry.get("parent_group"), variables)
         except AuthorError as error:
-            self.failed(f"keyed group of host '{host}'", error)
+            self.raise_if_strict(f"keyed group of host '{host}'", error)
             return
         separator = str(entry.get("separator", "_"))
         prefix = str(entry.get("prefix") or "")
@@ -99,7 +101,7 @@ class Constructor:
             return [str(default)]
         if not value and (value is None or value == "" or pairs is not None or items is not None):
             if self.strict:
-                raise self.fault(f"the key of a keyed group is empty for host '{host}'", origin_of(entry["key"]))
+                raise self.error(f"the key of a keyed group is empty for host '{host}'", origin_of(entry["key"]))
             return []
         if pairs is not None:
             return [self.pair(key, item, entry, separator) for key, item in pairs.items()]
@@ -111,11 +113,11 @@ class Constructor:
                 f"the key of a keyed group must be a string, a list or a mapping, but for host '{host}' it is of "
                 f"type {kind}"
             )
-            raise self.fault(message, origin_of(entry["key"]))
+            raise self.error(message, origin_of(entry["key"]))
         return [value]
 
     def pair(self, key: Any, item: Any, entry: Mapping[str, Any], separator: str) -> str:
-        """Return the name for one entry of a mapping."""
+        """Return the group name for one `key` and `item` of a mapping value, such as `env_prod`."""
         if item in ("", None):
             if entry.get("default_value") is not None:
                 return f"{key}{separator}{entry['default_value']}"
@@ -127,61 +129,61 @@ class Constructor:
         """Add `host` to the group `name`, a child of `parent` if that is given."""
         self.result.add_host(host, self.result.group(name))
         if parent:
-            above = safe_group_name(str(parent))
-            self.result.group(above).children[name] = Origin(self.path)
+            parent_name = safe_group_name(str(parent))
+            self.result.group(parent_name).children[name] = Origin(self.path)
 
     def entries(self) -> list[Mapping[str, Any]]:
-        """Return the entries of `keyed_groups`, checked."""
+        """Return the validated entries of `keyed_groups`."""
         written: object = self.config.get("keyed_groups") or SourceList()
         entries = as_list(written)
         if entries is None:
-            raise self.fault("'keyed_groups' must be a list", origin_of(written))
-        return [entry for each in entries if (entry := self.entry(each)) is not None]
+            raise self.error("'keyed_groups' must be a list", origin_of(written))
+        return [entry for item in entries if (entry := self.entry(item)) is not None]
 
     def entry(self, written: Any) -> Mapping[str, Any] | None:
-        """Validate an entry of `keyed_groups`. Without a key, return None, or raise under `strict`."""
+        """Validate one entry of `keyed_groups`. If it has no `key`, return None, or raise if `strict` is set."""
         entry = as_mapping(written)
         if entry is None or (self.strict and entry.get("key") is None):
-            raise self.fault("a keyed group must be a mapping with 'key'", origin_of(written))
+            raise self.error("a keyed group must be a mapping with 'key'", origin_of(written))
         if entry.get("key") is None:
             return None
         if entry.get("default_value") is not None and "trailing_separator" in entry:
-            raise self.fault("'default_value' and 'trailing_separator' are mutually exclusive", origin_of(entry))
+            raise self.error("'default_value' and 'trailing_separator' are mutually exclusive", origin_of(entry))
         return entry
 
     def mapping(self, option: str) -> Mapping[Any, Any]:
-        """Return an option that is a mapping."""
+        """Return the value of `option`. Raises InventoryError unless it is a mapping."""
         written = self.config.get(option) or SourceMap()
         value = as_mapping(written)
         if value is None:
-            raise self.fault(f"'{option}' must be a mapping of names to expressions", origin_of(written))
+            raise self.error(f"'{option}' must be a mapping of names to expressions", origin_of(written))
         return value
 
     def evaluate(self, expression: Any, variables: Mapping[str, Any], form: str = "{{{{ {0} }}}}") -> Any:
-        """Return the value of a bare expression. Raises AuthorError, also for a non-string (a number in YAML)."""
+        """Evaluate a Jinja expression that is written without `{{ }}`. Raises AuthorError, also for a non-string."""
         if not isinstance(expression, str):
-            raise self.fault(f"an expression must be a string, not {expression!r}: quote it", origin_of(expression))
+            raise self.error(f"an expression must be a string, not {expression!r}: quote it", origin_of(expression))
         return self.render(Trusted(form.format(expression), origin_of(expression)), variables)
 
     def template(self, value: Any, variables: Mapping[str, Any]) -> Any:
         """Return `value` rendered if it is a template."""
         return self.render(value, variables) if isinstance(value, str) and "{" in value else value
 
-    def failed(self, what: str, error: AuthorError) -> None:
-        """Raise the error under `strict`; otherwise ignore it."""
+    def raise_if_strict(self, what: str, error: AuthorError) -> None:
+        """Raise `error` as an InventoryError if `strict` is set. `what` names the thing being constructed."""
         if self.strict:
             origin = error.diagnostics[0].origin or Origin(self.path)
-            raise self.fault(f"cannot construct {what}: {error}", origin) from error
+            raise self.error(f"cannot construct {what}: {error}", origin) from error
 
-    def fault(self, message: str, origin: Origin | None) -> InventoryError:
-        """Return the error for one fault."""
+    def error(self, message: str, origin: Origin | None) -> InventoryError:
+        """Return an InventoryError for the caller to raise."""
         return InventoryError([Diagnostic("constructed", message, origin or Origin(self.path))])
 
 
 def flag(config: Mapping[str, Any], option: str, *, default: bool) -> bool:
-    """Return a boolean option in any accepted spelling; an invalid value counts as unset."""
-    meant = read_boolean(config.get(option))
-    return default if meant is None else meant
+    """Return the value of a boolean option. Any of Ansible's spellings is accepted, and others give `default`."""
+    boolean = read_boolean(config.get(option))
+    return default if boolean is None else boolean
 
 
 def safe_group_name(name: str) -> str:

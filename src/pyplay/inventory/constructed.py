@@ -1,4 +1,4 @@
-"""The `constructed` plugin: groups and variables made for the hosts of earlier sources.
+"""The `constructed` inventory plugin, which adds groups and variables to the hosts from earlier sources.
 
 Source: the documentation of Ansible's `constructed` inventory plugin.
 """
@@ -39,8 +39,8 @@ def parse_constructed(config: SourceMap, path: str, context: ParseContext) -> Fr
     """Apply `config`, read from `path`, to the hosts loaded so far. Raises AuthorError."""
     check_options(config, _OPTIONS, path, context)
     result = Fragment()
-    constructor = Constructor(config, path, need_render(context, path, config), result)
-    extra: Mapping[str, Any] = context.extra_vars if wants_extra_vars(config, context) else {}
+    constructor = Constructor(config, path, require_render(context, path, config), result)
+    extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars(config, context) else {}
     for name, host in context.inventory.hosts.items():
         result.add_host(name, None)
         constructor.apply(name, merged([_variables(host, config, context), extra], merging=context.inventory.merging))
@@ -58,30 +58,30 @@ def _variables(host: Host, config: SourceMap, context: ParseContext) -> dict[str
     return variables | merged(layers, merging=inventory.merging)
 
 
-def need_render(context: ParseContext, path: str, config: SourceMap) -> Render:
-    """Return the templating of this run. Raises InventoryError if there is none (a tool that only lists)."""
+def require_render(context: ParseContext, path: str, config: SourceMap) -> Render:
+    """Return the function that renders templates. Raises InventoryError if the caller did not provide one."""
     if context.render is None:
         message = "this inventory plugin needs templating, which is not available here"
         raise InventoryError([Diagnostic("inventory-source", message, key_origin(config, "plugin", path))])
     return context.render
 
 
-def check_options(config: SourceMap, known: tuple[str, ...], path: str, context: ParseContext) -> None:
+def check_options(config: SourceMap, valid_options: tuple[str, ...], path: str, context: ParseContext) -> None:
     """Warn about options that the plugin does not have; ansible-core ignores them."""
     for key in config:
-        if key not in known:
+        if key not in valid_options:
             context.on_warning(
                 Diagnostic(
                     "unknown-option",
                     f"the plugin '{config.get('plugin')}' has no option '{key}'",
                     key_origin(config, key, path),
                     length=len(str(key)),
-                    help=did_you_mean(str(key), known),
+                    help=did_you_mean(str(key), valid_options),
                     severity=Severity.WARNING,
                 )
             )
 
 
-def wants_extra_vars(config: SourceMap, context: ParseContext) -> bool:
-    """Whether expressions see the variables of the command line, by the plugin's option or the setting."""
+def uses_extra_vars(config: SourceMap, context: ParseContext) -> bool:
+    """Whether expressions can use the extra vars (`-e`). The plugin's option overrides the global setting."""
     return flag(config, "use_extra_vars", default=context.settings.inventory_use_extra_vars)

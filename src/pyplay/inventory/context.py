@@ -16,15 +16,20 @@ if TYPE_CHECKING:
     from pyplay.source.vault import VaultSecrets
 
 Render = Callable[[Any, Mapping[str, Any]], Any]
-"""Renders a template (trusted text) with variables, giving native values; raises AuthorError."""
+"""A function that renders a template with the given variables and returns a native value. Raises AuthorError."""
 
 
 @dataclass(frozen=True, slots=True)
 class ParseContext:
-    """The context of a parser: the inventory so far (read-only), settings, secrets and templating.
+    """Everything that a parser needs besides the source itself.
 
-    `fresh` bypasses the caches of inventory plugins. `texts` and `documents` cache reads by path, so that several
-    parsers can examine one file or pipe.
+    Attributes:
+        inventory: The inventory built from earlier sources. Parsers must not change it.
+        find_plugin: Returns the parser of a third-party inventory plugin, given its name.
+        fresh: Whether to bypass the caches of inventory plugins.
+        texts: The text of each file read so far, and whether the file was encrypted. Several parsers may try the
+            same source, and a pipe can be read only once.
+        documents: The parsed YAML of each file read so far.
     """
 
     inventory: Inventory
@@ -40,7 +45,7 @@ class ParseContext:
 
 
 class SourceParser(Protocol):
-    """One kind of inventory source."""
+    """The parser for one kind of inventory source, such as INI files or scripts."""
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
         """Whether `source` may be of this kind, judging only by name and permissions."""

@@ -1,4 +1,4 @@
-"""An inventory as `ansible-inventory` shows it: data for `--list` and `--host`, text for all its forms.
+"""Present an inventory the way `ansible-inventory` does, for `--list`, `--host` and `--graph`.
 
 Source: the documentation and output of `ansible-inventory`.
 """
@@ -27,11 +27,15 @@ if TYPE_CHECKING:
 
 
 class InventoryView:
-    """A view of an inventory.
+    """Produces the data that `pyplay inventory` prints.
 
-    With `export` variables are shown where they were set (groups and hosts), else each host shows all of its own.
-    `hosts` bounds the hosts shown (`--limit`), None for all. `playbook_vars` are the vars files next to a playbook;
-    `around` replaces those next to the inventory; `extra_vars` are shown with every host.
+    Args:
+        export: Show each variable on the group or host that sets it. Otherwise each host shows all its variables,
+            including inherited ones.
+        hosts: The hosts to show (`--limit`). None means all.
+        playbook_vars: The `group_vars` and `host_vars` next to a playbook.
+        around: If given, these are used instead of the `group_vars` and `host_vars` next to the inventory.
+        extra_vars: Variables to show with every host.
     """
 
     def __init__(
@@ -57,33 +61,33 @@ class InventoryView:
             layers = [*host_layers(self.inventory, host, self.playbook_vars, self.around), self.extra_vars]
             return merged(layers, merging=self.inventory.merging)
         files = [*self.around, *self.playbook_vars]
-        own_layers = [host.vars, *(values for each in files if (values := each.host(host.name)))]
+        own_layers = [host.vars, *(values for source in files if (values := source.host(host.name)))]
         return merged(own_layers, merging=self.inventory.merging)
 
     def group_vars(self, group: Group) -> dict[str, Any]:
-        """Return the variables set for `group` itself, with its priority if that is not the usual one."""
+        """Return the variables set on `group` itself, including its priority unless that is the default."""
         files = [*self.around, *self.playbook_vars]
-        layers = [group.vars, *(layer for each in files if (layer := each.group(group.name)))]
+        layers = [group.vars, *(layer for source in files if (layer := source.group(group.name)))]
         values = merged(layers, merging=self.inventory.merging)
         if group.priority != 1:
             values["ansible_group_priority"] = group.priority
         return values
 
     def hosts_of(self, group: Group) -> list[str]:
-        """Return the hosts in `group` itself that are to be shown."""
+        """Return the direct members of `group` that `--limit` allows."""
         if self.allowed is None:
             return list(group.hosts)
         return [name for name in group.hosts if name in self.allowed]
 
-    # -- the forms
+    # -- output formats
 
     def list_data(self) -> dict[str, Any]:
-        """Return the data that `--list` prints as JSON: groups with hosts and children, variables of hosts in `_meta`.
+        """Return the data that `--list` prints as JSON: the groups, and the host variables under `_meta`.
 
-        Names in it are trusted text, so that `json_text` does not mark them.
+        Host and group names are wrapped in `Trusted`, so that `json_text` does not mark them as `__ansible_unsafe`.
         """
         result: dict[str, Any] = {}
-        for name in self._reachable():
+        for name in self._group_names():
             group = self.inventory.groups[name]
             entry: dict[str, Any] = {}
             if name != "all":
@@ -91,9 +95,9 @@ class InventoryView:
             entry["children"] = list(map(Trusted, group.children))
             if self.export:
                 entry["vars"] = self.group_vars(group)
-            shown = {key: value for key, value in entry.items() if value}
-            if shown:
-                result[name] = shown
+            non_empty = {key: value for key, value in entry.items() if value}
+            if non_empty:
+                result[name] = non_empty
         meta: dict[str, Any] = {"hostvars": {}, "profile": Trusted("inventory_legacy")}
         for name, host in self.inventory.hosts.items():
             values = self.host_vars(host) if self.allowed is None or name in self.allowed else {}
@@ -102,14 +106,14 @@ class InventoryView:
         return {"_meta": meta, **result}
 
     def tree_data(self) -> dict[str, Any]:
-        """Return the data that `--list --yaml` prints: groups within groups.
+        """Return the data that `--list --yaml` prints: a tree of nested groups.
 
-        Variables of a host at its first appearance only.
+        A host's variables are shown only where the host first appears.
         """
         seen_hosts: set[str] = set()
         seen_groups: set[str] = set()
 
-        def shown(group: Group) -> dict[str, Any]:
+        def describe(group: Group) -> dict[str, Any]:
             entry: dict[str, Any] = {}
             children: dict[str, Any] = {}
             for name in group.children:
@@ -117,12 +121,14 @@ class InventoryView:
                     children[name] = {}
                     continue
                 seen_groups.add(name)
-                below = shown(self.inventory.groups[name])
-                if below:
-                    children[name] = below
+                child_entry = describe(self.inventory.groups[name])
+                if child_entry:
+                    children[name] = child_entry
             if children:
                 entry["children"] = children
-            hosts = {name: self._once(name, seen_hosts) for name in self.hosts_of(group) if group.name != "all"}
+            hosts = {
+                name: self._host_vars_once(name, seen_hosts) for name in self.hosts_of(group) if group.name != "all"
+            }
             if hosts:
                 entry["hosts"] = hosts
             variables = self.group_vars(group) if self.export else None
@@ -130,7 +136,7 @@ class InventoryView:
                 entry["vars"] = variables
             return entry
 
-        top = shown(self.inventory.groups["all"])
+        top = describe(self.inventory.groups["all"])
         return {"all": top} if top else {}
 
     def toml_data(self) -> dict[str, Any]:
@@ -148,7 +154,7 @@ class InventoryView:
                     entry.setdefault("children", []).append(name)
                 if name not in result:
                     add(self.inventory.groups[name])
-            hosts = {host: self._once(host, seen) for host in self.hosts_of(group) if group.name != "all"}
+            hosts = {host: self._host_vars_once(host, seen) for host in self.hosts_of(group) if group.name != "all"}
             variables = self.group_vars(group) if self.export else None
             entry.update({key: value for key, value in (("hosts", hosts), ("vars", variables)) if value})
 
@@ -172,13 +178,13 @@ class InventoryView:
 
     # -- internals
 
-    def _once(self, name: str, seen: set[str]) -> dict[str, Any]:
+    def _host_vars_once(self, name: str, seen: set[str]) -> dict[str, Any]:
         if name in seen:
             return {}
         seen.add(name)
         return self.host_vars(self.inventory.hosts[name])
 
-    def _reachable(self) -> list[str]:
+    def _group_names(self) -> list[str]:
         return self.inventory.descendants("all")
 
     def _graph(self, group: Group, depth: int, *, show_vars: bool) -> list[str]:
@@ -200,19 +206,19 @@ def _branch(text: str, depth: int) -> str:
 
 
 def _variables(values: Mapping[str, Any], depth: int) -> list[str]:
-    return [_branch(f"{{{key} = {_shown(values[key])}}}", depth) for key in sorted(values, key=str)]
+    return [_branch(f"{{{key} = {_mask_vault(values[key])}}}", depth) for key in sorted(values, key=str)]
 
 
-def _shown(value: Any) -> Any:
+def _mask_vault(value: Any) -> Any:
     """Return `value` for display, with encrypted values masked (`ansible-inventory` would show them)."""
     return MASK if isinstance(value, VaultText) else plain(value)
 
 
 def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
-    """Return `value` in plain types, encrypted values as the mapping that inventory scripts use for them.
+    """Convert `value` to plain Python types. A `!vault` value becomes `{"__ansible_vault": ciphertext}`.
 
-    With `mark` untrusted text becomes the mapping that marks it unsafe; text from files that are encrypted as a whole
-    shows as asterisks unless `reveal`.
+    With `mark`, a string that must not be templated becomes `{"__ansible_unsafe": text}`. Values from fully encrypted
+    files are replaced by asterisks, unless `reveal` is set.
     """
     if isinstance(value, VaultText):
         return {"__ansible_vault": str.__str__(value)}
@@ -233,8 +239,8 @@ def plain(value: Any, *, mark: bool = False, reveal: bool = False) -> Any:
 
 def json_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
     """Return `data` as `ansible-inventory` prints JSON: keys sorted, indented by four spaces."""
-    shown = plain(data, mark=True, reveal=reveal)
-    return json.dumps(shown, indent=4, sort_keys=True, ensure_ascii=False, default=_json_default)
+    converted = plain(data, mark=True, reveal=reveal)
+    return json.dumps(converted, indent=4, sort_keys=True, ensure_ascii=False, default=_json_default)
 
 
 def _json_default(value: Any) -> Any:

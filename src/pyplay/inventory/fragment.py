@@ -1,7 +1,7 @@
 """The contents of one inventory source, before they are merged into the inventory.
 
-A parser returns a Fragment or raises; only whole fragments are merged, so that a broken source leaves nothing half-read
-behind (Ansible keeps what it read before the error).
+A parser either returns a complete Fragment or raises an error. A broken source therefore adds nothing to the inventory.
+(Ansible keeps whatever it read before the error.)
 """
 
 from __future__ import annotations
@@ -36,9 +36,10 @@ class GroupPart:
 
 @dataclass(slots=True)
 class Fragment:
-    """Hosts with their variables, ports written after names, and groups, each in order of appearance.
+    """The hosts and groups of one source, in order of appearance.
 
-    Hosts without variables share `NO_VARS`. With `merging`, mappings of the same name are merged.
+    `hosts` maps each host to its variables. Hosts without variables share `NO_VARS`. `ports` holds the ports written as
+    `host:port`. `merging` means `hash_behaviour = merge`: mappings that are assigned to the same variable are merged.
     """
 
     hosts: dict[str, Mapping[str, Any]] = field(default_factory=dict[str, "Mapping[str, Any]"])
@@ -47,7 +48,7 @@ class Fragment:
     merging: bool = False
 
     def group(self, name: str, origin: Origin | None = None) -> GroupPart:
-        """Return the part for the group `name`, made if it is new."""
+        """Return the definition of the group `name`, creating it if necessary."""
         part = self.groups.get(name)
         if part is None:
             part = self.groups[name] = GroupPart(origin=origin)
@@ -56,9 +57,10 @@ class Fragment:
     def add_host(
         self, name: str, group: GroupPart | None, port: int | None = None, variables: SourceMap | None = None
     ) -> None:
-        """Add the host `name`, to `group` if one is given; a port counts only the first time the host is named.
+        """Add the host `name`, and put it in `group` if one is given.
 
-        `variables` may become the host's own mapping: the caller must not reuse it.
+        `port` is used only the first time that the host is added. `variables` may be stored without being copied, so
+        the caller must not reuse it.
         """
         if name not in self.hosts:
             self.hosts[name] = variables or NO_VARS
@@ -71,10 +73,10 @@ class Fragment:
 
     def add_hosts(self, names: Sequence[str], group: GroupPart) -> None:
         """Add hosts that have only a name."""
-        known, members = self.hosts, group.hosts
+        hosts_by_name, members = self.hosts, group.hosts
         for name in names:
-            if name not in known:
-                known[name] = NO_VARS
+            if name not in hosts_by_name:
+                hosts_by_name[name] = NO_VARS
             members[name] = None
 
     def own_vars(self, name: str) -> SourceMap:
@@ -84,34 +86,37 @@ class Fragment:
             self.hosts[name] = variables = SourceMap(variables)
         return variables
 
-    def odd_names(self) -> Iterator[tuple[str, Origin | None]]:
+    def bad_variable_names(self) -> Iterator[tuple[str, Origin | None]]:
         """Yield each invalid or reserved variable name once, with one of its origins."""
-        holders = [held for held in self.hosts.values() if held is not NO_VARS]
-        holders += [part.vars for part in self.groups.values()]
-        for name in sorted(set[str]().union(*holders)):
+        mappings = [variables for variables in self.hosts.values() if variables is not NO_VARS]
+        mappings += [part.vars for part in self.groups.values()]
+        for name in sorted(set[str]().union(*mappings)):
             if name in RESERVED or not (name.isidentifier() and name.isascii()):
-                holder = next(each for each in holders if name in each)
+                holder = next(mapping for mapping in mappings if name in mapping)
                 origins = holder.key_origins if isinstance(holder, SourceMap) else {}
                 yield name, origins.get(name) or origin_of(holder[name])
 
-    def mark_options(self) -> None:
-        """Mark plugin-computed values of pyplay's options as trusted, like the plugin or expression itself."""
-        held_by_hosts = (held for held in self.hosts.values() if isinstance(held, SourceMap))
-        for held in (*held_by_hosts, *(part.vars for part in self.groups.values())):
-            for name in held:
-                if restricts_data(name) or (
-                    name.startswith("ansible_") and who_may_set(name) is None
-                ):  # a plugin may read it
-                    held[name] = mark_trusted(held[name], origin_of(held[name]))
+    def trust_option_values(self) -> None:
+        """Mark the values of connection and similar options as if the user had written them.
+
+        pyplay rejects untrusted values for variables such as `ansible_python_interpreter`. A value that an inventory
+        plugin or expression computed is as trustworthy as the plugin itself.
+        """
+        host_variables = (variables for variables in self.hosts.values() if isinstance(variables, SourceMap))
+        for variables in (*host_variables, *(part.vars for part in self.groups.values())):
+            for name in variables:
+                # An unknown `ansible_*` name may be an option of a connection or become plugin.
+                if restricts_data(name) or (name.startswith("ansible_") and who_may_set(name) is None):
+                    variables[name] = mark_trusted(variables[name], origin_of(variables[name]))
 
     def merge_into(self, inventory: Inventory, source: str | None) -> None:
-        """Add all of this to `inventory`. Raises InventoryError for cycles of groups and bad priorities."""
+        """Add this fragment to `inventory`. Raises InventoryError for group cycles and invalid priorities."""
         names = {name: inventory.group_name(name) for name in self.groups}
         self._merge_groups(inventory, names)
         inventory.ensure_hosts(self.hosts, self.ports, source)
         for name, part in self.groups.items():
             inventory.join(names[name], part.hosts)
-        inventory.settle_ungrouped(self.hosts)
+        inventory.update_ungrouped(self.hosts)
         inventory.adopt_orphans(names.values())
 
     def _merge_groups(self, inventory: Inventory, names: dict[str, str]) -> None:

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any
 
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.inventory.constructed import check_options, need_render, wants_extra_vars
+from pyplay.inventory.constructed import check_options, require_render, uses_extra_vars
 from pyplay.inventory.fragment import Fragment, GroupPart
-from pyplay.inventory.ranges import MOST_NAMES
+from pyplay.inventory.ranges import MAX_NAMES
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.inventory.tree import key_origin
 from pyplay.source.text import SourceMap, origin_of
@@ -31,15 +31,15 @@ def parse_generator(config: SourceMap, path: str, context: ParseContext) -> Frag
     check_options(config, _OPTIONS, path, context)
     hosts = as_mapping(config.get("hosts"))
     if hosts is None or not isinstance(hosts.get("name"), str):
-        raise _fault("'hosts' must be a mapping with a 'name' template", key_origin(config, "hosts", path))
+        raise _error("'hosts' must be a mapping with a 'name' template", key_origin(config, "hosts", path))
     layers = _layers(config, path)
-    if prod(map(len, layers.values())) > MOST_NAMES:
-        raise _fault(
-            f"the layers produce {prod(map(len, layers.values())):,} hosts; the limit is {MOST_NAMES:,}",
+    if prod(map(len, layers.values())) > MAX_NAMES:
+        raise _error(
+            f"the layers produce {prod(map(len, layers.values())):,} hosts; the limit is {MAX_NAMES:,}",
             key_origin(config, "layers", path),
         )
-    extra: Mapping[str, Any] = context.extra_vars if wants_extra_vars(config, context) else {}
-    generator = _Generator(path, need_render(context, path, config))
+    extra: Mapping[str, Any] = context.extra_vars if uses_extra_vars(config, context) else {}
+    generator = _Generator(path, require_render(context, path, config))
     for combination in product(*layers.values()):
         generator.host(hosts, {**dict(zip(layers, combination, strict=True)), **extra})
     return generator.result
@@ -49,10 +49,10 @@ def _layers(config: SourceMap, path: str) -> dict[str, list[Any]]:
     layers = as_mapping(config.get("layers"))
     origin = key_origin(config, "layers", path)
     if layers is None:
-        raise _fault("'layers' must be a mapping of names to lists", origin)
+        raise _error("'layers' must be a mapping of names to lists", origin)
     for name, values in layers.items():
         if as_list(values) is None:
-            raise _fault(f"layer '{name}' is not a list", origin_of(values) or origin)
+            raise _error(f"layer '{name}' is not a list", origin_of(values) or origin)
     return dict(layers)
 
 
@@ -78,17 +78,17 @@ class _Generator:
             message = (
                 f"Element {child} has a parent with no name. Each entry of 'parents' must be a mapping with 'name'"
             )
-            raise _fault(message, origin_of(template) or Origin(self.path))
+            raise _error(message, origin_of(template) or Origin(self.path))
         name = str(self.render(entry["name"], variables))
         part = self.result.group(name, origin_of(entry["name"]))
         for key, value in (as_mapping(entry.get("vars")) or SourceMap()).items():
-            # templates inside of mappings and lists are rendered by plays (observed with ansible-core 2.21)
+            # Templates nested in mappings and lists are rendered later, by plays (observed with ansible-core 2.21).
             part.vars[str(key)] = self.render(value, variables) if isinstance(value, str) else value
         for parent in entry.get("parents") or ():
-            _, above = self.group(parent, variables, name)
-            above.children[name] = origin_of(entry["name"]) or Origin(self.path)
+            _, parent_part = self.group(parent, variables, name)
+            parent_part.children[name] = origin_of(entry["name"]) or Origin(self.path)
         return name, part
 
 
-def _fault(message: str, origin: Origin) -> InventoryError:
+def _error(message: str, origin: Origin) -> InventoryError:
     return InventoryError([Diagnostic("generator", message, origin)])

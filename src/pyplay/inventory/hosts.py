@@ -1,7 +1,7 @@
-"""The hosts of an inventory by name, stored compactly: similar neighbouring hosts share one record.
+"""A memory-efficient mapping of host names to `Host` objects.
 
-In large inventories most hosts have no variables and the same groups as their neighbours, and a process uses only some
-of them. Host objects are therefore created on demand.
+In a large inventory, most hosts have no variables and the same groups as the hosts next to them, and each process uses
+only some of the hosts. Such hosts share one `HostStub`, and their `Host` object is created on first access.
 """
 
 from __future__ import annotations
@@ -17,8 +17,8 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Kind:
-    """The record shared by hosts without variables: their groups in order, and the source that first named them."""
+class HostStub:
+    """A placeholder shared by hosts without variables: their groups, and the source that first listed them."""
 
     groups: tuple[str, ...] = ()
     source: str | None = None
@@ -27,66 +27,68 @@ class Kind:
 class Hosts(MutableMapping[str, Host]):
     """Hosts by name, in the order they were added."""
 
-    __slots__ = ("_held",)
+    __slots__ = ("_entries",)
 
     def __init__(self) -> None:
-        self._held: dict[str, Host | Kind] = {}
+        self._entries: dict[str, Host | HostStub] = {}
 
     def __getitem__(self, name: str) -> Host:
-        held = self._held[name]
-        return self._made(name, held) if isinstance(held, Kind) else held
+        entry = self._entries[name]
+        return self._materialize(name, entry) if isinstance(entry, HostStub) else entry
 
     def __setitem__(self, name: str, host: Host) -> None:
-        self._held[name] = host
+        self._entries[name] = host
 
     def __delitem__(self, name: str) -> None:
-        del self._held[name]
+        del self._entries[name]
 
     def __contains__(self, name: object) -> bool:
-        return name in self._held
+        return name in self._entries
 
     def __iter__(self) -> Iterator[str]:
-        return iter(self._held)
+        return iter(self._entries)
 
     def __len__(self) -> int:
-        return len(self._held)
+        return len(self._entries)
 
     def keys(self) -> KeysView[str]:
         """Return the names."""
-        return self._held.keys()
+        return self._entries.keys()
 
-    def held(self, names: Iterable[str] | None = None) -> Iterator[Host | Kind]:
-        """Return the hosts `names` (default: all, in order), with the Kind in place of a host not yet created."""
-        return iter(self._held.values()) if names is None else map(self._held.__getitem__, names)
+    def entries(self, names: Iterable[str] | None = None) -> Iterator[Host | HostStub]:
+        """Iterate over the hosts `names` (default: all), without creating `Host` objects for those that are stubs."""
+        return iter(self._entries.values()) if names is None else map(self._entries.__getitem__, names)
 
-    def _made(self, name: str, kind: Kind) -> Host:
-        made = self._held[name] = Host(str(name), NO_VARS, kind.groups, kind.source)
-        return made
+    def _materialize(self, name: str, stub: HostStub) -> Host:
+        host = self._entries[name] = Host(str(name), NO_VARS, stub.groups, stub.source)
+        return host
 
-    # -- many at once
+    # -- bulk operations
 
-    def add_alike(self, names: Collection[str], kind: Kind) -> None:
-        """Add new hosts of one kind."""
-        held = self._held
+    def add_many(self, names: Collection[str], stub: HostStub) -> None:
+        """Add the new hosts `names`, which all have the groups and source of `stub`."""
+        entries = self._entries
         for name in names:
-            held[name] = kind
-        if set(map(type, names)) - {str}:  # a name with an origin needs its own Host
+            entries[name] = stub
+        if set(map(type, names)) - {str}:  # A str subclass carries a source location, which only a Host can keep.
             for name in names:
-                held[name] = Host(name, NO_VARS, kind.groups, kind.source)
+                entries[name] = Host(name, NO_VARS, stub.groups, stub.source)
 
-    def put_into(self, group: str, names: Sequence[str]) -> None:
+    def add_to_group(self, group: str, names: Sequence[str]) -> None:
         """Add `group` to the groups of the hosts `names`, all of which must exist."""
-        held = self._held
-        longer: dict[tuple[str, ...], tuple[str, ...]] = {}
-        kind = new = Kind()
+        entries = self._entries
+        extended_groups: dict[tuple[str, ...], tuple[str, ...]] = {}
+        stub = new_stub = HostStub()
         for name in names:
-            each = held[name]
-            if each is kind:  # as its neighbour
-                held[name] = new
+            entry = entries[name]
+            if entry is stub:  # the same stub as an earlier host
+                entries[name] = new_stub
                 continue
-            groups = longer.get(each.groups) or longer.setdefault(each.groups, (*each.groups, group))
-            if isinstance(each, Host):
-                each.groups = groups
+            groups = extended_groups.get(entry.groups) or extended_groups.setdefault(
+                entry.groups, (*entry.groups, group)
+            )
+            if isinstance(entry, Host):
+                entry.groups = groups
             else:
-                kind = each
-                held[name] = new = Kind(groups, each.source)
+                stub = entry
+                entries[name] = new_stub = HostStub(groups, entry.source)

@@ -1,4 +1,4 @@
-"""INI inventories: sections are groups, lines are hosts, `:vars` and `:children` say more about a group.
+"""Parse INI inventories: `[group]` lists hosts, `[group:vars]` variables, and `[group:children]` child groups.
 
 Source: Ansible user guide, "How to build your inventory", and the documentation of the `ini` inventory plugin.
 """
@@ -12,8 +12,8 @@ from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.fragment import Fragment, GroupPart
-from pyplay.inventory.ranges import RangeFault, expand_host
-from pyplay.inventory.values import WordFault, parse_value, split_words
+from pyplay.inventory.ranges import HostRangeError, expand_host
+from pyplay.inventory.values import WordSplitError, parse_value, split_words
 from pyplay.source.combining import add_vars
 from pyplay.source.text import SourceList, SourceMap, Trusted
 from pyplay.startup.dataclass import replace
@@ -25,9 +25,12 @@ if TYPE_CHECKING:
 _SECTION = late_pattern(r"\[([^:\]\s]+)(?::(\w+))?\]\s*(?:#.*)?\Z")
 _GROUP_NAME = late_pattern(r"([^:\]\s#]+)\s*(?:#.*)?\Z")
 _BARE = re.compile(r"[A-Za-z0-9_.\n-]*\n|(?:[ \t]*+[A-Za-z0-9_.-]++[ \t\r]*+\n)+")
-"""Lines with only a host name, as in most of a large inventory. The fastest case has no white space."""
+"""Matches consecutive lines that hold only a host name, as most of a large inventory does.
 
-_KINDS = ("hosts", "vars", "children")
+The first alternative, without white space, is the fastest.
+"""
+
+_SECTION_KINDS = ("hosts", "vars", "children")
 
 
 def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: bool = False) -> Fragment:
@@ -35,10 +38,10 @@ def parse_ini(text: str, path: str, *, earlier: Collection[str] = (), merging: b
 
     `earlier` holds the groups from previous sources, which sections may also refer to.
     """
-    return _Reader(path, earlier, merging=merging).read(text)
+    return _IniReader(path, earlier, merging=merging).read(text)
 
 
-def own_copy(variables: SourceMap) -> SourceMap:
+def _copy_variables(variables: SourceMap) -> SourceMap:
     """Return a copy of `variables` whose lists and mappings are not shared with other hosts."""
     copied = SourceMap(variables, variables.origin, variables.key_origins)
     for key, value in variables.items():
@@ -49,8 +52,8 @@ def own_copy(variables: SourceMap) -> SourceMap:
     return copied
 
 
-class _Reader:
-    """Reads one text line by line. `pending` are groups that were referenced but not yet defined."""
+class _IniReader:
+    """Reads one file line by line. `pending` holds the groups that were referenced but are not defined yet."""
 
     def __init__(self, path: str, earlier: Collection[str], *, merging: bool) -> None:
         self.earlier = earlier
@@ -84,7 +87,7 @@ class _Reader:
                 name, kind = section[1], section[2] or "hosts"
                 part = self.open_section(name, kind, self.place(number, raw, line), section)
             elif line[0] == "[" and line[-1] == "]":
-                raise self.fault(
+                raise self.error(
                     "ini-section",
                     f"{line} is not a valid section",
                     self.place(number, raw, line),
@@ -101,19 +104,19 @@ class _Reader:
         return self.result
 
     def place(self, number: int, raw: str, line: str) -> Origin:
-        """Return where `line`, stripped from `raw`, starts."""
+        """Return the location at which `line` starts. `raw` is the same line before it was stripped."""
         return Origin(self.path, number, raw.index(line) + 1)
 
-    def fault(self, code: str, message: str, origin: Origin, *, length: int = 0, help: str = "") -> InventoryError:  # noqa: A002  # the field's name
-        """Return the error for one fault."""
+    def error(self, code: str, message: str, origin: Origin, *, length: int = 0, help: str = "") -> InventoryError:  # noqa: A002  # the field's name
+        """Return an InventoryError for the caller to raise."""
         return InventoryError([Diagnostic(code, message, origin, length=length, help=help)])
 
     def open_section(self, name: str, kind: str, origin: Origin, section: re.Match[str]) -> GroupPart:
         """Start the section for the group `name`; a `:vars` section may come before its group is defined."""
-        if kind not in _KINDS:
+        if kind not in _SECTION_KINDS:
             place = Origin(origin.path, origin.line, origin.column + section.start(2))
-            hint = did_you_mean(kind, _KINDS) or "write [group], [group:vars] or [group:children]"
-            raise self.fault("ini-section", f"unknown section type '{kind}'", place, length=len(kind), help=hint)
+            hint = did_you_mean(kind, _SECTION_KINDS) or "write [group], [group:vars] or [group:children]"
+            raise self.error("ini-section", f"unknown section type '{kind}'", place, length=len(kind), help=hint)
         if kind == "vars" and name not in self.result.groups:
             self.pending.setdefault(name, ("vars", origin))
             return self.pending_vars.setdefault(name, GroupPart(origin=origin))
@@ -121,7 +124,7 @@ class _Reader:
         return self.result.group(name)
 
     def define(self, name: str, origin: Origin) -> None:
-        """Define the group `name`, applying earlier references to it."""
+        """Define the group `name`, and apply the `:vars` and `:children` entries that referred to it earlier."""
         if name in self.result.groups and name not in self.pending:
             return
         part = self.result.group(name, origin)
@@ -136,8 +139,8 @@ class _Reader:
         """Read `host[1:3]:22 key=value …`."""
         try:
             words = split_words(line)
-        except WordFault as error:
-            raise self.fault("ini-host", str(error), Origin(self.path, number, indent + error.column)) from error
+        except WordSplitError as error:
+            raise self.error("ini-host", str(error), Origin(self.path, number, indent + error.column)) from error
         if not words:
             return
         first, column = words[0]
@@ -150,12 +153,12 @@ class _Reader:
         for name in names:
             add(name, group, port, variables)
             if variables and len(names) > 1:
-                variables = own_copy(variables)
+                variables = _copy_variables(variables)
 
     def names(self, text: str, origin: Origin) -> tuple[list[str], int | None]:
         """Return the names of the hosts that `text` expands to, and their port."""
         if text.endswith(":"):
-            raise self.fault(
+            raise self.error(
                 "ini-host",
                 f"host name '{text}' ends in ':'",
                 origin,
@@ -164,18 +167,21 @@ class _Reader:
             )
         try:
             return expand_host(text)
-        except RangeFault as error:
+        except HostRangeError as error:
             place = Origin(origin.path, origin.line, origin.column + max(text.find(error.text), 0))
-            raise self.fault("host-range", str(error), place, length=len(error.text)) from error
+            raise self.error("host-range", str(error), place, length=len(error.text)) from error
 
     def host_vars(self, words: list[tuple[str, int]], number: int, indent: int) -> SourceMap:
-        """Return the variables after the host name. `key_origins` locates the values that have no origin."""
+        """Parse the `key=value` words after the host name.
+
+        Strings carry their own location. For other values, the location is stored in `key_origins`.
+        """
         variables = SourceMap()
         for text, column in words[1:]:
             key, equals, value = text.partition("=")
             start = indent + column
             if not equals:
-                raise self.fault(
+                raise self.error(
                     "ini-host",
                     f"expected key=value, not '{text}'",
                     Origin(self.path, number, start),
@@ -195,7 +201,7 @@ class _Reader:
         key, equals, value = line.partition("=")
         name = key.rstrip()
         if not equals:
-            raise self.fault(
+            raise self.error(
                 "ini-vars",
                 f"expected key=value, not '{line}'",
                 Origin(self.path, number, indent + 1),
@@ -211,7 +217,7 @@ class _Reader:
         """Read the name of a child group; it may be defined further down."""
         match = _GROUP_NAME.match(line)
         if not match:
-            raise self.fault("ini-children", f"'{line}' is not a valid group name", origin, length=len(line))
+            raise self.error("ini-children", f"'{line}' is not a valid group name", origin, length=len(line))
         child = match[1]
         if child in self.result.groups:
             part.children[child] = origin
@@ -221,15 +227,15 @@ class _Reader:
 
     def check_pending(self) -> None:
         """Raise for groups that are defined neither here nor in an earlier source."""
-        faults: list[Diagnostic] = []
-        for name, (_, origin) in [each for each in self.pending.items() if each[0] in self.earlier]:
+        errors: list[Diagnostic] = []
+        for name, (_, origin) in [item for item in self.pending.items() if item[0] in self.earlier]:
             self.define(name, origin)
         for name, (what, origin) in self.pending.items():
-            known = [group for group in self.result.groups if group not in ("all", "ungrouped")]
-            hint = did_you_mean(name, known) or f"add a section [{name}]"
+            defined = [group for group in self.result.groups if group not in ("all", "ungrouped")]
+            hint = did_you_mean(name, defined) or f"add a section [{name}]"
             message = f"this file sets variables for the group '{name}' but does not define it"
             if what == "child":
                 message = f"the child group '{name}' is not defined in this file"
-            faults.append(Diagnostic("undefined-group", message, origin, length=len(name), help=hint))
-        if faults:
-            raise InventoryError(faults)
+            errors.append(Diagnostic("undefined-group", message, origin, length=len(name), help=hint))
+        if errors:
+            raise InventoryError(errors)

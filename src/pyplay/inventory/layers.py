@@ -1,4 +1,7 @@
-"""The layers of variables that inventory and vars files give a host, stacked and not merged.
+"""Collect the variables that a host gets from the inventory and from `group_vars` and `host_vars`.
+
+The result is a stack of mappings, called layers, in order of precedence. They are not merged, so that hosts can share
+the layers of their groups.
 
 Source: Ansible documentation, "Understanding variable precedence", levels 3 to 10.
 """
@@ -33,20 +36,26 @@ def host_layers(
     inventory: Inventory,
     host: Host,
     playbook_vars: Sequence[VarsSource] = (),
-    around: Sequence[VarsSource] | None = None,
+    inventory_vars: Sequence[VarsSource] | None = None,
 ) -> list[Layer]:
-    """Return the variables of `host` as mappings, lowest precedence first.
+    """Return the variables of `host` as a list of mappings, lowest precedence first.
 
-    By default: group variables of the inventory (parents before children) < group_vars/all next to the inventory < next
-    to the playbook < other group_vars next to the inventory < next to the playbook < host variables of the inventory <
-    host_vars next to the inventory < next to the playbook. Of several directories of the playbook the last one wins.
-    The mappings are shared: do not change them. `around` replaces the files next to the inventory.
+    The default order is:
+
+    1. group variables in the inventory itself, parents before children
+    2. `group_vars/all` next to the inventory, then next to the playbook
+    3. other `group_vars` next to the inventory, then next to the playbook
+    4. host variables in the inventory itself
+    5. `host_vars` next to the inventory, then next to the playbook
+
+    If `playbook_vars` has several directories, the last one wins. `inventory_vars`, if given, is used instead of the
+    files next to the inventory. The mappings are shared, so do not change them.
     """
-    around = inventory.vars_files if around is None else around
-    layers = list(group_layers(inventory, host, playbook_vars, around))
+    inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
+    layers = list(group_layers(inventory, host, playbook_vars, inventory_vars))
     if host.vars:
         layers.append(host.vars)
-    for files in (*around, *playbook_vars):
+    for files in (*inventory_vars, *playbook_vars):
         values = files.host(host.name)
         if values:
             layers.append(values)
@@ -57,42 +66,42 @@ def group_layers(
     inventory: Inventory,
     host: Host,
     playbook_vars: Sequence[VarsSource] = (),
-    around: Sequence[VarsSource] | None = None,
+    inventory_vars: Sequence[VarsSource] | None = None,
 ) -> tuple[Layer, ...]:
     """Return the layers that `host` has from its groups, computed once for all hosts with the same groups."""
     cache = inventory.cache()
-    around = inventory.vars_files if around is None else around
-    key = ("layers", host.groups, tuple(map(id, playbook_vars)), len(around))
+    inventory_vars = inventory.vars_files if inventory_vars is None else inventory_vars
+    key = ("layers", host.groups, tuple(map(id, playbook_vars)), len(inventory_vars))
     cached: tuple[Any, tuple[Layer, ...]] | None = cache.get(key)
     if cached is None:
-        # the cache holds `playbook_vars` too, so that no id can be taken by another object meanwhile
+        # The entry keeps `playbook_vars` alive, so that the ids in the key cannot be reused by other objects.
         cached = cache[key] = (
             playbook_vars,
-            tuple(_stack(inventory, inventory.groups_of(host), playbook_vars, around)),
+            tuple(_stack(inventory, inventory.groups_of(host), playbook_vars, inventory_vars)),
         )
     return cached[1]
 
 
 def _stack(
-    inventory: Inventory, groups: list[Group], playbook_vars: Sequence[VarsSource], around: Sequence[VarsSource]
+    inventory: Inventory, groups: list[Group], playbook_vars: Sequence[VarsSource], inventory_vars: Sequence[VarsSource]
 ) -> list[Layer]:
     top = [group for group in groups if group.name == "all"]
     others = [group for group in groups if group.name != "all"]
     layers: dict[str, list[Layer | None]] = {
         "all_inventory": [group.vars for group in top],
         "groups_inventory": [group.vars for group in others],
-        "all_plugins_inventory": [files.group("all") for files in around],
+        "all_plugins_inventory": [files.group("all") for files in inventory_vars],
         "all_plugins_play": [files.group("all") for files in playbook_vars],
-        "groups_plugins_inventory": [files.group(group.name) for files in around for group in others],
+        "groups_plugins_inventory": [files.group(group.name) for files in inventory_vars for group in others],
         "groups_plugins_play": [files.group(group.name) for files in playbook_vars for group in others],
     }
-    layers["plugins_by_group"] = _by_group(groups, [*around, *playbook_vars])
+    layers["plugins_by_group"] = _by_group(groups, [*inventory_vars, *playbook_vars])
     return [layer for name in inventory.precedence for layer in layers.get(name, ()) if layer]
 
 
 def _by_group(groups: list[Group], files: list[VarsSource]) -> list[Layer | None]:
     """Return all group_vars, group by group instead of directory by directory."""
-    return [each.group(group.name) for group in groups for each in files]
+    return [source.group(group.name) for group in groups for source in files]
 
 
 def merged(layers: Sequence[Layer], *, merging: bool = False) -> dict[str, Any]:

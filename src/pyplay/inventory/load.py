@@ -1,4 +1,4 @@
-"""From inventory sources to an inventory.
+"""Read the inventory sources and build the `Inventory`.
 
 Source: Ansible user guide, "Using multiple inventory sources", and the settings of section `inventory`.
 """
@@ -14,7 +14,7 @@ from pyplay.diagnostics.errors import AuthorError, InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.inventory.context import ParseContext
 from pyplay.inventory.model import INVALID_IN_GROUP_NAMES, LOCALHOST_NAMES, Inventory
-from pyplay.inventory.parsers import NO_PLUGIN_KEY, PLACED, find_parser, is_program
+from pyplay.inventory.parsers import NO_PLUGIN_KEY, SELF_MARKING_PARSERS, find_parser, is_program
 from pyplay.inventory.varfiles import VarsFiles
 from pyplay.source import outside
 from pyplay.source.paths import suffix
@@ -30,7 +30,7 @@ if TYPE_CHECKING:
 
 _VARS_DIRS = ("group_vars", "host_vars", "vars_plugins")
 _YAML_STARTS = ("{", "---", "all:")
-"""How an inventory without extension begins if it is more likely YAML (or JSON) than INI."""
+"""An inventory without an extension that starts like this is more likely YAML (or JSON) than INI."""
 
 
 def load_inventory(
@@ -45,12 +45,12 @@ def load_inventory(
     find_plugin: Callable[[str], SourceParser | None] | None = None,
     fresh: bool = False,
 ) -> Inventory:
-    """Return the inventory that `sources` describe, read in this order, later values winning.
+    """Read `sources` in order and return the inventory. Values from later sources win.
 
-    A source is a file, a directory or a list of hosts with a comma; relative paths count from `basedir`. `render` is
-    for the plugins that make groups and variables from expressions; `find_plugin` returns the parsers of third-party
-    plugins; `fresh` bypasses plugin caches. An unreadable source causes a warning, or an InventoryError if the settings
-    say so.
+    A source is a file, a directory or a comma-separated list of hosts. Relative paths start at `basedir`. `render` is
+    needed by plugins that evaluate expressions. `find_plugin` returns the parser of a third-party plugin. `fresh`
+    bypasses the caches of plugins. An unreadable source causes a warning, or an InventoryError if the settings demand
+    that.
     """
     inventory = Inventory(
         precedence=settings.precedence,
@@ -68,15 +68,15 @@ def load_inventory(
         find_plugin or (lambda _name: None),
         fresh,
     )
-    loader = _Loader(context, basedir)
+    loader = _InventoryLoader(context, basedir)
     for source in sources:
         loader.add(source)
-    inventory.settle_adopted()
+    inventory.unlink_adopted()
     loader.finish()
     return inventory
 
 
-class _Loader:
+class _InventoryLoader:
     """Reads sources one by one into the inventory of `context`."""
 
     def __init__(self, context: ParseContext, basedir: str) -> None:
@@ -102,11 +102,11 @@ class _Loader:
         return os.path.normpath(os.path.join(self.basedir, outside.expanduser(source)))  # noqa: PTH118  # str paths
 
     def add_vars_files(self, directory: str) -> None:
-        """Take the `group_vars` and `host_vars` in `directory` into account, once."""
+        """Register the `group_vars` and `host_vars` in `directory`, unless they are registered already."""
         if not self.context.settings.reads_vars_files:
             return
-        known = {files.basedir for files in self.inventory.vars_files}
-        if directory in known or not outside.is_dir(directory):
+        directories = {files.basedir for files in self.inventory.vars_files}
+        if directory in directories or not outside.is_dir(directory):
             return
         context = self.context
         self.inventory.vars_files.append(
@@ -124,10 +124,12 @@ class _Loader:
         """Read a file, or a directory's entries in name order; return whether anything could be read."""
         if not outside.is_dir(path):
             return self.parse_one(path, where=path)
-        done = [self.add_path(os.path.join(path, name)) for name in sorted(outside.listdir(path)) if self.wanted(name)]  # noqa: PTH118  # plain text
-        return any(done)
+        results = [
+            self.add_path(os.path.join(path, name)) for name in sorted(outside.listdir(path)) if self.is_source(name)
+        ]  # noqa: PTH118  # plain text
+        return any(results)
 
-    def wanted(self, name: str) -> bool:
+    def is_source(self, name: str) -> bool:
         """Whether an entry of an inventory directory is a source."""
         if name.startswith(".") or name.endswith(self.context.settings.inventory_ignore_extensions):
             return False
@@ -136,7 +138,10 @@ class _Loader:
         return not (self.ignored and self.ignored.search(name))
 
     def parse_one(self, source: str, where: str | None) -> bool:
-        """Try the enabled parsers in turn on `source`; `where` is the file that its hosts are from."""
+        """Try each enabled parser on `source`, and return whether one succeeded.
+
+        `where` becomes the `inventory_file` of the hosts.
+        """
         reasons: list[tuple[str, Diagnostic]] = []
         for name in self.context.settings.inventory_enabled:
             parser = find_parser(name, self.context)
@@ -156,43 +161,47 @@ class _Loader:
     def attempt(
         self, name: str, parser: SourceParser, source: str, where: str | None, reasons: list[tuple[str, Diagnostic]]
     ) -> bool:
-        """Try one parser; its warnings count only if it succeeds."""
+        """Try one parser and return whether it succeeded. If so, report its warnings, else add to `reasons`."""
         warnings: list[Diagnostic] = []
         try:
             fragment = parser.parse(source, replace(self.context, on_warning=warnings.append))
-            if name not in PLACED:
-                fragment.mark_options()
+            if name not in SELF_MARKING_PARSERS:
+                fragment.trust_option_values()
             fragment.merge_into(self.inventory, where)
         except AuthorError as error:
-            reasons.extend((name, fault) for fault in error.diagnostics)
+            reasons.extend((name, diagnostic) for diagnostic in error.diagnostics)
             return False
         for warning in warnings:
             self.context.on_warning(warning)
-        for odd, origin in fragment.odd_names():
-            if odd in RESERVED:
-                self.context.on_warning(reserved_variable(odd, origin))
+        for variable, origin in fragment.bad_variable_names():
+            if variable in RESERVED:
+                self.context.on_warning(reserved_variable(variable, origin))
                 continue
-            self.context.on_warning(deprecated("variable-name", {"name": odd}, origin, len(odd) if origin else 0))
+            self.context.on_warning(
+                deprecated("variable-name", {"name": variable}, origin, len(variable) if origin else 0)
+            )
         return True
 
     def report_unparsed(self, source: str, reasons: list[tuple[str, Diagnostic]]) -> None:
-        """Warn that nothing could read `source`, with every parser's reason; an error if the settings say so."""
+        """Warn that no parser could read `source`, or raise InventoryError if the settings demand that."""
         text, _secret = self.context.texts.get(source, ("", False))
-        fault = unparsed(source, reasons, text)
+        diagnostic = _unparsed_warning(source, reasons, text)
         if self.context.settings.inventory_any_unparsed_is_failed:
-            raise InventoryError([replace(fault, severity=Severity.ERROR)])
-        self.context.on_warning(fault)
+            raise InventoryError([replace(diagnostic, severity=Severity.ERROR)])
+        self.context.on_warning(diagnostic)
 
     def finish(self) -> None:
         """Report the problems that concern the inventory as a whole."""
         settings, on_warning = self.context.settings, self.context.on_warning
         if not self.parsed:
             message = "no inventory was parsed, so only the implicit localhost is available"
-            fault = Diagnostic("no-inventory", message, severity=Severity.WARNING, help="specify an inventory with -i")
+            diagnostic = Diagnostic(
+                "no-inventory", message, severity=Severity.WARNING, help="specify an inventory with -i"
+            )
             if settings.inventory_unparsed_is_failed:
-                raise InventoryError([replace(fault, severity=Severity.ERROR)])
+                raise InventoryError([replace(diagnostic, severity=Severity.ERROR)])
             if settings.inventory_unparsed_warning:
-                on_warning(fault)
+                on_warning(diagnostic)
         local = [name for name in LOCALHOST_NAMES if name in self.inventory.hosts]
         if len(local) > 1:
             message = f"several hosts refer to this machine: {', '.join(local)}"
@@ -201,8 +210,8 @@ class _Loader:
             if name in self.inventory.hosts:
                 message = f"'{name}' is the name of both a group and a host"
                 on_warning(Diagnostic("name-twice", message, severity=Severity.WARNING, help="rename one of them"))
-        odd = [name for name in self.inventory.groups if not (name.isidentifier() and name.isascii())]
-        invalid = [name for name in odd if INVALID_IN_GROUP_NAMES.search(name)]
+        suspects = [name for name in self.inventory.groups if not (name.isidentifier() and name.isascii())]
+        invalid = [name for name in suspects if INVALID_IN_GROUP_NAMES.search(name)]
         if invalid and settings.force_valid_group_names == "never":
             names = ", ".join(invalid[:5]) + (", …" if len(invalid) > 5 else "")
             message = f"some group names are not valid variable names: {names}"
@@ -210,7 +219,7 @@ class _Loader:
             on_warning(Diagnostic("group-name", message, severity=Severity.WARNING, help=hint))
 
 
-def unparsed(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "") -> Diagnostic:
+def _unparsed_warning(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "") -> Diagnostic:
     """Return the warning for a source with this `text` that no parser accepts.
 
     It shows the error from the parser that was most likely intended.
@@ -218,41 +227,41 @@ def unparsed(source: str, reasons: list[tuple[str, Diagnostic]], text: str = "")
     if not outside.exists(source) and "," not in source:
         message = f"the inventory source {source} does not exist"
         return Diagnostic("unparsed-inventory", message, Origin(source), severity=Severity.WARNING)
-    notes = tuple(f"{name}: {_place(fault)}{fault.message}" for name, fault in reasons)
-    meant = _most_likely(source, reasons, looks_like_yaml=text.lstrip().startswith(_YAML_STARTS))
+    notes = tuple(f"{name}: {_line_prefix(diagnostic)}{diagnostic.message}" for name, diagnostic in reasons)
+    likeliest = _most_likely(source, reasons, looks_like_yaml=text.lstrip().startswith(_YAML_STARTS))
     return Diagnostic(
         "unparsed-inventory",
-        f"{source} cannot be read as an inventory" + (f": {meant.message}" if meant else ""),
-        meant.origin if meant else Origin(source),
-        length=meant.length if meant else 0,
-        label=meant.label if meant else "",
-        help=meant.help if meant else "",
+        f"{source} cannot be read as an inventory" + (f": {likeliest.message}" if likeliest else ""),
+        likeliest.origin if likeliest else Origin(source),
+        length=likeliest.length if likeliest else 0,
+        label=likeliest.label if likeliest else "",
+        help=likeliest.help if likeliest else "",
         severity=Severity.WARNING,
-        notes=(*(meant.notes if meant else ()), *notes),
+        notes=(*(likeliest.notes if likeliest else ()), *notes),
     )
 
 
 def _most_likely(source: str, reasons: list[tuple[str, Diagnostic]], *, looks_like_yaml: bool) -> Diagnostic | None:
-    """Return the reason to show first.
+    """Return the error of the parser that the user most likely intended.
 
-    In order of preference: from the plugin that the file names, from the YAML parser, or the last one with a line
-    number.
+    That is the plugin that the file names, or else the parser that the file's content or extension suggests, or else
+    the last parser whose error has a line number.
     """
     if not reasons:
         return None
-    named = dict(reversed(reasons))
-    if "auto" in named and named["auto"].code != NO_PLUGIN_KEY:
-        return named["auto"]  # the file says which plugin it is for
-    if "yaml" in named and looks_like_yaml:
-        return named["yaml"]
+    by_parser = dict(reversed(reasons))
+    if "auto" in by_parser and by_parser["auto"].code != NO_PLUGIN_KEY:
+        return by_parser["auto"]  # the file says which plugin it is for
+    if "yaml" in by_parser and looks_like_yaml:
+        return by_parser["yaml"]
     end = suffix(source)
     for name, suffixes in (("yaml", (".yml", ".yaml", ".json")), ("toml", (".toml",)), ("script", ("",))):
-        if name in named and end in suffixes and (name != "script" or outside.access(source, os.X_OK)):
-            return named[name]
-    placed = [fault for _, fault in reasons if fault.origin and fault.origin.line]
-    return placed[-1] if placed else reasons[-1][1]
+        if name in by_parser and end in suffixes and (name != "script" or outside.access(source, os.X_OK)):
+            return by_parser[name]
+    located = [diagnostic for _, diagnostic in reasons if diagnostic.origin and diagnostic.origin.line]
+    return located[-1] if located else reasons[-1][1]
 
 
-def _place(fault: Diagnostic) -> str:
-    origin = fault.origin
+def _line_prefix(diagnostic: Diagnostic) -> str:
+    origin = diagnostic.origin
     return f"line {origin.line}: " if origin and origin.line else ""

@@ -21,10 +21,11 @@ NO_VARS: Mapping[str, Any] = MappingProxyType({})
 
 @dataclass(slots=True)
 class Host:
-    """One host. `groups` are the groups that name it (in order), `source` is the inventory source that first did.
+    """One host.
 
-    `implicit` marks the localhost that no inventory names. In large inventories most hosts have no variables and the
-    same groups as their neighbours; they share both objects to save time and memory.
+    `groups` are the groups that list the host directly, in order. `source` is the inventory source that first listed
+    it. `implicit` marks the localhost that exists although no inventory lists it. To save time and memory, hosts
+    without variables share `NO_VARS`, and hosts with the same groups share the `groups` tuple.
     """
 
     name: str
@@ -34,7 +35,7 @@ class Host:
     implicit: bool = False
 
     def own_vars(self) -> SourceMap:
-        """Return this host's own mutable variables."""
+        """Return the host's variables as a mapping that is safe to change, replacing a shared mapping if necessary."""
         variables = self.vars
         if not isinstance(variables, SourceMap):
             self.vars = variables = SourceMap(variables)
@@ -53,7 +54,10 @@ class Host:
 
 @dataclass(slots=True)
 class Group:
-    """One group. `hosts` and `children` are names in the order they were added; `priority` breaks ties of depth."""
+    """One group. `hosts` and `children` hold names, in the order in which they were added.
+
+    If two groups have the same depth, the variables of the group with the higher `priority` win.
+    """
 
     name: str
     vars: SourceMap = field(default_factory=SourceMap)

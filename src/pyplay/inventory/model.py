@@ -1,7 +1,7 @@
 """The inventory: all hosts and groups of a run.
 
-Hosts and groups refer to each other by name, through the inventory: all of it is plain data that pickles flat, and a
-fragment of an inventory can be copied without dragging the whole along.
+Hosts and groups refer to each other by name, not by reference. This keeps pickling cheap, which matters because the
+controller sends the inventory to the workers. It also means that one host or group can be copied without the rest.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.cycles import cycle_notes, format_cycle
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
-from pyplay.inventory.hosts import Hosts, Kind
+from pyplay.inventory.hosts import Hosts, HostStub
 from pyplay.inventory.members import NO_VARS, Group, Host
 from pyplay.inventory.packing import pack, unpack
 from pyplay.source.combining import add_vars
@@ -43,13 +43,15 @@ PRECEDENCE = (
 
 
 class Inventory:
-    """All hosts and groups of a run. `all` and `ungrouped` always exist.
+    """All hosts and groups of a run. The groups `all` and `ungrouped` always exist.
 
-    `version` counts changes of membership and group variables; cached values are valid while it is unchanged.
-    `vars_files` are the `group_vars`/`host_vars` next to the inventory sources, in the order of the sources;
-    `precedence` orders the layers of group variables; with `replace_invalid` characters that make a group's name
-    unusable as a variable become `_`. `mismatch` is the response to a pattern that matches nothing: `warning`, `error`
-    or `ignore`.
+    Attributes:
+        version: Incremented whenever membership or group variables change. Cached values are valid for one version.
+        vars_files: The `group_vars` and `host_vars` next to the inventory sources, in the order of the sources.
+        precedence: The order of the layers of group variables.
+        merging: Whether `hash_behaviour` is `merge`.
+        replace_invalid: Whether characters that are invalid in a variable name are replaced by `_` in group names.
+        mismatch: What to do about a pattern that matches nothing: `warning`, `error` or `ignore`.
     """
 
     def __init__(
@@ -92,19 +94,19 @@ class Inventory:
     # -- reading
 
     def cache(self) -> dict[Any, Any]:
-        """Return the mapping for values computed from this version of the inventory; it is emptied by every change."""
+        """Return a dict in which callers can cache values derived from the inventory. Every change empties it."""
         if self._cache_version != self.version:
             self._cache = {}
             self._cache_version = self.version
         return self._cache
 
     def localhost(self, name: str = "localhost") -> Host | None:
-        """Return the implicit host `name`, or None if the inventory itself has a host of one of the controller's names.
+        """Return the implicit localhost under `name`, or None if the inventory lists a localhost of its own.
 
-        It is in no group but those that group_by puts it into, yet sees the variables of `all`; it runs modules
-        locally with pyplay's own Python.
+        The implicit localhost belongs to no group unless `group_by` adds it to one, but it does get the variables of
+        `all`. It runs modules locally, with the Python that runs pyplay.
         """
-        if name not in LOCALHOST_NAMES or any(known in self.hosts for known in LOCALHOST_NAMES):
+        if name not in LOCALHOST_NAMES or any(alias in self.hosts for alias in LOCALHOST_NAMES):
             return None
         if name not in self._implicit:
             values = {"ansible_connection": Trusted("local"), "ansible_python_interpreter": Trusted(sys.executable)}
@@ -114,15 +116,15 @@ class Inventory:
     def get_host(self, name: str) -> Host | None:
         """Return the host `name`, or None if there is none.
 
-        As in Ansible, a missing localhost name resolves to the first such name in the inventory, or else to the
-        implicit localhost.
+        As in Ansible, `localhost`, `127.0.0.1` and `::1` are interchangeable. If the requested one is missing, this
+        returns the first of them that the inventory lists, or else the implicit localhost.
         """
         if name in self.hosts:
             return self.hosts[name]
         if name not in LOCALHOST_NAMES:
             return None
-        named = next((known for known in self.hosts if known in LOCALHOST_NAMES), None)
-        return self.hosts[named] if named else self.localhost(name)
+        listed = next((host_name for host_name in self.hosts if host_name in LOCALHOST_NAMES), None)
+        return self.hosts[listed] if listed else self.localhost(name)
 
     def groups_of(self, host: Host) -> list[Group]:
         """Return all groups of `host`, ancestors included, in the order in which their variables are merged.
@@ -138,14 +140,14 @@ class Inventory:
         return groups
 
     def group_names(self, host: Host) -> list[str]:
-        """Return the sorted names of all groups of `host` but `all` (the magic variable `group_names`)."""
+        """Return the sorted names of the groups of `host`, except `all` (the magic variable `group_names`)."""
         return sorted(group.name for group in self.groups_of(host) if group.name != "all")
 
     def hosts_in(self, name: str) -> list[str]:
-        """Return the names of all hosts of the group `name` and its descendants, parents' own hosts first.
+        """Return the names of all hosts in the group `name` and its descendants, a parent's own hosts first.
 
-        The list is shared: do not change it. Empty for a group that does not exist. The implicit localhost may be in
-        any group but `all`.
+        The list is shared, so do not change it. It is empty if the group does not exist. The implicit localhost can be
+        in any group except `all`.
         """
         cache = self.cache()
         key = ("hosts", name)
@@ -154,8 +156,8 @@ class Inventory:
             members: dict[str, None] = {}
             for group in self.descendants(name):
                 members.update(self.groups[group].hosts)
-            outside = name == "all" and self._implicit  # hosts that are in some group, and yet not in this one
-            names = cache[key] = [host for host in members if host in self.hosts] if outside else list(members)
+            drop_implicit = name == "all" and self._implicit  # the implicit localhost is never in `all`
+            names = cache[key] = [host for host in members if host in self.hosts] if drop_implicit else list(members)
         return names
 
     def descendants(self, name: str) -> list[str]:
@@ -189,7 +191,7 @@ class Inventory:
         return by_group
 
     def group_name(self, name: str) -> str:
-        """Return the name under which a group written as `name` is kept."""
+        """Return the name under which the group `name` is stored, with invalid characters replaced if configured."""
         return INVALID_IN_GROUP_NAMES.sub("_", name) if self.replace_invalid else name
 
     # -- changing
@@ -203,10 +205,10 @@ class Inventory:
         port: int | None = None,
         source: str | None = None,
     ) -> Host:
-        """Add the host `name` (or the groups and variables to a host that exists); missing groups are made.
+        """Add the host `name`, or add `groups` and `variables` to it if it exists. Missing groups are created.
 
-        `port` is the port written after the name, and applies only to a new host. A host in no other group than `all`
-        is in `ungrouped`.
+        `port` is the port written after the name, and applies only to a new host. A host whose only group is `all` is
+        also put in `ungrouped`.
         """
         host = self.ensure_host(name, dict(variables or {}), port=port, source=source)
         for written in groups:
@@ -214,15 +216,16 @@ class Inventory:
             if group not in self.groups:
                 self.add_group(group)
             self.join(group, (name,))
-        self.settle_ungrouped((name,))
+        self.update_ungrouped((name,))
         return host
 
     def ensure_host(
         self, name: str, variables: Mapping[str, Any] | None, *, port: int | None = None, source: str | None = None
     ) -> Host:
-        """Return the host `name`, made in no group if it is new (see `settle_ungrouped`), with `variables` merged in.
+        """Return the host `name` with `variables` merged in, creating the host if necessary.
 
-        A SourceMap becomes the mapping of a new host itself: the caller must not reuse it.
+        A new host is in no group until `update_ungrouped` is called. If `variables` is a SourceMap, a new host stores
+        it without a copy, so the caller must not reuse it.
         """
         if name not in self.hosts:
             self.version += 1
@@ -234,15 +237,15 @@ class Inventory:
     def ensure_hosts(
         self, hosts: Mapping[str, Mapping[str, Any]], ports: Mapping[str, int], source: str | None
     ) -> None:
-        """Make all `hosts`, given with their variables, as `ensure_host` does."""
-        known = self.hosts
-        unknown = [name for name in hosts if name not in known] if known else list(hosts)
-        known.add_alike(unknown, Kind(source=source))
+        """Do what `ensure_host` does for many hosts at once. `hosts` maps each name to its variables."""
+        existing = self.hosts
+        new_names = [name for name in hosts if name not in existing] if existing else list(hosts)
+        existing.add_many(new_names, HostStub(source=source))
         configured = dict.fromkeys([*(name for name, variables in hosts.items() if variables is not NO_VARS), *ports])
-        new = set(unknown) if configured else set[str]()
+        new = set(new_names) if configured else set[str]()
         for name in configured:
             if name in new:
-                known[name] = Host(name, _first_vars(hosts[name], ports.get(name)), source=source)
+                existing[name] = Host(name, _first_vars(hosts[name], ports.get(name)), source=source)
             else:
                 self.ensure_host(name, hosts[name])
         self.version += 1
@@ -250,33 +253,33 @@ class Inventory:
     def join(self, group: str, hosts: Iterable[str]) -> None:
         """Put existing `hosts` into the existing `group`, in this order."""
         members = self.groups[group].hosts
-        fresh = [name for name in hosts if name not in members] if members else list(hosts)
-        for name in fresh:
+        new_members = [name for name in hosts if name not in members] if members else list(hosts)
+        for name in new_members:
             members[name] = None
-        for name in [name for name in fresh if name not in self.hosts] if self._implicit else ():
+        for name in [name for name in new_members if name not in self.hosts] if self._implicit else ():
             host = self._implicit[name]
             host.groups = (*host.groups, group)
-            fresh.remove(name)
-        self.hosts.put_into(group, fresh)
+            new_members.remove(name)
+        self.hosts.add_to_group(group, new_members)
         self.version += 1
 
-    def settle_ungrouped(self, hosts: Collection[str]) -> None:
+    def update_ungrouped(self, hosts: Collection[str]) -> None:
         """Put the `hosts` that are in no group but `all` into `ungrouped`, and take the others out of it."""
-        loose: list[str] = []
-        settled: Host | Kind | None = None
-        for name, held in zip(hosts, self.hosts.held(hosts), strict=True):
-            if held is settled:
+        ungrouped: list[str] = []
+        unchanged: Host | HostStub | None = None
+        for name, entry in zip(hosts, self.hosts.entries(hosts), strict=True):
+            if entry is unchanged:
                 continue
-            groups = held.groups
+            groups = entry.groups
             grouped = len(groups) > ("all" in groups) + ("ungrouped" in groups)
             if grouped and "ungrouped" in groups:
                 self.hosts[name].groups = tuple(group for group in groups if group != "ungrouped")
                 self.groups["ungrouped"].hosts.pop(name, None)
             elif grouped or "ungrouped" in groups:
-                settled = held  # and so are all that are of this kind
+                unchanged = entry  # other hosts that share this stub need no change either
             else:
-                loose.append(name)
-        self.join("ungrouped", loose)
+                ungrouped.append(name)
+        self.join("ungrouped", ungrouped)
 
     def add_group(
         self,
@@ -300,21 +303,22 @@ class Inventory:
         return group
 
     def add_child(self, parent: str, child: str, *, origin: Origin | None = None, adopt: bool = True) -> bool:
-        """Make the group `child` a child of the group `parent`; both are made if missing.
+        """Make the group `child` a child of the group `parent`, and return whether this link is new.
 
-        A group that is a child of `all` by now stays one, as in Ansible; with `adopt` false the caller must give
-        `parent` a parent. Returns whether the link is new. Raises InventoryError naming the cycle if `child` is an
-        ancestor of `parent`.
+        Missing groups are created. As in Ansible, a group that is already a child of `all` stays one. If `adopt` is
+        true, a `parent` without a parent of its own becomes a child of `all`. Otherwise the caller must take care of
+        that.
+        Raises InventoryError, naming the cycle, if `child` is an ancestor of `parent`.
         """
-        known = self.groups.get(child)
+        existing = self.groups.get(child)
         if parent == "all":
             self._adopted.pop(child, None)
-        if known is not None and parent in known.parents:
+        if existing is not None and parent in existing.parents:
             return False
-        path = [parent] if parent == child else self._path(child, parent) if known and known.children else []
+        path = [parent] if parent == child else self._path(child, parent) if existing and existing.children else []
         if path:
-            named = [origin, *(self.groups[above].children[below] for above, below in pairwise(path))]
-            raise InventoryError([cycle_fault(path, named)])
+            origins = [origin, *(self.groups[above].children[below] for above, below in pairwise(path))]
+            raise InventoryError([_cycle_diagnostic(path, origins)])
         self.ensure_group(parent)
         self.ensure_group(child)
         self._link(parent, child, origin)
@@ -332,7 +336,7 @@ class Inventory:
         self.version += 1
 
     def ensure_group(self, name: str) -> Group:
-        """Return the group `name`, made without any parent if it is new; see `adopt_orphans`."""
+        """Return the group `name`, creating it if necessary. A new group has no parent until `adopt_orphans`."""
         group = self.groups.get(name)
         if group is None:
             group = self.groups[name] = Group(name)
@@ -346,8 +350,8 @@ class Inventory:
                 self._link("all", name)
                 self._adopted[name] = None
 
-    def settle_adopted(self) -> None:
-        """Take groups out of `all` that got another parent after `adopt_orphans`; call when all sources are read."""
+    def unlink_adopted(self) -> None:
+        """Undo `adopt_orphans` for the groups that later got a real parent. Call this after all sources are read."""
         top = self.groups["all"].children
         self.undo_groups(
             (), [("all", name) for name in self._adopted if name in top and len(self.groups[name].parents) > 1]
@@ -368,7 +372,7 @@ class Inventory:
         self.version += 1
 
     def set_priority(self, name: str, value: object, origin: Origin | None = None) -> None:
-        """Set a group's priority; at equal depth, the highest wins. Raises InventoryError unless it is an integer."""
+        """Set a group's `ansible_group_priority`. Raises InventoryError unless `value` is an integer."""
         self.groups[name].priority = _priority(value, name, origin)
         self.version += 1
 
@@ -400,9 +404,9 @@ class Inventory:
         ancestry["all"] = None
         queue = list(ancestry)
         for name in queue:
-            fresh = [parent for parent in self.groups[name].parents if parent not in ancestry]
-            ancestry.update(dict.fromkeys(fresh))
-            queue.extend(fresh)
+            new_parents = [parent for parent in self.groups[name].parents if parent not in ancestry]
+            ancestry.update(dict.fromkeys(new_parents))
+            queue.extend(new_parents)
         return sorted((self.groups[name] for name in ancestry), key=lambda g: (self.depth(g.name), g.priority, g.name))
 
     def _depths(self) -> dict[str, int]:
@@ -419,7 +423,7 @@ class Inventory:
 
 
 def _first_vars(variables: Mapping[str, Any] | None, port: int | None) -> Mapping[str, Any]:
-    """Return the variables of a new host, reusing a mapping that a parser created for it alone."""
+    """Return the variables for a new host. A SourceMap is used as it is, since parsers create one per host."""
     if port is None and isinstance(variables, SourceMap):
         return variables
     if port is None and not variables:
@@ -443,10 +447,11 @@ def merge_vars(
         target.key_origins.update(origins)
 
 
-def cycle_fault(path: list[str], origins: list[Origin | None]) -> Diagnostic:
-    """Return the diagnostic for groups that contain each other; `path` leads from a group down to its new parent.
+def _cycle_diagnostic(path: list[str], origins: list[Origin | None]) -> Diagnostic:
+    """Return the error for groups that contain each other.
 
-    `origins` are the places where the parent names the group, and where each of `path` names the next.
+    `path` leads from a group down to the descendant that was about to become its parent. `origins` holds the location
+    of that new link, followed by the location of each link along `path`.
     """
     names = [path[-1], *path]
     message = (

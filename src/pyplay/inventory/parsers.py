@@ -1,4 +1,4 @@
-"""The kinds of inventory sources, by the names that the setting `inventory.enable_plugins` knows them by."""
+"""The built-in parsers of inventory sources, under the names that the setting `enable_plugins` uses."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from pyplay.diagnostics.errors import InventoryError
 from pyplay.diagnostics.model import Diagnostic, Origin
 from pyplay.inventory.fragment import Fragment
-from pyplay.inventory.ranges import RangeFault, expand_host, is_ipv6, split_port
+from pyplay.inventory.ranges import HostRangeError, expand_host, is_ipv6, split_port
 from pyplay.source import outside
 from pyplay.source.paths import suffix
 from pyplay.source.prefixes import BUILTIN_PREFIX, short_name
@@ -18,7 +18,7 @@ from pyplay.startup.dataclass import dataclass
 from pyplay.startup.late_modules import late_modules
 
 with late_modules("pyplay.inventory.ini", "pyplay.inventory.tree", "pyplay.inventory.trust"):
-    from pyplay.inventory import ini, tree, trust  # a source is of one kind
+    from pyplay.inventory import ini, tree, trust  # most runs need only one of these
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -30,15 +30,15 @@ NO_PLUGIN_KEY = "no-plugin-key"
 
 
 @dataclass(frozen=True, slots=True)
-class Parser:
-    """A kind of source made of two functions."""
+class _FunctionParser:
+    """A `SourceParser` made of two plain functions."""
 
-    is_mine: Callable[[str, ParseContext], bool]
+    can_read: Callable[[str, ParseContext], bool]
     read: Callable[[str, ParseContext], Fragment]
 
     def accepts(self, source: str, context: ParseContext, /) -> bool:
         """See `SourceParser`."""
-        return self.is_mine(source, context)
+        return self.can_read(source, context)
 
     def parse(self, source: str, context: ParseContext, /) -> Fragment:
         """See `SourceParser`."""
@@ -74,7 +74,7 @@ def _is_host_list(source: str, _context: ParseContext) -> bool:
 
 
 def _parse_host_list(source: str, _context: ParseContext) -> Fragment:
-    """Read `host1,host2:22,`: no ranges."""
+    """Parse a list such as `host1,host2:22,`. Ranges are not expanded."""
     result = Fragment()
     group = result.group("ungrouped")
     for text in filter(None, map(str.strip, source.split(","))):
@@ -84,13 +84,13 @@ def _parse_host_list(source: str, _context: ParseContext) -> Fragment:
 
 
 def _parse_advanced_host_list(source: str, _context: ParseContext) -> Fragment:
-    """Read `host[1:10],other`: with ranges."""
+    """Parse a list such as `host[1:10],other`, expanding ranges."""
     result = Fragment()
     group = result.group("ungrouped")
     for text in filter(None, map(str.strip, source.split(","))):
         try:
             names, port = ([text], None) if is_ipv6(text) else expand_host(text)
-        except RangeFault as error:
+        except HostRangeError as error:
             raise InventoryError([Diagnostic("host-range", str(error), Origin("<host list>"))]) from error
         for name in names:
             result.add_host(name, group, port)
@@ -107,7 +107,7 @@ def _has_interpreter(source: str) -> bool:
 
 
 def is_program(source: str) -> bool:
-    """Whether `source` can only be meant as a program: executable, and naming its interpreter."""
+    """Whether `source` is clearly a program: it is executable and starts with `#!`."""
     return outside.is_file(source) and outside.access(source, os.X_OK) and _has_interpreter(source)
 
 
@@ -118,7 +118,7 @@ def _parse_script(source: str, context: ParseContext) -> Fragment:
 
 
 def _is_yaml(source: str, context: ParseContext) -> bool:
-    """Whether `source` may be YAML (JSON is): by its extension, or because it has none."""
+    """Whether `source` may be YAML or JSON, because it has a matching extension or none at all."""
     end = suffix(source)
     return _is_file(source, context) and (not end or end in context.settings.inventory_yaml_extensions)
 
@@ -130,7 +130,7 @@ def _is_plugin_config(source: str, context: ParseContext) -> bool:
 def _parse_yaml(source: str, context: ParseContext) -> Fragment:
     data = document(source, context)
     if isinstance(data, SourceMap) and "plugin" in data:
-        raise _fault(
+        raise _error(
             "a file with a 'plugin' key is a plugin configuration, not an inventory",
             tree.key_origin(data, "plugin", source),
         )
@@ -158,9 +158,9 @@ def _parse_toml(source: str, context: ParseContext) -> Fragment:
     try:
         data = tomllib.loads(text)
     except tomllib.TOMLDecodeError as error:
-        raise _fault(f"invalid TOML: {error}", Origin(source)) from error
+        raise _error(f"invalid TOML: {error}", Origin(source)) from error
     if "plugin" in data:
-        raise _fault("a file with a 'plugin' key is a plugin configuration, not an inventory", Origin(source))
+        raise _error("a file with a 'plugin' key is a plugin configuration, not an inventory", Origin(source))
     return tree.parse_tree(
         trust.trusted(data, Origin(source), context.vault),
         source,
@@ -183,9 +183,9 @@ def _parse_auto(source: str, context: ParseContext) -> Fragment:
     origin = tree.key_origin(data, "plugin", source)
     parser = find_parser(str(name), context)
     if parser is None:
-        raise _fault(f"inventory plugin '{name}' not found", origin)
+        raise _error(f"inventory plugin '{name}' not found", origin)
     if not parser.accepts(source, context):
-        raise _fault(f"the inventory plugin '{name}' does not accept this file", origin)
+        raise _error(f"the inventory plugin '{name}' does not accept this file", origin)
     return parser.parse(source, context)
 
 
@@ -193,10 +193,10 @@ def _config(source: str, name: str, context: ParseContext) -> SourceMap:
     """Return the configuration for the plugin `name` in the file at `source`."""
     data = document(source, context)
     if not isinstance(data, SourceMap):
-        raise _fault("a plugin configuration must be a mapping", Origin(source))
+        raise _error("a plugin configuration must be a mapping", Origin(source))
     plugin = str(data.get("plugin", ""))
     if plugin.removeprefix(BUILTIN_PREFIX) != name:
-        raise _fault(f"the file is not a configuration for '{name}'", tree.key_origin(data, "plugin", source))
+        raise _error(f"the file is not a configuration for '{name}'", tree.key_origin(data, "plugin", source))
     return data
 
 
@@ -212,21 +212,24 @@ def _parse_generator(source: str, context: ParseContext) -> Fragment:
     return parse_generator(_config(source, "generator", context), source, context)
 
 
-def _fault(message: str, origin: Origin) -> InventoryError:
+def _error(message: str, origin: Origin) -> InventoryError:
     return InventoryError([Diagnostic("inventory-source", message, origin)])
 
 
 _PARSERS: dict[str, SourceParser] = {
-    "host_list": Parser(_is_host_list, _parse_host_list),
-    "advanced_host_list": Parser(_is_host_list, _parse_advanced_host_list),
-    "script": Parser(_is_script, _parse_script),
-    "auto": Parser(_is_plugin_config, _parse_auto),
-    "yaml": Parser(_is_yaml, _parse_yaml),
-    "ini": Parser(_is_file, _parse_ini),
-    "toml": Parser(_is_toml, _parse_toml),
-    "constructed": Parser(_is_config, _parse_constructed),
-    "generator": Parser(_is_config, _parse_generator),
+    "host_list": _FunctionParser(_is_host_list, _parse_host_list),
+    "advanced_host_list": _FunctionParser(_is_host_list, _parse_advanced_host_list),
+    "script": _FunctionParser(_is_script, _parse_script),
+    "auto": _FunctionParser(_is_plugin_config, _parse_auto),
+    "yaml": _FunctionParser(_is_yaml, _parse_yaml),
+    "ini": _FunctionParser(_is_file, _parse_ini),
+    "toml": _FunctionParser(_is_toml, _parse_toml),
+    "constructed": _FunctionParser(_is_config, _parse_constructed),
+    "generator": _FunctionParser(_is_config, _parse_generator),
 }
 
-PLACED = frozenset({"host_list", "advanced_host_list", "script", "yaml", "ini", "toml"})
-"""Parsers that mark their own strings as trusted. The others compute their values."""
+SELF_MARKING_PARSERS = frozenset({"host_list", "advanced_host_list", "script", "yaml", "ini", "toml"})
+"""The parsers that already mark the strings that they read as user-written (`Trusted`).
+
+The output of all other parsers goes through `Fragment.trust_option_values`.
+"""

@@ -25,10 +25,10 @@ if TYPE_CHECKING:
 
     OnWarning = Callable[[Diagnostic], None]
 
-_BETWEEN = late_pattern(r",(?![0-9]*\})")  # a quantifier of a regular expression, {1,2}, keeps its comma
+_SEPARATING_COMMA = late_pattern(r",(?![0-9]*\})")  # not the comma in a regex quantifier such as {1,2}
 _PARTS = late_pattern(r"(?:[^\s:\[\]]|\[[^\]]*\])+")
 _SUBSCRIPT = late_pattern(r"(.+)\[(?:(-?\d+)|(\d+)([:-])(\d*))\]\Z")
-_WILD = frozenset("?*[")
+_WILDCARDS = frozenset("?*[")
 
 
 def select(
@@ -38,13 +38,13 @@ def select(
     limit: str | Sequence[str] | None = None,
     on_warning: OnWarning | None = None,
 ) -> list[Host]:
-    """Return the hosts that `pattern` names and `limit` allows, in the order of the pattern, each once.
+    """Return the hosts that match both `pattern` and `limit`, in the order of the pattern, without duplicates.
 
-    A part that names nothing is reported to `on_warning` and matches nothing; the inventory's `mismatch` can make that
-    silent or an InventoryError. Raises InventoryError for a pattern that cannot be parsed, and for a `limit` under
-    which no host at all is left.
+    A part of the pattern that matches nothing is reported to `on_warning`. Depending on the inventory's `mismatch`
+    setting, it is ignored or raises InventoryError instead. InventoryError is also raised if the pattern is malformed,
+    or if `limit` matches no host of the inventory.
     """
-    names = _allowed(inventory, pattern, limit, on_warning)
+    names = _limited_names(inventory, pattern, limit, on_warning)
     hosts = (inventory.get_host(name) for name in names)
     return [host for host in hosts if host is not None]
 
@@ -57,21 +57,21 @@ def select_names(
     on_warning: OnWarning | None = None,
 ) -> Sequence[str]:
     """Return the names of the hosts that `select` returns."""
-    names = _allowed(inventory, pattern, limit, on_warning)
+    names = _limited_names(inventory, pattern, limit, on_warning)
     if all(map(inventory.hosts.keys().__contains__, names)):
         return names
     hosts = (inventory.get_host(name) for name in names)
     return [host.name for host in hosts if host is not None]
 
 
-def _allowed(
+def _limited_names(
     inventory: Inventory,
     pattern: str | Sequence[str],
     limit: str | Sequence[str] | None,
     on_warning: OnWarning | None,
 ) -> Sequence[str]:
     """Return the names for `pattern` that `limit` allows."""
-    names = _names(inventory, pattern, on_warning)
+    names = _matching_names(inventory, pattern, on_warning)
     if limit is None:
         return names
     allowed = limit_names(inventory, limit, on_warning)
@@ -81,10 +81,7 @@ def _allowed(
 def limit_names(
     inventory: Inventory, limit: str | Sequence[str], on_warning: OnWarning | None = None
 ) -> dict[str, None]:
-    """Return the names of the hosts that `--limit` leaves, as `names_within` does.
-
-    Raises InventoryError if that is none.
-    """
+    """Like `names_within`, but raise InventoryError if `limit` matches no host."""
     names = names_within(inventory, limit, on_warning)
     if not names:
         text = limit if isinstance(limit, str) else ",".join(limit)
@@ -98,25 +95,28 @@ def limit_names(
 def names_within(
     inventory: Inventory, limit: str | Sequence[str], on_warning: OnWarning | None = None
 ) -> dict[str, None]:
-    """Return the names of the hosts that `--limit` leaves, which may be none.
+    """Return the names of the hosts that the `--limit` pattern matches. The result may be empty.
 
-    `@file` stands for the patterns in a file, one per line.
+    `@file` is replaced by the patterns in that file, one per line.
     """
     parts = _limit_parts(limit)
-    return dict.fromkeys(_names(inventory, parts, on_warning) if parts else inventory.hosts)
+    return dict.fromkeys(_matching_names(inventory, parts, on_warning) if parts else inventory.hosts)
 
 
 def split_pattern(pattern: str | Sequence[str]) -> list[str]:
-    """Return the parts of a pattern: `a:b`, `a,b`, `a b` and lists of these; addresses with colons stay whole."""
+    """Split a pattern, or a list of patterns, into its parts: `a:b`, `a,b` and `a b` all give `["a", "b"]`.
+
+    IPv6 addresses are not split, and the port of `host:22` is dropped.
+    """
     if not isinstance(pattern, str):
-        return [part for each in pattern for part in split_pattern(each)]
+        return [part for item in pattern for part in split_pattern(item)]
     text = pattern.strip()
     if text.isidentifier():  # most patterns
         return [text]
     if "," in text:
-        parts = text.split(",") if "~" not in text else _BETWEEN.split(text)
+        parts = text.split(",") if "~" not in text else _SEPARATING_COMMA.split(text)
         if len(parts) > 1:
-            return [part for each in parts if each.strip() for part in split_pattern(each)]
+            return [part for item in parts if item.strip() for part in split_pattern(item)]
     if not text:
         return []
     bare = text.lstrip("!&")
@@ -126,7 +126,7 @@ def split_pattern(pattern: str | Sequence[str]) -> list[str]:
     return _PARTS.findall(text)
 
 
-def _names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWarning | None) -> list[str]:
+def _matching_names(inventory: Inventory, pattern: str | Sequence[str], on_warning: OnWarning | None) -> list[str]:
     """Return the names of the hosts for `pattern`, cached until the inventory changes."""
     cache = inventory.cache()
     key = ("pattern", pattern if isinstance(pattern, str) else tuple(pattern))
@@ -153,8 +153,8 @@ def _evaluate(inventory: Inventory, parts: list[str], pattern: object, on_warnin
         names.update(dict.fromkeys(match(part)))
     for part in parts:
         if part[0] == "&":
-            kept = match.as_set(part[1:])
-            names = {name: None for name in names if name in kept}
+            required = match.as_set(part[1:])
+            names = {name: None for name in names if name in required}
     for part in parts:
         if part[0] == "!":
             for name in match(part[1:]):
@@ -171,7 +171,7 @@ class _Matcher:
     def __call__(self, part: str) -> list[str]:
         """Return the names for `part`, without its `!` or `&`."""
         if not part:
-            raise self.fault("a host pattern ends in '&' or '!'")
+            raise self.error("a host pattern ends in '&' or '!'")
         expression, start, end = self.subscript(part)
         names = self.expression(expression)
         if start is None:
@@ -190,37 +190,40 @@ class _Matcher:
         return cache[key]
 
     def subscript(self, part: str) -> tuple[str, int | None, int | None]:
-        """Split `web[1:3]`: expression, first and last index (inclusive; -1 the last host). No index: None."""
+        """Split `web[1:3]` into the expression and the first and last index, both inclusive: ("web", 1, 3).
+
+        `web[1:]` gives ("web", 1, -1), `web[1]` gives ("web", 1, None), and `web` gives ("web", None, None).
+        """
         match = None if part.startswith("~") or not part.endswith("]") else _SUBSCRIPT.match(part)
         if not match or (part in self.inventory.hosts):
             return part, None, None
         if match[2] is not None:
             return match[1], int(match[2]), None
         if match[4] == "-":
-            raise self.fault(f"'{part}': write a host range as [{match[3]}:{match[5]}]")
+            raise self.error(f"'{part}': write a host range as [{match[3]}:{match[5]}]")
         return match[1], int(match[3]), int(match[5]) if match[5] else -1
 
     def expression(self, text: str) -> list[str]:
-        """Return the hosts of all groups and the hosts that `text` names."""
+        """Return the hosts whose name, or one of whose groups, matches the name, wildcard or regex `text`."""
         inventory = self.inventory
         if text in ("all", "*"):
             return inventory.hosts_in("all")
-        if not text.startswith("~") and _WILD.isdisjoint(text):
+        if not text.startswith("~") and _WILDCARDS.isdisjoint(text):
             return self.exact(text)
-        fits = self.compile(text)
+        matches = self.compile(text)
         names: dict[str, None] = {}
         for group in inventory.groups:
-            if fits(group):
+            if matches(group):
                 names.update(dict.fromkeys(inventory.hosts_in(group)))
-        names.update(dict.fromkeys(host for host in inventory.hosts if fits(host)))
-        if not names and not any(map(fits, inventory.groups)):
+        names.update(dict.fromkeys(host for host in inventory.hosts if matches(host)))
+        if not names and not any(map(matches, inventory.groups)):
             self.warn_unmatched(text)
         return list(names)
 
     def exact(self, name: str) -> list[str]:
-        """Return the hosts of the group `name`, or the host of that name.
+        """Return the hosts of the group `name`, or else the host `name`.
 
-        Both, as in Ansible, if the name has a dot.
+        As in Ansible, if both exist and the name contains a dot, the result includes both.
         """
         inventory = self.inventory
         if name in inventory.groups:
@@ -233,7 +236,7 @@ class _Matcher:
         return []
 
     def compile(self, text: str) -> Callable[[str], object]:
-        """Return the test for a `~regex` or a shell pattern."""
+        """Return a function that tests a name against a `~regex` or a shell wildcard pattern."""
         if text.startswith("~"):
             source = text[1:]
         else:
@@ -243,22 +246,22 @@ class _Matcher:
         try:
             return re.compile(source).match
         except re.error as error:
-            raise self.fault(f"the host pattern '{text}' is not a valid regular expression: {error}") from error
+            raise self.error(f"the host pattern '{text}' is not a valid regular expression: {error}") from error
 
     def warn_unmatched(self, text: str) -> None:
-        """Report a part that names nothing."""
-        known: Iterable[str] = [*self.inventory.groups, *self.inventory.hosts]
-        hint = did_you_mean(text, known) if len(self.inventory.hosts) <= 2000 else ""
+        """Warn about a part that matches no host or group."""
+        candidates: Iterable[str] = [*self.inventory.groups, *self.inventory.hosts]
+        hint = did_you_mean(text, candidates) if len(self.inventory.hosts) <= 2000 else ""
         message = f"the host pattern '{text}' matches no host or group"
         self.on_warning(Diagnostic("unmatched-pattern", message, self.origin, help=hint, severity=Severity.WARNING))
 
-    def fault(self, message: str) -> InventoryError:
+    def error(self, message: str) -> InventoryError:
         """Return the error for a pattern that cannot be read."""
         return InventoryError([Diagnostic("host-pattern", message, self.origin)])
 
 
 def _limit_parts(limit: str | Sequence[str]) -> list[str]:
-    """Return the parts of a limit with the contents of its `@file`s."""
+    """Split a limit into its parts, replacing each `@file` with the patterns in that file."""
     parts: list[str] = []
     for text in split_pattern(limit):
         parts += _limit_file(text[1:]) if text.startswith("@") else [text]

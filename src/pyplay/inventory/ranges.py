@@ -1,4 +1,4 @@
-"""Host names as written: ranges expanded, ports split off.
+"""Parse host names as inventories write them: expand ranges such as `web[1:3]`, and split off ports.
 
 Source: Ansible user guide, "Adding ranges of hosts" and "Non-standard SSH ports".
 """
@@ -13,18 +13,18 @@ from pyplay.startup.patterns import late_pattern
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-MOST_NAMES = 100_000
-"""The maximum size of a host range. A larger one is a typo that would exhaust memory."""
+MAX_NAMES = 100_000
+"""The maximum size of a host range. A larger range is probably a typo, and could exhaust memory."""
 
-_DIGITS = 18
-_LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"  # importing string costs more
+_MAX_DIGITS = 18
+_LETTERS = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"  # avoids importing `string`
 _RANGE = late_pattern(r"\[([^\[\]]*)\]")
 _BRACKETED = late_pattern(r"\[([^\[\]]+)\](?::(\d+))?\Z")
 _WITH_PORT = late_pattern(r"((?:[^:\[\]]|\[[^\[\]]*\])+):(\d+)\Z")
 
 
-class RangeFault(ValueError):  # noqa: N818  # "fault" is our term for an author's mistake
-    """A range or host name that cannot be read; the text says why, `text` is the part at fault."""
+class HostRangeError(ValueError):
+    """A malformed host range. `text` is the offending part of the host name."""
 
     def __init__(self, message: str, text: str) -> None:
         self.text = text
@@ -63,8 +63,8 @@ def split_port(text: str) -> tuple[str, int | None]:
 def expand_range(text: str) -> list[str]:
     """Return the names that `text` expands to: `web[01:03]` is web01, web02, web03.
 
-    Several ranges in one name vary like nested loops, the last one fastest. Raises RangeFault for an invalid range, or
-    one of more than `MOST_NAMES` names.
+    Several ranges in one name vary like nested loops, the last one fastest. Raises HostRangeError for an invalid range, or
+    one of more than `MAX_NAMES` names.
     """
     if "[" not in text:
         return [text]
@@ -74,45 +74,45 @@ def expand_range(text: str) -> list[str]:
         before = text[position : match.start()]
         if "[" in before or "]" in before:
             break
-        steps = _steps(match[1])
-        if len(names) * len(steps) > MOST_NAMES:
-            raise RangeFault(
-                f"a host range expands to at least {len(names) * len(steps):,} names, but the limit is "
-                f"{MOST_NAMES:,}; correct its end, or split it into several ranges",
+        values = _range_values(match[1])
+        if len(names) * len(values) > MAX_NAMES:
+            raise HostRangeError(
+                f"a host range expands to at least {len(names) * len(values):,} names, but the limit is "
+                f"{MAX_NAMES:,}; correct its end, or split it into several ranges",
                 text,
             )
-        endings = [before + step for step in steps]
+        endings = [before + step for step in values]
         names = [name + ending for name in names for ending in endings]
         position = match.end()
     rest = text[position:]
     if "[" in rest:
-        raise RangeFault("unclosed bracket in a host range", text)
+        raise HostRangeError("unclosed bracket in a host range", text)
     return [name + rest for name in names]
 
 
-def _steps(inner: str) -> Sequence[str]:
+def _range_values(inner: str) -> Sequence[str]:
     """Return the values of the range `begin:end` or `begin:end:step`."""
     bounds = inner.split(":")
     if len(bounds) not in (2, 3):
-        raise RangeFault("a host range must have the form [begin:end] or [begin:end:step]", f"[{inner}]")
+        raise HostRangeError("a host range must have the form [begin:end] or [begin:end:step]", f"[{inner}]")
     begin, end = bounds[0] or "0", bounds[1]
     if not end:
-        raise RangeFault("a host range needs an end", f"[{inner}]")
-    step = _step(bounds[2], inner) if len(bounds) == 3 and bounds[2] else 1
+        raise HostRangeError("a host range needs an end", f"[{inner}]")
+    step = _parse_step(bounds[2], inner) if len(bounds) == 3 and bounds[2] else 1
     if begin.isdecimal() and end.isdecimal():
         return _numbers(begin, end, step, inner)
     if len(begin) == 1 and len(end) == 1 and begin in _LETTERS and end in _LETTERS:
         first, last = _LETTERS.index(begin), _LETTERS.index(end)
         if first > last:
-            raise RangeFault("a host range must begin before it ends", f"[{inner}]")
+            raise HostRangeError("a host range must begin before it ends", f"[{inner}]")
         return list(_LETTERS[first : last + 1 : step])
-    raise RangeFault("both ends of a host range must be numbers, or both letters", f"[{inner}]")
+    raise HostRangeError("both ends of a host range must be numbers, or both letters", f"[{inner}]")
 
 
-def _step(text: str, inner: str) -> int:
+def _parse_step(text: str, inner: str) -> int:
     """Return the step of a range, 1 or more."""
     if not text.isdecimal() or int(text) == 0:
-        raise RangeFault("the step of a host range must be a positive integer", f"[{inner}]")
+        raise HostRangeError("the step of a host range must be a positive integer", f"[{inner}]")
     return int(text)
 
 
@@ -122,13 +122,13 @@ def _numbers(begin: str, end: str, step: int, inner: str) -> Sequence[str]:
     if len(begin) > 1 and begin.startswith("0"):
         width = len(begin)
         if len(end) != width:
-            raise RangeFault("with leading zeros, both ends of a host range need the same width", f"[{inner}]")
-    if len(begin) > _DIGITS or len(end) > _DIGITS:
-        raise RangeFault(f"the numbers in a host range can have at most {_DIGITS} digits", f"[{inner}]")
-    return _Numbers(range(int(begin), int(end) + 1, step), width)
+            raise HostRangeError("with leading zeros, both ends of a host range need the same width", f"[{inner}]")
+    if len(begin) > _MAX_DIGITS or len(end) > _MAX_DIGITS:
+        raise HostRangeError(f"the numbers in a host range can have at most {_MAX_DIGITS} digits", f"[{inner}]")
+    return _PaddedNumbers(range(int(begin), int(end) + 1, step), width)
 
 
-class _Numbers(Sequence[str]):
+class _PaddedNumbers(Sequence[str]):
     """Fixed-width number strings, generated on demand."""
 
     def __init__(self, numbers: range, width: int) -> None:
@@ -147,12 +147,12 @@ class _Numbers(Sequence[str]):
     def __getitem__(self, index: slice) -> Sequence[str]: ...
     def __getitem__(self, index: int | slice) -> str | Sequence[str]:
         if isinstance(index, slice):
-            return _Numbers(self._numbers[index], self._width)
+            return _PaddedNumbers(self._numbers[index], self._width)
         return str(self._numbers[index]).zfill(self._width)
 
 
 def expand_host(text: str) -> tuple[list[str], int | None]:
-    """Return the host names that `text` expands to and the port written after them. Raises RangeFault."""
+    """Return the host names that `text` expands to and the port written after them. Raises HostRangeError."""
     name, port = split_port(text)
     if "[" in name:
         return expand_range(name), port

@@ -17,18 +17,21 @@ Form = Literal["json", "yaml", "toml"]
 
 
 def list_text(view: InventoryView, form: Form = "json", *, reveal: bool = False) -> str:
-    """Return what `--list` prints in `form`, without a newline at the end; `reveal` shows text of encrypted files."""
+    """Return the output of `--list` in the format `form`, without a final newline.
+
+    `reveal` shows values from encrypted files instead of masking them.
+    """
     data = {"json": view.list_data, "yaml": view.tree_data, "toml": view.toml_data}[form]()
     return _text(data, form, reveal=reveal)
 
 
 def host_text(view: InventoryView, name: str, form: Form = "json", *, reveal: bool = False) -> str:
-    """Return what `--host` prints in `form`, without a newline at the end. Raises OptionsError for no such host."""
+    """Return the output of `--host`, without a final newline. Raises OptionsError if the host does not exist."""
     return _text(view.host_data(name), form, reveal=reveal)
 
 
 def graph_text(view: InventoryView, group: str | None = None, *, show_vars: bool = False) -> str:
-    """Return what `--graph` prints for `group`, by default all. Raises OptionsError for no such group."""
+    """Return the output of `--graph` for `group` (default: all). Raises OptionsError if it does not exist."""
     return view.graph_text(group or "all", show_vars=show_vars)
 
 

@@ -12,7 +12,7 @@ from pyplay.diagnostics.model import Diagnostic, Origin, Severity
 from pyplay.diagnostics.suggest import did_you_mean
 from pyplay.inventory.fragment import Fragment, GroupPart
 from pyplay.inventory.model import merge_vars
-from pyplay.inventory.ranges import RangeFault, expand_host
+from pyplay.inventory.ranges import HostRangeError, expand_host
 from pyplay.inventory.shapes import as_list, as_mapping
 from pyplay.source.text import SourceMap, origin_of
 
@@ -25,22 +25,22 @@ _KEYS = ("hosts", "vars", "children")
 def parse_tree(
     data: object, path: str, on_warning: Callable[[Diagnostic], None], *, lists: bool = False, merging: bool = False
 ) -> Fragment:
-    """Parse the groups in `data`, read from `path`.
+    """Parse the groups in `data`, which was read from `path`. Raises InventoryError.
 
-    With `lists` (TOML) children and hosts may be lists of names as well. Raises InventoryError.
+    With `lists` (for TOML), `children` and `hosts` may also be lists of names.
     """
     groups = as_mapping(data)
     if groups is None:
         message = "the file is empty" if not data else "an inventory must be a mapping of group names to groups"
         raise InventoryError([Diagnostic("inventory-tree", message, origin_of(data) or Origin(path))])
-    reader = _Reader(path, on_warning, lists=lists, merging=merging)
+    reader = _TreeReader(path, on_warning, lists=lists, merging=merging)
     for name, body in groups.items():
         reader.group(str(name), body, groups)
     return reader.result
 
 
-class _Reader:
-    """Walks the tree from the top."""
+class _TreeReader:
+    """Walks the tree of groups and collects them in `result`."""
 
     def __init__(self, path: str, on_warning: Callable[[Diagnostic], None], *, lists: bool, merging: bool) -> None:
         self.path, self.on_warning, self.lists = path, on_warning, lists
@@ -55,7 +55,7 @@ class _Reader:
             self.warn("inventory-tree", message, origin)
             return False
         part = self.result.group(name, origin)
-        for key in parts:  # in the order of the file: a port counts where a host is named first
+        for key in parts:  # Keep the file's order, because only the first mention of a host can set its port.
             if key == "vars":
                 merge_vars(part.vars, self.section(parts, key, name), merging=self.result.merging)
             elif key == "children":
@@ -69,8 +69,8 @@ class _Reader:
 
     def children(self, children: Mapping[Any, Any], part: GroupPart) -> None:
         """Read the groups below a group."""
-        for child, below in children.items():
-            if self.group(str(child), below, children):
+        for child, body in children.items():
+            if self.group(str(child), body, children):
                 part.children[str(child)] = key_origin(children, child, self.path)
 
     def hosts(self, hosts: Mapping[Any, Any], part: GroupPart) -> None:
@@ -79,13 +79,13 @@ class _Reader:
             where = key_origin(hosts, host, self.path)
             names, port = self.names(str(host), where)
             host_vars = self.host_vars(str(host), values, where)
-            for each in names:
+            for name in names:
                 self.result.add_host(
-                    each, part, port, SourceMap(host_vars, where, getattr(host_vars, "key_origins", {}))
+                    name, part, port, SourceMap(host_vars, where, getattr(host_vars, "key_origins", {}))
                 )
 
     def section(self, parts: Mapping[str, Any], key: str, group: str) -> Mapping[str, Any]:
-        """Return a section of a group as a mapping; a lone name stands for one entry without a value."""
+        """Return the `hosts`, `vars` or `children` of a group as a mapping. A single name becomes `{name: None}`."""
         value = parts.get(key)
         if value is None:
             return {}
@@ -106,7 +106,7 @@ class _Reader:
         """Return the hosts that `text` expands to, and their port."""
         try:
             return expand_host(text)
-        except RangeFault as error:
+        except HostRangeError as error:
             raise InventoryError([Diagnostic("host-range", str(error), origin, length=len(text))]) from error
 
     def host_vars(self, host: str, values: object, origin: Origin) -> Mapping[str, Any]:

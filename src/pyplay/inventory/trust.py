@@ -1,4 +1,8 @@
-"""Mark the strings in data without origins (script JSON, TOML) as user-written."""
+"""Mark the strings in script output and TOML files as user-written, so that templates in them are rendered.
+
+pyplay renders only strings of the type `Trusted`. The YAML and INI parsers create that type themselves, but the JSON
+and TOML parsers return plain strings.
+"""
 
 from __future__ import annotations
 
@@ -19,18 +23,18 @@ _VAULT = "__ansible_vault"
 
 
 def trusted(value: Any, origin: Origin | None, vault: VaultSecrets | None = None) -> Any:
-    """Return a copy of `value` whose strings are trusted and located at `origin`.
+    """Return a copy of `value` in which each string is `Trusted` and has the location `origin`.
 
-    `{"__ansible_unsafe": text}` stays plain text, `{"__ansible_vault": text}` is sealed. Source: what
-    `ansible-inventory --list` writes for such values.
+    `{"__ansible_unsafe": text}` becomes a plain string, and `{"__ansible_vault": text}` becomes an encrypted value.
+    These are the forms that `ansible-inventory --list` writes for such values.
     """
     if isinstance(value, str):
         return Trusted(value, origin)
     mapping = as_mapping(value)
     if mapping is not None:
-        marked = _marked(mapping, origin, vault)
-        if marked is not None:
-            return marked
+        decoded = _decode_marker(mapping, origin, vault)
+        if decoded is not None:
+            return decoded
         return SourceMap(((key, trusted(item, origin, vault)) for key, item in mapping.items()), origin)
     items = as_list(value)
     return value if items is None else SourceList((trusted(item, origin, vault) for item in items), origin)
@@ -48,7 +52,7 @@ def plain(value: Any) -> Any:
     return value if items is None else [plain(member) for member in items]
 
 
-def _marked(value: Mapping[str, Any], origin: Origin | None, vault: VaultSecrets | None) -> Any:
+def _decode_marker(value: Mapping[str, Any], origin: Origin | None, vault: VaultSecrets | None) -> Any:
     if len(value) != 1:
         return None
     if isinstance(value.get(_UNSAFE), str):

@@ -1,7 +1,9 @@
-"""Words and values of INI inventories.
+"""Split the host lines of INI inventories into words, and parse their values.
 
-Source: Ansible's documentation of the `ini` inventory plugin: host lines are split like a shell would, values are
-Python literals where they can be read as such and text otherwise.
+Lines are split as a shell would split them. A value is a Python literal if it can be parsed as one, and a string
+otherwise.
+
+Source: Ansible's documentation of the `ini` inventory plugin.
 """
 
 from __future__ import annotations
@@ -31,8 +33,8 @@ _CONSTANTS = {"True": True, "False": False, "None": None}
 _NOT_LITERAL: Any = object()
 
 
-class WordFault(ValueError):  # noqa: N818  # "fault" is our term for an author's mistake
-    """A line that cannot be split into words; `column` (from 1) is where it goes wrong."""
+class WordSplitError(ValueError):
+    """A line cannot be split into words. `column` is the position of the problem, counted from 1."""
 
     def __init__(self, message: str, column: int) -> None:
         self.column = column
@@ -42,7 +44,7 @@ class WordFault(ValueError):  # noqa: N818  # "fault" is our term for an author'
 def split_words(line: str) -> list[tuple[str, int]]:
     """Split `line` into words as a POSIX shell would; `#` starts a comment unless it is quoted.
 
-    Returns each word without quotes, and the column (from 1) where it starts. Raises WordFault for quotes that are not
+    Returns each word without quotes, and the column (from 1) where it starts. Raises WordSplitError for quotes that are not
     closed and a backslash at the end.
     """
     words: list[tuple[str, int]] = []
@@ -59,7 +61,7 @@ def split_words(line: str) -> list[tuple[str, int]]:
             break
         if kind == 3:
             message = "the line ends with a backslash" if match[3] == "\\" else f"the quote {match[3]} is not closed"
-            raise WordFault(message, match.start(3) + 1)
+            raise WordSplitError(message, match.start(3) + 1)
         text = match[1]
         if _QUOTING.search(text):
             text = _QUOTED.sub(_unquote, text)
@@ -74,20 +76,21 @@ def _unquote(match: re.Match[str]) -> str:
 
 
 def parse_value(text: str, origin: Origin) -> Any:
-    """Return the Python value that `text` spells, else `text` as a trusted string; strings inside are trusted too.
+    """Parse `text` as a Python literal, or else return it as a string. All strings in the result are `Trusted`.
 
-    `1` is an int, `True` a bool, `[1, 2]` a list, `'05'` the text 05; `yes`, `0644` and `a b` stay text. Types that
-    playbooks lack are converted at any depth: tuples and sets to lists, `1j` and `...` to strings. A mapping with such
-    keys stays a string.
+    `1` is an int, `True` a bool, `[1, 2]` a list, and `'05'` the string 05. `yes`, `0644` and `a b` stay strings.
+
+    Types that playbooks do not have are converted at any depth: tuples and sets become lists, and `1j` and `...` become
+    strings. If a mapping has keys of such a type, the whole value stays a string.
     """
     if _PLAIN_TEXT.match(text):
         bare = text.rstrip()
         return _CONSTANTS[bare] if bare in _CONSTANTS else Trusted(text, origin)
-    if _INTEGER.match(text) and len(text) < 4000:  # Python bounds the digits of an int
+    if _INTEGER.match(text) and len(text) < 4000:  # int() rejects much longer strings
         return int(text)
     if not text:
         return Trusted(text, origin)
-    value = _trusted(_literal(text), origin)
+    value = _convert_literal(_literal(text), origin)
     return Trusted(text, origin) if value is _NOT_LITERAL else value
 
 
@@ -102,8 +105,8 @@ def _literal(text: str) -> Any:
             return _NOT_LITERAL
 
 
-def _trusted(value: Any, origin: Origin) -> Any:
-    """Return `value` with strings trusted, `_NOT_LITERAL` if it has keys of a type that playbooks do not know."""
+def _convert_literal(value: Any, origin: Origin) -> Any:
+    """Convert a Python literal to playbook types. Return `_NOT_LITERAL` if a mapping has unsupported keys."""
     if isinstance(value, bytes):
         value = value.decode("utf-8", "surrogateescape")
     if isinstance(value, str):
@@ -111,12 +114,12 @@ def _trusted(value: Any, origin: Origin) -> Any:
     if value is None or isinstance(value, int | float):
         return value
     if isinstance(value, list | tuple | set):
-        items = [_trusted(item, origin) for item in cast("Iterable[Any]", value)]
+        items = [_convert_literal(item, origin) for item in cast("Iterable[Any]", value)]
         return _NOT_LITERAL if any(item is _NOT_LITERAL for item in items) else SourceList(items, origin)
     mapping = as_mapping(value)
     if mapping is not None:
         if not all(key is None or isinstance(key, str | int | float) for key in mapping):
             return _NOT_LITERAL
-        pairs = {key: _trusted(item, origin) for key, item in mapping.items()}
+        pairs = {key: _convert_literal(item, origin) for key, item in mapping.items()}
         return _NOT_LITERAL if any(item is _NOT_LITERAL for item in pairs.values()) else SourceMap(pairs, origin)
     return _NOT_LITERAL if value is _NOT_LITERAL else Trusted("..." if value is ... else str(value), origin)

@@ -1,7 +1,9 @@
-"""Variables in files: `group_vars/` and `host_vars/` next to inventory sources and playbooks.
+"""Read `group_vars/` and `host_vars/`, which are located next to inventory sources and playbooks.
 
-Source: Ansible user guide, "Organizing host and group variables": a file named for the group or host (without extension
-or with one that YAML files have), or a directory of such files, read in the order of their names.
+The variables of a group or host are in a file of that name, with a YAML extension or none. Alternatively, they are in a
+directory of that name, whose files are read in sorted order.
+
+Source: Ansible user guide, "Organizing host and group variables".
 """
 
 from __future__ import annotations
@@ -23,13 +25,13 @@ if TYPE_CHECKING:
     from pyplay.diagnostics.model import Diagnostic
     from pyplay.source.vault import VaultSecrets
 
-Kind = Literal["group_vars", "host_vars"]
+VarsDirName = Literal["group_vars", "host_vars"]
 EXTENSIONS = (".yml", ".yaml", ".json")
 
 
 def load_vars_dir(
     basedir: str,
-    kind: Kind,
+    kind: VarsDirName,
     name: str,
     *,
     vault: VaultSecrets | None = None,
@@ -67,7 +69,7 @@ def load_vars_file(
 
     `duplicates` is the `duplicate_dict_key` policy for repeated keys.
     """
-    from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers seldom read one
+    from pyplay.source.yaml import load_file  # noqa: PLC0415  # workers rarely need the YAML parser
 
     data = load_file(path, vault=vault, on_warning=on_warning, duplicates=duplicates)
     if data is None:
@@ -86,7 +88,10 @@ def load_vars_file(
 
 
 def files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[str]:
-    """Return the files for `name`: the first that exists of the bare name and the name with each extension."""
+    """Return the variable files of the group or host `name` in `directory`.
+
+    The bare name is tried first, then each extension, and the first match is used. A directory yields all its files.
+    """
     if "/" in name or name in ("", ".", ".."):
         return []
     for extension in ("", *extensions):
@@ -99,10 +104,7 @@ def files_for(directory: str, name: str, extensions: tuple[str, ...]) -> list[st
 
 
 def _files_in(directory: str, extensions: tuple[str, ...]) -> list[str]:
-    """Return the files of variables below `directory`, sorted.
-
-    Hidden ones, backups and other extensions are left out.
-    """
+    """Return the variable files below `directory`, sorted. Hidden files, backups and non-YAML files are skipped."""
     paths: list[str] = []
     for name in sorted(outside.listdir(directory)):
         if name.startswith(".") or name.endswith("~"):
@@ -134,15 +136,15 @@ class VarsFiles:
         self.basedir, self.duplicates, self.merging = basedir, duplicates, merging
         self.vault, self.extensions, self.on_warning = vault, extensions, on_warning
         self._files: dict[str, SourceMap] = {}
-        self._names: dict[Kind, frozenset[str]] = {}
-        self._values: dict[tuple[Kind, str], SourceMap | None] = {}
+        self._names: dict[VarsDirName, frozenset[str]] = {}
+        self._values: dict[tuple[VarsDirName, str], SourceMap | None] = {}
 
     def __getstate__(self) -> dict[str, object]:
-        """Leave the callback out: it belongs to this process."""
+        """Return the state to pickle. The warning callback is left out, because it only works in this process."""
         return {**self.__dict__, "on_warning": None}
 
     def send_warnings_to(self, on_warning: Callable[[Diagnostic], None]) -> None:
-        """Warn through `on_warning` from now on: another process has taken these files over."""
+        """Set the warning callback. A process calls this after it has received this object from another process."""
         self.on_warning = on_warning
 
     def group(self, name: str) -> SourceMap | None:
@@ -153,13 +155,13 @@ class VarsFiles:
         """Return the variables of the host `name`, or None if there are none. Raises PlaybookError."""
         return self._get("host_vars", name)
 
-    def _get(self, kind: Kind, name: str) -> SourceMap | None:
+    def _get(self, kind: VarsDirName, name: str) -> SourceMap | None:
         key = (kind, name)
         if key not in self._values:
-            self._values[key] = self._load(kind, name) if name in self._listed(kind) else None
+            self._values[key] = self._load(kind, name) if name in self._candidate_names(kind) else None
         return self._values[key]
 
-    def _load(self, kind: Kind, name: str) -> SourceMap | None:
+    def _load(self, kind: VarsDirName, name: str) -> SourceMap | None:
         values = load_vars_dir(
             self.basedir,
             kind,
@@ -173,7 +175,7 @@ class VarsFiles:
         )
         return values or None
 
-    def _listed(self, kind: Kind) -> frozenset[str]:
+    def _candidate_names(self, kind: VarsDirName) -> frozenset[str]:
         """Return the names for which there may be files."""
         names = self._names.get(kind)
         if names is None:

@@ -1,4 +1,4 @@
-"""Writing YAML: values of playbooks and inventories as Ansible shows them."""
+"""Write inventory data as YAML, in the format of `ansible-inventory --yaml`."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ if TYPE_CHECKING:
 
 
 class _Dumper(yaml.SafeDumper):
-    """PyYAML's safe dumper for our types too. Lists and mappings that are shared become anchors and aliases."""
+    """PyYAML's safe dumper, extended to pyplay's types. Shared lists and mappings become anchors and aliases."""
 
     def ignore_aliases(self, data: Any) -> bool:  # PyYAML asks for each value whether it is worth an alias
-        """Never alias dates, like all other scalars."""
+        """Never use an alias for a date. PyYAML already treats all other scalars this way."""
         return isinstance(data, dt.date) or bool(super().ignore_aliases(data))  # pyright: ignore[reportUnknownMemberType]  # untyped in the stubs
 
 
@@ -28,9 +28,9 @@ class _RevealingDumper(_Dumper):
 
 
 def yaml_text(data: Mapping[str, Any], *, reveal: bool = False) -> str:
-    """Return `data` as YAML, keys sorted; encrypted values keep their `!vault` tag.
+    """Return `data` as YAML with sorted keys. Individually encrypted values keep their `!vault` tag.
 
-    Text from files that are encrypted as a whole shows as asterisks unless `reveal`.
+    Values from fully encrypted files are replaced by asterisks, unless `reveal` is set.
     """
     dumper = _RevealingDumper if reveal else _Dumper
     dump: Callable[..., str] = yaml.dump
@@ -54,12 +54,12 @@ def _revealed(dumper: Any, value: float | dt.date) -> yaml.Node:
     return dumper.represent_data(as_plain(value))
 
 
-for _kind in (_Dumper, _RevealingDumper):
-    _kind.add_representer(Trusted, _text)
-    _kind.add_representer(TemplateKey, _text)
-    _kind.add_representer(Secret, _secret if _kind is _Dumper else _text)
-    _kind.add_representer(VaultText, _vault)
+for _dumper in (_Dumper, _RevealingDumper):
+    _dumper.add_representer(Trusted, _text)
+    _dumper.add_representer(TemplateKey, _text)
+    _dumper.add_representer(Secret, _secret if _dumper is _Dumper else _text)
+    _dumper.add_representer(VaultText, _vault)
     for _scalar in SECRET_SCALARS:
-        _kind.add_representer(_scalar, _secret if _kind is _Dumper else _revealed)
-    _kind.add_representer(SourceMap, yaml.SafeDumper.represent_dict)
-    _kind.add_representer(SourceList, yaml.SafeDumper.represent_list)
+        _dumper.add_representer(_scalar, _secret if _dumper is _Dumper else _revealed)
+    _dumper.add_representer(SourceMap, yaml.SafeDumper.represent_dict)
+    _dumper.add_representer(SourceList, yaml.SafeDumper.represent_list)
