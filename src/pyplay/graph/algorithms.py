@@ -1,4 +1,4 @@
-"""Algorithms on graphs of numbers: `needs[n]` are the nodes that node `n` waits for."""
+"""Graph algorithms. Nodes are numbered from 0, and `needs[n]` holds the nodes that node `n` depends on."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ Needs: TypeAlias = "Sequence[Collection[int]]"
 
 
 def dependents(needs: Needs) -> list[list[int]]:
-    """Return the reverse graph: for each node, those that wait for it."""
+    """Return the reverse graph, which lists for each node the nodes that depend on it."""
     reverse: list[list[int]] = [[] for _ in needs]
     for node, needed in enumerate(needs):
         for other in needed:
@@ -21,16 +21,17 @@ def dependents(needs: Needs) -> list[list[int]]:
     return reverse
 
 
-def sort(needs: Needs, wishes: Needs | None = None) -> list[int]:
-    """Return the nodes in topological order, lowest first, omitting those that depend on a cycle.
+def sort(needs: Needs, soft_needs: Needs | None = None) -> list[int]:
+    """Return the nodes in topological order, preferring lower numbers. Nodes in or behind a cycle are omitted.
 
-    `wishes` are soft edges, which are dropped if they would close a cycle. If they are given, `needs` must be acyclic.
+    `soft_needs` are optional edges, which are ignored where they would form a cycle. If they are given, `needs` must
+    have no cycle.
     """
-    edges = needs if wishes is None else [{*hard, *soft} for hard, soft in zip(needs, wishes, strict=True)]
+    edges = needs if soft_needs is None else [{*hard, *soft} for hard, soft in zip(needs, soft_needs, strict=True)]
     reverse, missing = dependents(edges), [len(needed) for needed in edges]
     ready = [node for node, count in enumerate(missing) if not count]
     done: dict[int, None] = {}
-    while ready or (wishes is not None and len(done) < len(needs)):
+    while ready or (soft_needs is not None and len(done) < len(needs)):
         node = heapq.heappop(ready) if ready else _first_needed(needs, done)
         done[node] = None
         for other in reverse[node]:
@@ -41,7 +42,7 @@ def sort(needs: Needs, wishes: Needs | None = None) -> list[int]:
 
 
 def _first_needed(needs: Needs, done: Collection[int]) -> int:
-    """Return a ready node that the lowest remaining node depends on."""
+    """Return the lowest unfinished node if it is ready, or else a ready node that it depends on."""
     node = next(node for node in range(len(needs)) if node not in done)
     while missing := [other for other in needs[node] if other not in done]:
         node = min(missing)
@@ -63,7 +64,7 @@ def cycles(needs: Needs) -> list[list[int]]:
 
 
 def _shortest_cycle(needs: Needs, start: int, within: Collection[int]) -> list[int]:
-    """Return the shortest cycle whose lowest node is `start`, or nothing."""
+    """Return the shortest cycle whose lowest node is `start`, or an empty list."""
     parents, queue = {start: start}, deque([start])
     while queue:
         node = queue.popleft()
@@ -99,7 +100,7 @@ def essential_edges(needs: Needs) -> Iterator[tuple[int, int]]:
 
 
 def heights(needs: Needs) -> list[int]:
-    """Return for each node the length of the longest chain that waits for it."""
+    """Return, for each node, the length of the longest chain of nodes that depend on it."""
     lengths = [0] * len(needs)
     for node in reversed(sort(needs)):
         for other in needs[node]:

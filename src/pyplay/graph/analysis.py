@@ -1,4 +1,9 @@
-"""All dependencies among some tasks of a play, for each group of equal hosts."""
+"""Find all dependencies among a list of tasks.
+
+Dependencies come from `depends_on`, from variables (`references.py`), from paths and other resources (`resources.py`),
+and from tasks whose effects are unknown (`barriers.py`). Paths may depend on host variables, so hosts are divided into
+groups that render them equally, and each group gets its own dependencies.
+"""
 
 from __future__ import annotations
 
@@ -9,9 +14,9 @@ from typing import TYPE_CHECKING, NamedTuple
 from pyplay.diagnostics.errors import PlaybookError
 from pyplay.diagnostics.model import Diagnostic
 from pyplay.graph.barriers import barrier_dependencies
-from pyplay.graph.links import Links, links_of, through
+from pyplay.graph.links import Links, follow_links, links_of
 from pyplay.graph.model import Dependency, Reason
-from pyplay.graph.ordering import reordered
+from pyplay.graph.ordering import reorder
 from pyplay.graph.preview import Preview
 from pyplay.graph.references import fact_dependencies, forward_references, named_dependencies, variable_dependencies
 from pyplay.graph.resources import Use, resource_dependencies, uses_of
@@ -26,7 +31,11 @@ if TYPE_CHECKING:
 
 
 class HostGroup(NamedTuple):
-    """Hosts on which the tasks touch the same things. `preview` renders for them."""
+    """Hosts on which the tasks touch the same resources.
+
+    `uses` holds what each task reads and writes there. `preview` renders options for these hosts, and `links` are the
+    symbolic and hard links that tasks create on them.
+    """
 
     hosts: Sequence[str | None]
     uses: Mapping[Task, Sequence[Use]]
@@ -35,11 +44,13 @@ class HostGroup(NamedTuple):
 
 
 class Analysis:
-    """The dependencies among the tasks of `items`. Raises PlaybookError for unknown names and cycles.
+    """The dependencies among the tasks of `items`. Raises PlaybookError for unknown task names and for cycles.
 
-    `wanted` selects the tasks that run at all. `guarded` means that a `rescue` encloses all `items`. `symbolic` is for
-    analysis before a run (see `Preview`). `unseen` returns whether a variable may be set although `profiles` does not
-    show it.
+    Args:
+        wanted: Returns whether a task will run at all. For example, tags may exclude it.
+        guarded: Whether all `items` are inside a block that has a `rescue`.
+        symbolic: Whether facts are unavailable because no run has started (see `Preview`).
+        unseen: Returns whether the variable of a given name may be set by a task that `profiles` does not cover.
     """
 
     def __init__(
@@ -54,13 +65,15 @@ class Analysis:
         unseen: Callable[[str], bool] = lambda _: False,
     ) -> None:
         self.items, self.profiles, self._guarded, self._symbolic = items, profiles, guarded, symbolic
-        self.tasks, self._linkers = tasks_of(items), names.linkers
+        self.tasks, self._link_tasks = tasks_of(items), names.link_tasks
         self._changing = {name for task in self.tasks for name in profiles[task].sets}
-        named, here = named_dependencies(self.tasks, names, wanted), set(self.tasks)
-        _refuse(each for each in named if each.needs not in here and names.is_before(each.task, each.needs))
-        self._named = [each for each in named if each.needs in here]
-        forward = forward_references(self.tasks, profiles, {task for body in self._bodies(items) for task in body})
-        self.ordered = self._ordered([*self._named, *(each for each in forward if not unseen(each.detail))])
+        named, own_tasks = named_dependencies(self.tasks, names, wanted), set(self.tasks)
+        _reject_order(dep for dep in named if dep.needs not in own_tasks and names.is_before(dep.task, dep.needs))
+        self._named = [dep for dep in named if dep.needs in own_tasks]
+        forward = forward_references(
+            self.tasks, profiles, {task for body in self._guarded_task_lists(items) for task in body}
+        )
+        self.ordered = self._reorder([*self._named, *(dep for dep in forward if not unseen(dep.detail))])
         """The units in a valid sequential order: `items` itself, unless a task had to move."""
 
     @property
@@ -69,18 +82,25 @@ class Analysis:
         return {task for body in _rescued_bodies(self.items) for task in body}
 
     def groups(self) -> Iterator[HostGroup]:
-        """Yield the groups of equal hosts."""
-        first, *others = self.profiles.variables.equal_hosts(self._first.preview.consulted)
-        yield self._first._replace(hosts=first)
-        yield from map(self._group, others)
+        """Yield the groups of hosts on which the tasks touch the same resources."""
+        first, *others = self.profiles.variables.equal_hosts(self._first_group.preview.consulted)
+        yield self._first_group._replace(hosts=first)
+        yield from map(self._make_group, others)
 
     def dependencies(self, group: HostGroup | None = None) -> list[Dependency]:
-        """Return the dependencies on the hosts of `group`, or on the first host. One pair may have several."""
-        by_name, barriers = self._common
-        return [*by_name, *resource_dependencies(tasks_of(self.ordered), (group or self._first).uses), *barriers]
+        """Return the dependencies that apply to the hosts of `group` (default: the first host).
+
+        The same two tasks may be linked by several dependencies, for different reasons.
+        """
+        by_name, barriers = self._host_independent
+        return [*by_name, *resource_dependencies(tasks_of(self.ordered), (group or self._first_group).uses), *barriers]
 
     def across_hosts(self, groups: Sequence[HostGroup]) -> list[Dependency]:
-        """Return the dependencies for which a host waits for the others, too. `groups` are those of `groups()`."""
+        """Return the dependencies that must finish on all hosts before any host continues.
+
+        `groups` is the result of `groups()`. If hosts may share a machine, this is every dependency. Otherwise it is
+        only the barriers, and the `depends_on` entries that name a conditional task.
+        """
         tasks, machines = tasks_of(self.ordered), self.profiles.variables.machines
         if len(machines) == 1:
             return []
@@ -88,62 +108,65 @@ class Analysis:
             uses = {task: list({use: None for group in groups for use in group.uses[task]}) for task in tasks}
             return self.dependencies(groups[0]._replace(uses=uses))
         barriers = barrier_dependencies(tasks, lambda task: "" if task.depends_on else self.profiles[task].barrier)
-        return [*barriers, *(each for each in self._named if each.needs.when)]
+        return [*barriers, *(dep for dep in self._named if dep.needs.when)]
 
     @cached_property
-    def _common(self) -> tuple[list[Dependency], list[Dependency]]:
+    def _host_independent(self) -> tuple[list[Dependency], list[Dependency]]:
         tasks = tasks_of(self.ordered)
         barriers = [*self._fences(tasks), *barrier_dependencies(tasks, lambda task: self.profiles[task].barrier)]
-        for body in self._bodies(self.ordered):
+        for body in self._guarded_task_lists(self.ordered):
             barriers += barrier_dependencies(body, lambda _: "a rescue expects its failure")
         barriers += fact_dependencies(tasks, self.profiles)
         return [*self._named, *variable_dependencies(tasks, self.profiles)], barriers
 
     @cached_property
-    def _first(self) -> HostGroup:
-        return self._group(self.profiles.variables.hosts[:1])
+    def _first_group(self) -> HostGroup:
+        return self._make_group(self.profiles.variables.hosts[:1])
 
-    def _group(self, hosts: Sequence[str | None]) -> HostGroup:
+    def _make_group(self, hosts: Sequence[str | None]) -> HostGroup:
         preview = Preview(self.profiles.variables, hosts[0], self._changing, symbolic=self._symbolic)
-        links = links_of(self._linkers, preview)
-        uses = {task: through(links, task, uses_of(task, preview)) for task in self.tasks}
+        links = links_of(self._link_tasks, preview)
+        uses = {task: follow_links(links, task, uses_of(task, preview)) for task in self.tasks}
         return HostGroup(hosts, uses, preview, links)
 
-    def _ordered(self, needs: list[Dependency]) -> Sequence[Unit]:
-        if not _forward(self.tasks, needs):
+    def _reorder(self, needs: list[Dependency]) -> Sequence[Unit]:
+        if not _forward_dependencies(self.tasks, needs):
             return self.items
         variables = list(variable_dependencies(self.tasks, self.profiles))
-        needs += chain((each for each in variables if each.reason is Reason.REFERENCE), self._fences(self.tasks))
-        ordered = reordered(self.items, needs, [*variables, *resource_dependencies(self.tasks, self._first.uses)])
-        _refuse(_forward(tasks_of(ordered), self._named))  # from one section of a block to a later one
+        needs += chain((dep for dep in variables if dep.reason is Reason.REFERENCE), self._fences(self.tasks))
+        ordered = reorder(self.items, needs, [*variables, *resource_dependencies(self.tasks, self._first_group.uses)])
+        # a task cannot move to another section of its block
+        _reject_order(_forward_dependencies(tasks_of(ordered), self._named))
         return ordered
 
     def _fences(self, tasks: Sequence[Task]) -> Iterator[Dependency]:
         return barrier_dependencies(tasks, lambda task: self.profiles[task].fence, absolute=True)
 
-    def _bodies(self, items: Sequence[Unit]) -> list[list[Task]]:
-        """Return the lists of tasks whose failure a `rescue` handles."""
+    def _guarded_task_lists(self, items: Sequence[Unit]) -> list[list[Task]]:
+        """Return one list of tasks for each `rescue`: the tasks whose failure it handles."""
         bodies = _rescued_bodies(items)
         return [tasks_of(items), *bodies] if self._guarded else bodies
 
 
 def _rescued_bodies(items: Sequence[Unit]) -> list[list[Task]]:
-    return [tasks_of(each.tasks) for each in members_of(items) if isinstance(each, Block) and each.rescue]
+    return [tasks_of(member.tasks) for member in members_of(items) if isinstance(member, Block) and member.rescue]
 
 
-def _forward(tasks: Sequence[Task], dependencies: Iterable[Dependency]) -> list[Dependency]:
+def _forward_dependencies(tasks: Sequence[Task], dependencies: Iterable[Dependency]) -> list[Dependency]:
+    """Return the `dependencies` in which a task needs itself or a task that comes later in `tasks`."""
     positions = {task: position for position, task in enumerate(tasks)}
-    return [each for each in dependencies if positions[each.needs] >= positions[each.task]]
+    return [dep for dep in dependencies if positions[dep.needs] >= positions[dep.task]]
 
 
-def _refuse(dependencies: Iterable[Dependency]) -> None:
-    faults = [
+def _reject_order(dependencies: Iterable[Dependency]) -> None:
+    """Raise PlaybookError if there are any `dependencies`. Each is on a later task that cannot be moved up."""
+    errors = [
         Diagnostic(
-            "later-task", f"'{each.task.label}' waits for '{each.needs.label}', which cannot run first", each.origin,
-            help="move that task up; tasks cannot be reordered out of an include or a block section, or past a "
+            "later-task", f"'{dep.task.label}' waits for '{dep.needs.label}', which cannot run first", dep.origin,
+            help="move that task up; tasks cannot be reorder out of an include or a block section, or past a "
             "repeated role",
         )
-        for each in dependencies
+        for dep in dependencies
     ]  # fmt: skip
-    if faults:
-        raise PlaybookError(faults)
+    if errors:
+        raise PlaybookError(errors)

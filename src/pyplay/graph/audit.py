@@ -1,4 +1,7 @@
-"""Finding pairs of tasks that seem to share something although no edge orders them."""
+"""Find pairs of tasks that may run at the same time although they seem to share a file, name or variable.
+
+This implements `pyplay graph --audit`. The findings are hints for the user, and never become edges.
+"""
 
 from __future__ import annotations
 
@@ -9,7 +12,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from pyplay.graph.algorithms import ancestors
 from pyplay.graph.footprints import footprint_of
-from pyplay.graph.links import Links, through
+from pyplay.graph.links import Links, follow_links
 from pyplay.graph.preview import UNKNOWN
 from pyplay.graph.resources import PATH, Use, path_key
 from pyplay.graph.variables import templates_in
@@ -27,7 +30,7 @@ if TYPE_CHECKING:
 _PATH = re.compile(r"""(?:(?<![\w/:.\0~}-])/|<ansible_[^>]*>/)[^\s'"`;|&<>(),]+""")
 _REDIRECTION = re.compile(r"""(?:>\s*|\b(?:tee|touch|mkdir|rm)\s+(?:-\S+\s+)*)['"]?([\w.~][\w./-]*)""")
 _WORD = re.compile(r"[\w./+:~-]+")
-_HARMLESS = ("/bin/", "/dev/", "/proc/", "/sbin/", "/usr/bin/", "/usr/sbin/")
+_SYSTEM_DIRS = ("/bin/", "/dev/", "/proc/", "/sbin/", "/usr/bin/", "/usr/sbin/")
 _NAME, _PRODUCT, _VARIABLE = "the name", "the software", "the variable"
 
 
@@ -40,7 +43,10 @@ class Finding(NamedTuple):
 
 
 class _Clue(NamedTuple):
-    """A word that a task `provides` or only mentions. Two tasks that both provide it are not related by that."""
+    """A word that a task either creates (`provides`) or only mentions.
+
+    A provider is related to each task that mentions the word. Two providers of the same word are not related.
+    """
 
     kind: str
     word: str
@@ -50,9 +56,17 @@ class _Clue(NamedTuple):
 def audit(
     draft: Draft, group: HostGroup, profiles: Profiles, steps: Mapping[Task, Sequence[Step]], links: Links
 ) -> list[Finding]:
-    """Audit a built graph, using weaker evidence than edges require. `steps` come from a plan."""
-    uses = {task: through(links, task, _uses(task, group, steps.get(task, ()))) for task in draft.entries}
-    clues = {task: [*_names(task, group), *_variables(task, profiles[task], profiles)] for task in draft.entries}
+    """Return the suspicious pairs of tasks in the built graph `draft`.
+
+    The audit accepts weaker evidence than an edge does, such as a path inside a shell command. `steps` are the tasks'
+    entries in a plan, if there is one.
+    """
+    uses = {
+        task: follow_links(links, task, _suspected_uses(task, group, steps.get(task, ()))) for task in draft.entries
+    }
+    clues = {
+        task: [*_name_clues(task, group), *_variable_clues(task, profiles[task], profiles)] for task in draft.entries
+    }
     before = ancestors(draft.graph.needs)
     findings: dict[tuple[int, int], Finding] = {}
     for pairs in (_sharing_resources(uses), _sharing_words(clues)):
@@ -66,13 +80,13 @@ def audit(
 
 
 def _sharing_resources(uses: Mapping[Task, Iterable[Use]]) -> Iterator[Finding]:
-    every = [(task, use) for task, own in uses.items() for use in own]
+    all_uses = [(task, use) for task, task_uses in uses.items() for use in task_uses]
     users: defaultdict[tuple[str, ...], list[tuple[Task, Use]]] = defaultdict(list)
-    for task, use in every:
+    for task, use in all_uses:
         users[use.key].append((task, use))
-    for task, use in every:
-        above = (each for depth in range(len(use.key)) for each in users.get(use.key[: depth + 1], ()))
-        yield from (Finding(task, other, use.name) for other, theirs in above if use.writes or theirs.writes)
+    for task, use in all_uses:
+        above = (user for depth in range(len(use.key)) for user in users.get(use.key[: depth + 1], ()))
+        yield from (Finding(task, other, use.name) for other, other_use in above if use.writes or other_use.writes)
 
 
 def _sharing_words(clues: Mapping[Task, Iterable[_Clue]]) -> Iterator[Finding]:
@@ -85,7 +99,7 @@ def _sharing_words(clues: Mapping[Task, Iterable[_Clue]]) -> Iterator[Finding]:
 
 
 def _texts(task: Task, group: HostGroup) -> list[str]:
-    """Return the texts in which `task` may name things that the action table does not know of."""
+    """Return the task's lookups and option values that may mention things which its footprint does not cover."""
     footprint = footprint_of(task)
     lookups = [text for text in templates_in((task.args, task.loop, task.vars)) if "lookup" in text or "query" in text]
     values = [
@@ -96,13 +110,13 @@ def _texts(task: Task, group: HostGroup) -> list[str]:
     return [*lookups, *group.preview.texts(values, task)]
 
 
-def _uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
+def _suspected_uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
     footprint = footprint_of(task)
     yield from (use for use in group.uses[task] if not use.assumed)
     writes = task.changed_when != (False,) and not footprint.independent
     mentioned = (path for text in _texts(task, group) for path in _PATH.findall(text))
-    paths = {path: writes and not path.startswith(_HARMLESS) for path in mentioned}
-    for resource in (each for step in steps for each in step.resources if not each.implied):
+    paths = {path: writes and not path.startswith(_SYSTEM_DIRS) for path in mentioned}
+    for resource in (reported for step in steps for reported in step.resources if not reported.implied):
         paths.update(dict.fromkeys(resource.writes, True))
         if resource.id.kind == PATH:
             paths.setdefault(resource.id.identity, bool(footprint.writes))
@@ -111,27 +125,27 @@ def _uses(task: Task, group: HostGroup, steps: Sequence[Step]) -> Iterator[Use]:
     yield from (Use(path_key(path)[0], writes, task.origin) for path, writes in paths.items())
 
 
-def _names(task: Task, group: HostGroup) -> Iterator[_Clue]:
+def _name_clues(task: Task, group: HostGroup) -> Iterator[_Clue]:
     """Yield the names of files, packages, services and accounts that `task` makes or mentions."""
     footprint, texts = footprint_of(task), _texts(task, group)
     written = [use.key[1:] for use in group.uses[task] if use.key[0] == PATH and use.writes and not use.assumed]
-    made = [name for text in texts for name in _REDIRECTION.findall(text)]
-    made += group.preview.texts([task.args.get(option) for option in footprint.writes], task)
+    created = [name for text in texts for name in _REDIRECTION.findall(text)]
+    created += group.preview.texts([task.args.get(option) for option in footprint.writes], task)
     if footprint.resource or footprint.database == PACKAGES:
         names = [name.removesuffix(".service") for name in group.preview.texts(task.args.get("name"), task)]
-        made += names
+        created += names
         yield from (_Clue(_PRODUCT, name, provides=True) for name in names if UNKNOWN not in name)
     yield from (_Clue(_PRODUCT, step.partition(".")[0], provides=False) for key in written for step in key)
     urls = group.preview.texts(task.args.get("url"), task)  # the host may serve what another task writes
-    own = {posixpath.basename(url) for url in urls}
-    yield from (_Clue(_NAME, name, provides=True) for name in map(posixpath.basename, made) if name not in own)
+    url_names = {posixpath.basename(url) for url in urls}
+    yield from (_Clue(_NAME, name, provides=True) for name in map(posixpath.basename, created) if name not in url_names)
     words = (word for text in (*texts, *urls) for word in _WORD.findall(text))
-    unplaced = (word for word in words if not word.startswith("/") or word.startswith(_HARMLESS))
-    yield from (_Clue(_NAME, posixpath.basename(word), provides=False) for word in unplaced)
+    bare_words = (word for word in words if not word.startswith("/") or word.startswith(_SYSTEM_DIRS))
+    yield from (_Clue(_NAME, posixpath.basename(word), provides=False) for word in bare_words)
 
 
-def _variables(task: Task, profile: Profile, profiles: Profiles) -> Iterator[_Clue]:
-    """Yield the variables that `task` sets. If it may read any variable, also yield all that other tasks set."""
+def _variable_clues(task: Task, profile: Profile, profiles: Profiles) -> Iterator[_Clue]:
+    """Yield the variables that `task` sets. If it may read any variable, also yield those that other tasks set."""
     yield from (_Clue(_VARIABLE, name, provides=True) for name in profile.sets)
     if profile.reads_any and task.depends_on:
         yield from (_Clue(_VARIABLE, name, provides=False) for name in profiles.changing)

@@ -1,4 +1,8 @@
-"""Dependencies around barriers: tasks whose inputs and effects are unknown."""
+"""Dependencies around barriers.
+
+A barrier is a task whose inputs and effects are unknown, such as a shell command. To be safe, it runs after all earlier
+tasks and before all later ones.
+"""
 
 from __future__ import annotations
 
@@ -19,24 +23,27 @@ def barrier_dependencies(
 ) -> Iterator[Dependency]:
     """Yield dependencies that order each barrier after all earlier tasks and before all later ones.
 
-    `why` returns the reason that a task is a barrier, or "". Unless it is `absolute`, a barrier applies only among
-    tasks with the same innermost `depends_on`. So the commands of a block stay in order, and a task with its own
-    `depends_on` is not a barrier.
+    `why(task)` returns the reason that the task is a barrier, or "" if it is not one.
+
+    Unless `absolute` is set, a barrier only orders the tasks that share its innermost `depends_on`. The commands in a
+    block with `depends_on` therefore keep their order without holding up other tasks, and a task with its own
+    `depends_on` is in effect no barrier.
     """
-    last: dict[DependsOn | None, tuple[Task, str]] = {}
-    since: defaultdict[DependsOn | None, list[Task]] = defaultdict(list)
+    last_barrier: dict[DependsOn | None, tuple[Task, str]] = {}
+    tasks_since: defaultdict[DependsOn | None, list[Task]] = defaultdict(list)
     for task in tasks:
         groups = (None,) if absolute else (None, *task.depends_on)
         reason = why(task)
         for group in groups:
-            if group in last:
-                barrier, detail = last[group]
+            if group in last_barrier:
+                barrier, detail = last_barrier[group]
                 yield Dependency(task, barrier, Reason.BARRIER, barrier.origin, detail)
             if reason and group is groups[-1]:
                 detail = f"'{label_of(task)}' is a barrier: {reason}"
                 yield from (
-                    Dependency(task, each, Reason.BARRIER, task.origin, detail) for each in since.pop(group, ())
+                    Dependency(task, earlier, Reason.BARRIER, task.origin, detail)
+                    for earlier in tasks_since.pop(group, ())
                 )
-                last[group] = task, detail
+                last_barrier[group] = task, detail
             else:
-                since[group].append(task)
+                tasks_since[group].append(task)

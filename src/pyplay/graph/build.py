@@ -1,4 +1,7 @@
-"""Build the graph of one host by applying each of `STEPS` to an empty graph."""
+"""Build the graph of one host from its tasks and their dependencies.
+
+`build` applies each function in `STEPS` to a `Draft`, which starts with an empty graph.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,10 @@ class Item(NamedTuple):
 
 
 class Orphan(NamedTuple):
-    """A resource that no task asks for any more. `needs` names the resources that it depends on."""
+    """A resource that an earlier apply created and that no task manages any more.
+
+    `needs` names the resources that it depends on.
+    """
 
     name: str
     change: str
@@ -35,13 +41,15 @@ class Orphan(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Draft:
-    """A graph that is being built, and what it is built from.
+    """A graph under construction, together with its inputs.
 
     Attributes:
-        entries: For each task, the node that waits for what it needs.
-        exits: For each task, the node that its dependents wait for.
-        blocks: For each task, the first nodes of the blocks around it, outermost first.
-        ends: For the first node of each block, its last.
+        items: The tasks and blocks.
+        planned: The changes that a plan predicts for each task, if the graph shows a plan.
+        entries: For each task, its first node. The task's dependencies attach here.
+        exits: For each task, its last node. Tasks that depend on it attach here.
+        blocks: For each task, the first node of each enclosing block, outermost first.
+        ends: Maps the first node of each block to its last node.
     """
 
     items: Sequence[Unit]
@@ -56,26 +64,29 @@ class Draft:
 
 
 def add_nodes(draft: Draft) -> None:
-    """Add a node for each task. A loop with several planned items gets one for each, and a meta-node."""
+    """Add a node for each task. A loop with several planned items gets a node per item, and one that joins them."""
     _add_units(draft, draft.items, ())
 
 
 def add_explicit_edges(draft: Draft) -> None:
     """Add the edges of `depends_on`."""
-    _connect(draft, (each for each in draft.dependencies if each.reason is Reason.DEPENDS_ON))
+    _connect(draft, (dep for dep in draft.dependencies if dep.reason is Reason.DEPENDS_ON))
 
 
 def add_orphans(draft: Draft) -> None:
-    """Add the orphans, which have no task. Their edges are reversed: each is removed before its dependencies."""
+    """Add a node for each orphan. The edges are reversed, so that an orphan is removed before its dependencies."""
     if not draft.orphans:
         return
     graph = draft.graph
-    numbers = {each.name: graph.add(Node(NodeKind.DESTROY, each.name, change=each.change)) for each in draft.orphans}
+    numbers = {
+        orphan.name: graph.add(Node(NodeKind.DESTROY, orphan.name, change=orphan.change)) for orphan in draft.orphans
+    }
     for orphan in draft.orphans:
         for name in numbers.keys() & orphan.needs:
             graph.connect(numbers[name], numbers[orphan.name], Edge(Reason.RESOURCE, detail=name))
-    while loops := [cycle for cycle in cycles(graph.needs) if graph.nodes[cycle[0]].kind is NodeKind.DESTROY]:
-        for cycle in loops:  # such as a user and its home: a playbook cannot fix that
+    while orphan_cycles := [cycle for cycle in cycles(graph.needs) if graph.nodes[cycle[0]].kind is NodeKind.DESTROY]:
+        # Break the cycle (a user and its home, for example), since the playbook's author cannot fix it.
+        for cycle in orphan_cycles:
             del graph.needs[cycle[-1]][cycle[0]]
 
 
@@ -93,17 +104,20 @@ def add_connections(draft: Draft) -> None:
 
 def add_references(draft: Draft) -> None:
     """Add the implicit edges, from variables, handlers, resources and barriers."""
-    _connect(draft, (each for each in draft.dependencies if each.reason is not Reason.DEPENDS_ON))
+    _connect(draft, (dep for dep in draft.dependencies if dep.reason is not Reason.DEPENDS_ON))
 
 
 def add_root(draft: Draft) -> None:
-    """Add the one node that nothing waits for."""
+    """Add the final node, which depends on every node that nothing else depends on."""
     last = roots(draft.graph)
     draft.graph.needs[draft.graph.add(Node(NodeKind.ROOT, "end"))].update(dict.fromkeys(last, Edge(Reason.ROOT)))
 
 
 def split_replacements(draft: Draft) -> None:
-    """Split each replacement into two nodes. The removal comes first, or last with `create_before_destroy`."""
+    """Split each node that replaces a resource into a removal and a creation.
+
+    The removal comes first. With `create_before_destroy`, it comes after all other nodes instead.
+    """
     graph, root = draft.graph, len(draft.graph.nodes) - 1
     last = list(graph.needs[root])
     for number, node in enumerate(graph.nodes[:root]):
@@ -121,7 +135,7 @@ def split_replacements(draft: Draft) -> None:
 
 
 def check(draft: Draft) -> None:
-    """Raise PlaybookError unless the graph can be walked."""
+    """Raise PlaybookError if the graph has a cycle."""
     validate(draft.graph)
 
 
@@ -137,15 +151,15 @@ def build(draft: Draft) -> Graph:
     return draft.graph
 
 
-def _add_units(draft: Draft, items: Iterable[Unit], around: tuple[int, ...]) -> list[tuple[int, int]]:
+def _add_units(draft: Draft, items: Iterable[Unit], enclosing: tuple[int, ...]) -> list[tuple[int, int]]:
     """Add the units of one section, and return the first and the last node of each."""
     return [
-        _add_block(draft, unit, around) if isinstance(unit, Block) else _add_task(draft, unit, around)
+        _add_block(draft, unit, enclosing) if isinstance(unit, Block) else _add_task(draft, unit, enclosing)
         for unit in units_of(items)
     ]
 
 
-def _add_task(draft: Draft, task: Task, around: tuple[int, ...]) -> tuple[int, int]:
+def _add_task(draft: Draft, task: Task, enclosing: tuple[int, ...]) -> tuple[int, int]:
     graph, items, label = draft.graph, draft.planned.get(task, ()), label_of(task)
     first = len(graph.nodes)
     if len(items) > 1:
@@ -156,7 +170,7 @@ def _add_task(draft: Draft, task: Task, around: tuple[int, ...]) -> tuple[int, i
             graph.connect(node + 1, node, Edge(Reason.ITEM, task.origin))
     else:
         last = graph.add(Node(_kind_of(task), label, task.origin, task, items[0].change if items else ""))
-    draft.entries[task], draft.exits[task], draft.blocks[task] = first, last, around
+    draft.entries[task], draft.exits[task], draft.blocks[task] = first, last, enclosing
     return first, last
 
 
@@ -167,33 +181,39 @@ def _kind_of(task: Task) -> NodeKind:
     return NodeKind.EXPANDING if expands else NodeKind.TASK
 
 
-def _add_block(draft: Draft, block: Block, around: tuple[int, ...]) -> tuple[int, int]:
+def _add_block(draft: Draft, block: Block, enclosing: tuple[int, ...]) -> tuple[int, int]:
     graph, label, edge = draft.graph, label_of(block), Edge(Reason.BLOCK, block.origin)
-    first, previous, waited = len(graph.nodes), -1, list[int]()
+    first, previous, predecessors = len(graph.nodes), -1, list[int]()
     sections = {NodeKind.BLOCK: block.tasks, NodeKind.RESCUE: block.rescue, NodeKind.ALWAYS: block.always}
     for kind in (NodeKind.BLOCK, *filter(sections.get, (NodeKind.RESCUE, NodeKind.ALWAYS)), NodeKind.END):
         name = label if kind is NodeKind.BLOCK else f"{kind} of {label}"
         previous = graph.add(Node(kind, name, block.origin, previous=previous))
-        graph.needs[previous].update(dict.fromkeys(waited, edge))
-        waited = [previous]
-        for entry, last in _add_units(draft, sections.get(kind, ()), (*around, first)):
+        graph.needs[previous].update(dict.fromkeys(predecessors, edge))
+        predecessors = [previous]
+        for entry, last in _add_units(draft, sections.get(kind, ()), (*enclosing, first)):
             graph.connect(entry, previous, edge)
-            waited.append(last)
+            predecessors.append(last)
     draft.ends[first] = previous
     return first, previous
 
 
 def _connect(draft: Draft, dependencies: Iterable[Dependency]) -> None:
-    """Add edges. An edge that crosses a block's boundary ends at the block's first node, or starts at its last."""
+    """Add an edge for each dependency.
+
+    An edge never crosses the boundary of a block. A task outside the block depends on the block's last node instead,
+    and a dependency on an outside task is attached to the block's first node.
+    """
     for task, needs, reason, origin, detail in dependencies:
         own, other = draft.blocks[task], draft.blocks[needs]
         common = sum(map(int.__eq__, own, other))
         node = own[common] if len(own) > common else draft.entries[task]
         needed = draft.ends[other[common]] if len(other) > common else draft.exits[needs]
-        if not common or _section(draft.graph, node) < needed:  # a later section waits anyway, and for failures too
+        # Skip edges between sections of one block: a later section already waits for the earlier one, even if that
+        # fails.
+        if not common or _section(draft.graph, node) < needed:
             draft.graph.connect(node, needed, Edge(reason, origin, detail))
 
 
 def _section(graph: Graph, node: int) -> int:
-    """Return the node that opens the section containing `node`, which is the target of its first edge."""
+    """Return the node that opens the section (block, rescue or always) of `node`. It is the first dependency."""
     return next(iter(graph.needs[node]))

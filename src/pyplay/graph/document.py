@@ -1,4 +1,4 @@
-"""Graphs as plain data: the JSON format, from which the other formats are made."""
+"""Convert graphs to the JSON document of `pyplay graph`. The other output formats are made from this document."""
 
 from __future__ import annotations
 
@@ -22,21 +22,25 @@ class Picture(NamedTuple):
     hosts: list[str]
     graph: Graph
     findings: Sequence[Finding] = ()
-    unopened: Sequence[Task] = ()  # the includes that the audit could not look into
+    unopened: Sequence[Task] = ()  # the dynamic includes whose tasks the audit could not examine
 
 
 def document_of(
     pictures: Iterable[Picture], safe: Callable[[str], str], directory: str, *, reduced: bool = True
 ) -> dict[str, Any]:
-    """Return the document. All texts pass through `safe`, and places within `directory` are relative to it."""
+    """Return the document for `pictures`.
+
+    Every string passes through `safe`, which makes it safe to print. File locations inside `directory` are made
+    relative. With `reduced`, edges that a longer path implies are left out.
+    """
 
     def place(origin: Origin | None) -> str:
         return "" if origin is None else safe(origin.shown.removeprefix(directory + "/"))
 
-    return {"format": 1, "graphs": [_described(each, safe, place, reduced=reduced) for each in pictures]}
+    return {"format": 1, "graphs": [_describe(picture, safe, place, reduced=reduced) for picture in pictures]}
 
 
-def _described(
+def _describe(
     picture: Picture, safe: Callable[[str], str], place: Callable[[Origin | None], str], *, reduced: bool
 ) -> dict[str, Any]:
     needs = picture.graph.needs
@@ -58,7 +62,7 @@ def _described(
         ],
         "findings": [
             {"tasks": [{"name": safe(task.label), "place": place(task.origin)} for task in pair], "shared": safe(what)}
-            for pair, what in (((each.first, each.second), each.shared) for each in picture.findings)
+            for pair, what in (((finding.first, finding.second), finding.shared) for finding in picture.findings)
         ],
         "unopened": [{"name": safe(task.label), "place": place(task.origin)} for task in picture.unopened],
     }  # fmt: skip

@@ -1,6 +1,7 @@
-"""What a task touches on its host, and the files through which it affects other tasks.
+"""Look up a task's footprint (what its module reads and writes), and list files with indirect effects.
 
-The footprints of built-in modules are in the action table. Modules of users and collections are barriers.
+The footprints of built-in modules are in the action table. The effects of modules from users and collections are
+unknown, so such tasks are barriers: they keep their position relative to all other tasks.
 """
 
 from __future__ import annotations
@@ -16,7 +17,10 @@ if TYPE_CHECKING:
 PACKAGE_TREES = (
     "/boot", "/etc", "/opt", "/run", "/snap", "/srv/ftp", "/srv/http", "/srv/tftp", "/srv/www", "/usr", "/var/lib",
 )  # fmt: skip
-"""The trees that packages are assumed to read and write, besides all of /var except /var/tmp."""
+"""The directories that installing a package is assumed to read and write.
+
+`resources.py` also treats the rest of /var this way, except /var/tmp.
+"""
 
 NETWORK_FILES = frozenset({
     ".gitconfig", ".git-credentials", ".netrc", ".ssh", ".subversion", "/etc/gitconfig", "/etc/hosts", "/etc/pki",
@@ -30,11 +34,11 @@ LOGIN_FILES = frozenset({
 })  # fmt: skip
 """The files that affect the user that later tasks run as."""
 
-_OTHER_MANAGERS = frozenset({
+_PACKAGE_MODULES = frozenset({
     "apk", "apt_rpm", "flatpak", "gem", "homebrew", "npm", "openbsd_pkg", "opkg", "pacman", "pipx", "pkgng", "portage",
     "snap", "xbps", "yum", "zypper",
 })  # fmt: skip
-_OTHER_FILES = frozenset({"archive", "htpasswd", "ini_file", "xml"})
+_FILE_MODULES = frozenset({"archive", "htpasswd", "ini_file", "xml"})
 """The usual short names of collection modules that install packages or edit a file."""
 
 
@@ -45,5 +49,5 @@ def footprint_of(task: Task) -> Footprint:
         return row.touches
     short = task.resolved_action.rpartition(".")[2]
     return Footprint(
-        writes=("path", "dest") if short in _OTHER_FILES else (), database=PACKAGES * (short in _OTHER_MANAGERS)
+        writes=("path", "dest") if short in _FILE_MODULES else (), database=PACKAGES * (short in _PACKAGE_MODULES)
     )

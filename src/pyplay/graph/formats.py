@@ -1,4 +1,7 @@
-"""The document of graphs as DOT, as Mermaid, and as the text of an audit. Arrows point to what runs later."""
+"""Render the document from `document.py` as Graphviz DOT, as Mermaid, or as the text of an audit.
+
+Arrows point to the task that runs later.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +14,8 @@ from pyplay.graph.model import NodeKind, Reason
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-_NAMED_HOSTS = 4
-_WIDTH = 34
+_MAX_TITLE_HOSTS = 4
+_LABEL_WIDTH = 34
 _FILLS = {"create": "#d5f0d5", "update": "#fdf0c4", "remove": "#f8d3d0", "failure": "#f8d3d0", "action": "#e6dcf5"}
 _SHAPES = {
     NodeKind.TASK: "box", NodeKind.ITEM: "box", NodeKind.DESTROY: "box", NodeKind.EXPANDING: "box3d",
@@ -34,7 +37,7 @@ def dot_lines(document: Mapping[str, Any]) -> Iterator[str]:
     yield "  edge [fontname=Helvetica, fontsize=9, arrowsize=0.7];"
     for number, graph in enumerate(document["graphs"]):
         yield f"  subgraph cluster_{number} {{"
-        yield f"    label={_quoted(_title(graph))};"
+        yield f"    label={_dot_string(_title(graph))};"
         for node in graph["nodes"]:
             shape, fill = _SHAPES.get(node["kind"], "ellipse"), _FILLS.get(node["change"], "#f6f8fa")
             attributes = _attributes(label=_node_label(node), tooltip=node["place"], shape=shape, fillcolor=fill)
@@ -55,14 +58,14 @@ def mermaid_lines(document: Mapping[str, Any]) -> Iterator[str]:
     """Yield the lines of one Mermaid flowchart."""
     yield "flowchart TD"
     for number, graph in enumerate(document["graphs"]):
-        yield f"  subgraph g{number} [{_entities(_title(graph))}]"
+        yield f"  subgraph g{number} [{_mermaid_string(_title(graph))}]"
         yield "    direction TB"
         for node in graph["nodes"]:
-            box = f"[{_entities(_node_label(node))}]"
+            box = f"[{_mermaid_string(_node_label(node))}]"
             yield f"    g{number}n{node['id']}" + (box if node["kind"] in _SHAPES else f"({box})")
         for edge in graph["edges"]:
             arrow, label = "-->" if edge["reason"] in _COLOURS else "-.->", _edge_label(edge)
-            yield f"    g{number}n{edge['from']} {arrow}{label and f'|{_entities(label)}|'} g{number}n{edge['to']}"
+            yield f"    g{number}n{edge['from']} {arrow}{label and f'|{_mermaid_string(label)}|'} g{number}n{edge['to']}"
         yield "  end"
 
 
@@ -75,18 +78,18 @@ def audit_lines(document: Mapping[str, Any]) -> Iterator[str]:
             yield f"  These tasks share {finding['shared']}, and no edge orders them:"
             yield from (f"    {task['name']} ({task['place']})" for task in finding["tasks"])
     unopened = {f"{task['name']} ({task['place']})": None for graph in document["graphs"] for task in graph["unopened"]}
-    yield from (f"Not audited, because its tasks are known only at run time: {each}" for each in unopened)
+    yield from (f"Not audited, because its tasks are known only at run time: {include}" for include in unopened)
     yield "If the order of a pair matters, add depends_on to one of them." if graphs else "No hidden dependency found."
 
 
 def _title(graph: Mapping[str, Any]) -> str:
     hosts = graph["hosts"]
-    more = f" and {len(hosts) - _NAMED_HOSTS} more" if len(hosts) > _NAMED_HOSTS else ""
-    return f"{graph['play']} ({', '.join(hosts[:_NAMED_HOSTS])}{more})" if hosts else graph["play"]
+    more = f" and {len(hosts) - _MAX_TITLE_HOSTS} more" if len(hosts) > _MAX_TITLE_HOSTS else ""
+    return f"{graph['play']} ({', '.join(hosts[:_MAX_TITLE_HOSTS])}{more})" if hosts else graph["play"]
 
 
 def _node_label(node: Mapping[str, Any]) -> str:
-    name = textwrap.fill(node["name"], _WIDTH, break_long_words=False) or " "
+    name = textwrap.fill(node["name"], _LABEL_WIDTH, break_long_words=False) or " "
     return f"{name}\n({node['change']})" if node["change"] else name
 
 
@@ -94,17 +97,17 @@ def _edge_label(edge: Mapping[str, Any]) -> str:
     reason, detail = edge["reason"], edge["detail"]
     if reason not in _COLOURS:
         return "" if reason == Reason.ROOT else reason
-    short = detail if len(detail) < _WIDTH else "…/" + detail.rpartition("/")[2]
+    short = detail if len(detail) < _LABEL_WIDTH else "…/" + detail.rpartition("/")[2]
     return f"{reason} {short}".strip() + "\n" + re.sub(r"(:\d+):\d+$", r"\1", edge["place"])
 
 
 def _attributes(**values: str) -> str:
-    return ", ".join(f"{name}={_quoted(value)}" for name, value in values.items() if value)
+    return ", ".join(f"{name}={_dot_string(value)}" for name, value in values.items() if value)
 
 
-def _quoted(text: str) -> str:
+def _dot_string(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("&", "&amp;").replace("\n", "\\n") + '"'
 
 
-def _entities(text: str) -> str:
+def _mermaid_string(text: str) -> str:
     return '"' + re.sub(r'["#%&<>`|\\]', lambda match: f"#{ord(match[0])};", text).replace("\n", "<br>") + '"'

@@ -1,4 +1,7 @@
-"""The tasks of a play that a run has loaded so far, including dynamic ones, and their dependencies."""
+"""Track the tasks of a play as a run loads them, including the tasks of dynamic includes.
+
+Lifecycle rules use this to resolve task names, and to find the tasks that depend on a resource that is being replaced.
+"""
 
 from __future__ import annotations
 
@@ -22,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class Lineage:
-    """The tasks of `play`; `names` finds them."""
+    """The tasks of `play` loaded so far, and which include loaded each. `names` looks tasks up by name."""
 
     def __init__(self, play: Play) -> None:
         self.names = TaskNames(compile_play(play))
@@ -31,8 +34,8 @@ class Lineage:
         self._included: defaultdict[Task, list[Task]] = defaultdict(list)
 
     def add(self, tasks: Iterable[Task]) -> None:
-        """Add tasks, each after the include that brought it."""
-        for task in (each for each in tasks if each not in self._tasks):
+        """Register `tasks`. An include must be registered before the tasks that it loaded."""
+        for task in (task for task in tasks if task not in self._tasks):
             self._tasks[task] = None
             outer = lasting(task.address).rpartition(SEPARATOR)[0]
             while outer and outer not in self._includes:
@@ -43,18 +46,18 @@ class Lineage:
             if is_include(task):
                 self._includes[lasting(task.address)] = task
 
-    def opened(self, task: Task) -> list[Task]:
-        """Return `task` and everything that it included."""
-        return [task, *(inner for each in self._included.get(task, ()) for inner in self.opened(each))]
+    def with_included(self, task: Task) -> list[Task]:
+        """Return `task` and, if it is an include, all tasks that it loaded at any depth."""
+        return [task, *(inner for child in self._included.get(task, ()) for inner in self.with_included(child))]
 
     def needs(self, profiles: Profiles) -> dict[Task, list[Task]]:
-        """Return each task's dependencies: the tasks that it names, and those whose variables it reads."""
+        """Return each task's dependencies: the tasks that it names, and the tasks that set variables that it reads."""
         tasks = sorted(self._tasks, key=self.names.position)
         dependencies = list(variable_dependencies(tasks, profiles))
         for task in tasks:
-            with suppress(PlaybookError):  # it was reported if the task ran
+            with suppress(PlaybookError):  # if the task ran, the error has been reported already
                 dependencies += named_dependencies([task], self.names, lambda _: True)
         needs: dict[Task, list[Task]] = {task: [] for task in tasks}
-        for dependency in (each for each in dependencies if each.reason.is_need):
-            needs[dependency.task] += self.opened(dependency.needs)
+        for dependency in (dep for dep in dependencies if dep.reason.is_need):
+            needs[dependency.task] += self.with_included(dependency.needs)
         return needs

@@ -1,4 +1,7 @@
-"""Links that tasks create. Access through a link counts as access to its target."""
+"""Track the symbolic and hard links that tasks create, so that access through a link counts for its target.
+
+Paths are represented as keys, such as `("path", "etc", "hosts")`; see `resources.path_key`.
+"""
 
 from __future__ import annotations
 
@@ -22,9 +25,9 @@ Links: TypeAlias = list[tuple[tuple[str, ...], str]]
 
 _Index: TypeAlias = dict[tuple[str, ...], Links]
 _LN = re.compile(r"""\bln (?:-\S+ )*['"]?([^\s'";&|]+)['"]? ['"]?([^\s'";&|]+)""")
-_DESCENDS = frozenset({"follow", "recurse", "remote_src"})
-_MOST_USES = 16  # the limit on expanding one use, since links may form a cycle
-_MOST_LINKS = 64  # followed for one use, since a host's facts may list any number
+_RECURSIVE_OPTIONS = frozenset({"follow", "recurse", "remote_src"})
+_MAX_ALIASES = 16  # per use, because links may form a cycle
+_MAX_LINKS = 64  # followed per use, because a host's facts may list any number of links
 
 
 def makes_link(task: Task) -> bool:
@@ -37,7 +40,7 @@ def makes_link(task: Task) -> bool:
 def links_of(tasks: Iterable[Task], preview: Preview) -> Links:
     """Return the links that `tasks` make, as far as their paths are known."""
     links: Links = []
-    for target, path in (pair for task in tasks for pair in _written(task, preview)):
+    for target, path in (pair for task in tasks for pair in _link_pairs(task, preview)):
         key, exact = path_key(path)
         if exact:
             relative = target[:1].isalnum() or target.startswith((".", "_"))
@@ -45,37 +48,41 @@ def links_of(tasks: Iterable[Task], preview: Preview) -> Links:
     return links
 
 
-def through(links: Links, task: Task, uses: Iterable[Use]) -> list[Use]:
-    """Return the `uses` of `task`, including those of the targets of `links`."""
+def follow_links(links: Links, task: Task, uses: Iterable[Use]) -> list[Use]:
+    """Return the `uses` of `task`, plus a use of the target for each path that goes through one of `links`."""
     if not links:
         return list(uses)
     at: _Index = {}
     below: _Index = {}
-    descends = not _DESCENDS.isdisjoint(task.args)
+    descends = not _RECURSIVE_OPTIONS.isdisjoint(task.args)
     for link in dict.fromkeys(links):
         key = link[0]
         at.setdefault(key, []).append(link)
         for depth in range(len(key)):
             below.setdefault(key[:depth], []).append(link)
-    return list(dict.fromkeys(each for use in uses for each in _names(use, at, below, descends=descends)))
+    return list(dict.fromkeys(alias for use in uses for alias in _aliases(use, at, below, descends=descends)))
 
 
-def _names(use: Use, at: _Index, below: _Index, *, descends: bool) -> list[Use]:
-    """Return `use` under all its names. `at` holds the links by their key, and `below` by each directory above it."""
-    names, followed = [use], 0
-    for known in names:
-        above = (at.get(known.key[: depth + 1], ()) for depth in range(len(known.key)))
-        for link, target in chain(*above, below.get(known.key, ()) if descends or known.assumed else ()):
-            key, exact = path_key("/".join((target, *known.key[len(link) :])))
-            if (other := known._replace(key=key, assumed=known.assumed or not exact)) not in names:
-                names.append(other)  # it may lead through another link
+def _aliases(use: Use, at: _Index, below: _Index, *, descends: bool) -> list[Use]:
+    """Return `use`, and an equivalent use for every other path that reaches the same file through links.
+
+    `at` indexes the links by their own key, and `below` by each of their parent directories. If a limit is exceeded,
+    the task is assumed to touch every path.
+    """
+    aliases, followed = [use], 0
+    for alias in aliases:
+        above = (at.get(alias.key[: depth + 1], ()) for depth in range(len(alias.key)))
+        for link, target in chain(*above, below.get(alias.key, ()) if descends or alias.assumed else ()):
+            key, exact = path_key("/".join((target, *alias.key[len(link) :])))
+            if (other := alias._replace(key=key, assumed=alias.assumed or not exact)) not in aliases:
+                aliases.append(other)  # it may lead through another link
             followed += 1
-            if len(names) > _MOST_USES or followed > _MOST_LINKS:
+            if len(aliases) > _MAX_ALIASES or followed > _MAX_LINKS:
                 return [use, use._replace(key=(PATH,), assumed=True)]
-    return names
+    return aliases
 
 
-def _written(task: Task, preview: Preview) -> Iterator[tuple[str, str]]:
+def _link_pairs(task: Task, preview: Preview) -> Iterator[tuple[str, str]]:
     """Yield the target and the path of each link of `task`."""
     if "src" not in task.args:
         yield from (pair for text in preview.texts(_command(task), task) for pair in _LN.findall(text))

@@ -1,4 +1,4 @@
-"""Dependencies across hosts: a task starts only after its dependency has finished on every host."""
+"""Dependencies across hosts, where a task may start only after its dependency has finished on every host."""
 
 from __future__ import annotations
 
@@ -14,33 +14,33 @@ if TYPE_CHECKING:
 
 
 class HostBarriers:
-    """Holds jobs back from `slots` until their dependencies have finished on all `hosts`.
+    """Delays jobs until their dependencies have finished on all hosts, then passes them on to `slots`.
 
-    A failure skips nothing here.
+    `hosts` is the number of hosts. A failed task counts as finished, so this class never causes a task to be skipped.
     """
 
     def __init__(self, dependencies: Iterable[Dependency], hosts: int, slots: Slots) -> None:
         self._slots = slots
         self._dependents: defaultdict[Task, set[Task]] = defaultdict(set)
-        for each in dependencies:
-            self._dependents[each.needs].add(each.task)
+        for dependency in dependencies:
+            self._dependents[dependency.needs].add(dependency.task)
         self._missing = Counter(task for tasks in self._dependents.values() for task in tasks)
-        self._open = dict.fromkeys(self._dependents, hosts)
-        self._held: defaultdict[Task, list[Job]] = defaultdict(list)
+        self._unfinished_hosts = dict.fromkeys(self._dependents, hosts)
+        self._waiting_jobs: defaultdict[Task, list[Job]] = defaultdict(list)
 
     def add(self, task: Task, job: Job) -> None:
-        """Queue a job of `task` whose own host is ready for it."""
+        """Queue a job of `task`. The caller has checked that its dependencies on its own host have finished."""
         if self._missing[task]:
-            self._held[task].append(job)
+            self._waiting_jobs[task].append(job)
         else:
             self._slots.add(job)
 
     def end(self, task: Task) -> None:
         """Record that one more host is done with `task`."""
-        if task not in self._open:
+        if task not in self._unfinished_hosts:
             return
-        self._open[task] -= 1
-        for other in () if self._open[task] else self._dependents[task]:
+        self._unfinished_hosts[task] -= 1
+        for other in () if self._unfinished_hosts[task] else self._dependents[task]:
             self._missing[other] -= 1
-            for job in () if self._missing[other] else self._held.pop(other, ()):
+            for job in () if self._missing[other] else self._waiting_jobs.pop(other, ()):
                 self._slots.add(job)

@@ -17,25 +17,29 @@ class Reason(StrEnum):
     """Why one node waits for another."""
 
     DEPENDS_ON = "depends_on"
-    REFERENCE = "reference"  # it reads a variable that the other one sets
+    REFERENCE = "reference"  # the task reads a variable that the other task sets
     NOTIFY = "notify"
-    RESOURCE = "resource"  # both name the same thing on the host, or one names a part of the other's
-    BARRIER = "barrier"  # they cannot be shown to be independent
+    RESOURCE = "resource"  # both tasks touch the same resource, or one touches a path below the other's
+    BARRIER = "barrier"  # the tasks cannot be shown to be independent
     BLOCK = "block"
     ITEM = "item"
     REPLACEMENT = "replacement"
     CONNECTION = "connection"
     ROOT = "root"
-    ORDER = "order"  # it has to come later, but runs even if the other one fails
+    ORDER = "order"  # the task must run later, but runs even if the other task fails
 
     @property
     def is_need(self) -> bool:
-        """Whether the playbook shows that one task builds on the other."""
+        """Whether the playbook shows that one task builds on the other, so the order is not just a precaution."""
         return self in (Reason.DEPENDS_ON, Reason.REFERENCE, Reason.RESOURCE)
 
 
 class Dependency(NamedTuple):
-    """`task` waits for `needs`. `detail` names the variable or resource, and `origin` is where it is written."""
+    """`task` must wait for the task `needs`.
+
+    `detail` names the variable or resource involved, and `origin` is the place in the playbook that causes the
+    dependency.
+    """
 
     task: Task
     needs: Task
@@ -51,7 +55,7 @@ class NodeKind(StrEnum):
     HANDLER = "handler"
     EXPANDING = "expanding"  # an include or loop whose contents are known only at run time
     ITEM = "item"
-    GROUP = "group"  # the meta-node behind the planned items of a loop
+    GROUP = "group"  # joins the planned items of a loop
     DESTROY = "destroy"
     BLOCK = "block"
     RESCUE = "rescue"
@@ -62,7 +66,11 @@ class NodeKind(StrEnum):
 
 
 class Node(NamedTuple):
-    """One node. `change` is what a plan says of it; `previous` is the node before the previous section of its block."""
+    """One node of the graph.
+
+    `change` is the change that a plan predicts for it, if any. `previous` is set only on the `RESCUE`, `ALWAYS` and
+    `END` nodes of a block, and is the number of the node that opens the preceding section.
+    """
 
     kind: NodeKind
     label: str
@@ -94,7 +102,7 @@ class Graph:
         return len(self.nodes) - 1
 
     def connect(self, node: int, needed: int, edge: Edge) -> None:
-        """Make `node` wait for `needed`. The first reason is kept, unless it is only `order`."""
-        known = self.needs[node].get(needed)
-        if known is None or known.reason is Reason.ORDER:
+        """Make `node` wait for `needed`. An existing edge is kept, unless its reason is the weak `Reason.ORDER`."""
+        existing = self.needs[node].get(needed)
+        if existing is None or existing.reason is Reason.ORDER:
             self.needs[node][needed] = edge

@@ -1,4 +1,7 @@
-"""Resolve references to tasks: a name, an id, a block, an address or `role:NAME`."""
+"""Resolve the references in `depends_on` and `replace_triggered_by` to tasks.
+
+A reference is a task's name, id or address, the name of a block, or `role:NAME`.
+"""
 
 from __future__ import annotations
 
@@ -27,26 +30,26 @@ class TaskNames:
     def __init__(self, items: Iterable[Unit]) -> None:
         self._tasks: defaultdict[str, dict[Task, None]] = defaultdict(dict)
         self._positions: dict[Task, tuple[int, ...]] = {}
-        self.linkers: list[Task] = []  # those that may make links
+        self.link_tasks: list[Task] = []  # the tasks that may create symbolic or hard links
         self.add(items)
 
     def add(self, items: Iterable[Unit], include: Task | None = None) -> None:
-        """Add the tasks that `include` brought."""
-        around = () if include is None else self._positions.get(include, ())
+        """Index the tasks in `items`. `include` is the dynamic include that loaded them, if any."""
+        include_position = () if include is None else self._positions.get(include, ())
         for member in members_of(items):
             if isinstance(member, Block):
                 if member.name:
                     self._tasks[str(member.name)].update(dict.fromkeys(tasks_of([member])))
             elif not member.implicit and member not in self._positions:
-                self._positions[member] = (*around, len(self._positions))
-                self.linkers += [member] * makes_link(member)
+                self._positions[member] = (*include_position, len(self._positions))
+                self.link_tasks += [member] * makes_link(member)
                 for name in names_of(member):
                     self._tasks[name][member] = None
 
     def __iter__(self) -> Iterator[str]:
         return iter(self._tasks)
 
-    def called(self, name: str) -> list[Task]:
+    def find(self, name: str) -> list[Task]:
         """Return all tasks that `name` may mean."""
         return list(self._tasks.get(name, ()))
 
@@ -58,22 +61,23 @@ class TaskNames:
         """Return a key that sorts tasks as they are written, included ones after their include."""
         return self._positions.get(task, ())
 
-    def resolve(self, reference: object, user: Task, keyword: str = "depends_on") -> list[Task]:
-        """Return the tasks that `user` means by `reference`. Raises PlaybookError if there is none.
+    def resolve(self, reference: object, referrer: Task, keyword: str = "depends_on") -> list[Task]:
+        """Return the tasks that `reference` refers to when it is written in the task `referrer`.
 
-        If several tasks have the name, those in the same file or role invocation are preferred, and then earlier ones.
+        If several tasks have the name, those in the same file or role invocation are preferred, and then those that
+        come before `referrer`. Raises PlaybookError if there is no such task.
         """
         name = str(reference)
         if name not in self._tasks:
             raise PlaybookError.of(
                 "unknown-task", f"{keyword} refers to '{name}', which is not in this play",
-                origin_of(reference) or user.origin, length=len(name), help=did_you_mean(name, self._tasks) or _HELP,
+                origin_of(reference) or referrer.origin, length=len(name), help=did_you_mean(name, self._tasks) or _HELP,
             )  # fmt: skip
-        tasks = [task for task in self._tasks[name] if task is not user] or list(self._tasks[name])
+        tasks = [task for task in self._tasks[name] if task is not referrer] or list(self._tasks[name])
         if len(tasks) > 1 and not name.startswith(_ROLE):
-            nearest = max(_common_steps(task, user) for task in tasks)
-            tasks = [task for task in tasks if _common_steps(task, user) == nearest]
-        return [task for task in tasks if self.is_before(task, user)] or tasks
+            nearest = max(_common_steps(task, referrer) for task in tasks)
+            tasks = [task for task in tasks if _common_steps(task, referrer) == nearest]
+        return [task for task in tasks if self.is_before(task, referrer)] or tasks
 
 
 def names_of(task: Task) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""Move a task after a later one that it depends on."""
+"""Reorder tasks so that each comes after the tasks that it depends on, even if they are written later."""
 
 from __future__ import annotations
 
@@ -15,35 +15,35 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 
-def reordered(items: Iterable[Unit], needs: Sequence[Dependency], wishes: Sequence[Dependency]) -> list[Unit]:
-    """Return the units in an order that respects all `needs`, and the `wishes` that do not contradict them.
+def reorder(items: Iterable[Unit], needs: Sequence[Dependency], soft_needs: Sequence[Dependency]) -> list[Unit]:
+    """Return the tasks and blocks of `items` in an order that satisfies all `needs`.
 
-    Raises PlaybookError for cycles.
+    `soft_needs` are satisfied too, unless they contradict `needs`. Raises PlaybookError for cycles.
     """
     units = list(units_of(items))
-    graph, inner_needs = _among(units, needs)
-    wished, inner_wishes = _among(units, wishes)
+    graph, inner_needs = _unit_graph(units, needs)
+    soft_graph, inner_soft_needs = _unit_graph(units, soft_needs)
     check_cycles(graph)
-    return [_inside(units[n], inner_needs[n], inner_wishes[n]) for n in sort(graph.needs, wished.needs)]
+    return [_reorder_block(units[n], inner_needs[n], inner_soft_needs[n]) for n in sort(graph.needs, soft_graph.needs)]
 
 
-def _among(units: Sequence[Unit], dependencies: Iterable[Dependency]) -> tuple[Graph, list[list[Dependency]]]:
-    """Return the graph of `units`, and for each the dependencies that stay inside of it."""
+def _unit_graph(units: Sequence[Unit], dependencies: Iterable[Dependency]) -> tuple[Graph, list[list[Dependency]]]:
+    """Return the graph of dependencies between `units`, and for each unit the dependencies inside it."""
     graph = Graph([Node(NodeKind.TASK, label_of(unit)) for unit in units], [{} for _ in units])
     numbers = {task: number for number, unit in enumerate(units) for task in tasks_of([unit])}
     inner: list[list[Dependency]] = [[] for _ in units]
-    for each in dependencies:
-        if each.task in numbers and each.needs in numbers:
-            node, needed = numbers[each.task], numbers[each.needs]
+    for dep in dependencies:
+        if dep.task in numbers and dep.needs in numbers:
+            node, needed = numbers[dep.task], numbers[dep.needs]
             if node == needed and isinstance(units[node], Block):
-                inner[node].append(each)
+                inner[node].append(dep)
             else:
-                graph.connect(node, needed, Edge(each.reason, each.origin, each.detail))
+                graph.connect(node, needed, Edge(dep.reason, dep.origin, dep.detail))
     return graph, inner
 
 
-def _inside(unit: Unit, needs: Sequence[Dependency], wishes: Sequence[Dependency]) -> Unit:
+def _reorder_block(unit: Unit, needs: Sequence[Dependency], soft_needs: Sequence[Dependency]) -> Unit:
     if not isinstance(unit, Block):
         return unit
-    tasks, rescue, always = (reordered(section, needs, wishes) for section in (unit.tasks, unit.rescue, unit.always))
+    tasks, rescue, always = (reorder(section, needs, soft_needs) for section in (unit.tasks, unit.rescue, unit.always))
     return replace(unit, tasks=tasks, rescue=rescue, always=always)

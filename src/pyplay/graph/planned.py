@@ -1,4 +1,7 @@
-"""What a plan adds to the graph of a host."""
+"""Extract from a plan what `pyplay graph` shows in addition to the tasks: predicted changes and orphans.
+
+A *step* is a plan's entry for one task or loop item. An *orphan* is a resource that no task manages any more.
+"""
 
 from __future__ import annotations
 
@@ -18,18 +21,18 @@ if TYPE_CHECKING:
 
     from pyplay.plan.model import HostPlan, Plan, Step
 
-_BY_WEIGHT = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
+_CHANGES_BY_SEVERITY = (Change.CREATE_THEN_REMOVE, Change.REPLACE, Change.REMOVE, Change.CREATE, Change.UPDATE)
 
 
 def steps_by_task(tasks: Iterable[Task], plan: HostPlan) -> dict[Task, list[Step]]:
-    """Return the steps of each task; for an include, those of all included tasks."""
-    below: defaultdict[str, list[Step]] = defaultdict(list)
+    """Return the steps of each task. An include gets the steps of all the tasks that it loads."""
+    steps_by_prefix: defaultdict[str, list[Step]] = defaultdict(list)
     for step in plan.steps:
         address = lasting(step.address)
         while address:
-            below[address].append(step)
+            steps_by_prefix[address].append(step)
             address = address.rpartition(SEPARATOR)[0]
-    return {task: below[task.address] for task in tasks if task.address in below}
+    return {task: steps_by_prefix[task.address] for task in tasks if task.address in steps_by_prefix}
 
 
 def items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
@@ -41,7 +44,7 @@ def items_of(task: Task, steps: Sequence[Step]) -> tuple[Item, ...]:
 
 
 def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
-    """Return the orphans of each scope: a machine or an endpoint."""
+    """Return the plan's orphans, grouped by the machine or API endpoint that they belong to."""
     orphans: defaultdict[str, list[Orphan]] = defaultdict(list)
     for removal in plan.orphans.removals:
         if removal.fate is not Fate.RELEASE:
@@ -53,4 +56,4 @@ def orphans_of(plan: Plan) -> dict[str, list[Orphan]]:
 
 def _change(step: Step) -> str:
     changes = {step.change_of(resource) for resource in step.resources}
-    return next((change for change in _BY_WEIGHT if change in changes), step.verdict)
+    return next((change for change in _CHANGES_BY_SEVERITY if change in changes), step.verdict)

@@ -1,4 +1,8 @@
-"""Rendering options before their task's turn, as far as that is safe and the values are known."""
+"""Render a task's options before the task runs, to learn which paths and names it will touch.
+
+Parts that cannot be rendered yet, or not without side effects, are replaced by the placeholder `UNKNOWN`. For example,
+`/etc/{{ result.stdout }}.conf` becomes `/etc/`, the placeholder, and `.conf`.
+"""
 
 from __future__ import annotations
 
@@ -25,17 +29,18 @@ UNKNOWN = "\0"
 """The placeholder for a part of a string that is not known yet."""
 
 FACT = "<ansible_"
-"""The prefix of the placeholder for a fact in a drawn graph."""
+"""The start of the placeholder for a fact that has not been gathered, such as `<ansible_hostname>`."""
 
 _EXPRESSION = re.compile(r"(\{\{.*?\}\})", re.DOTALL)
 _FACT = re.compile(r"""ansible_[\w.\[\]'"]+""")
-_DEPTH = 20
+_MAX_DEPTH = 20
 
 
 class Preview:
-    """Renders for one host. It calls no lookup with effects, and reads no variable that is `changing`.
+    """Renders options for one host, without calling lookups that have side effects.
 
-    With `symbolic`, a fact that has not been gathered becomes a placeholder. `consulted` collects the variables read.
+    `changing` names the variables that tasks will set, whose values are therefore unknown. With `symbolic`, a fact that
+    has not been gathered is shown as `<name>`. `consulted` collects the names of all variables that were read.
     """
 
     def __init__(
@@ -47,11 +52,15 @@ class Preview:
     def texts(self, raw: Any, task: Task) -> list[str]:
         """Return the values of an option across all items of the task's loop."""
         if not any(templates_in(raw)):
-            return list(_flattened(raw))
+            return list(_flatten(raw))
         return list(dict.fromkeys(text for row in self.rows(raw, task) for text in row))
 
     def sources(self, name: str, task: Task, folder: str) -> list[str]:
-        """Return where `task` looks for the controller's file `name`, if the host may be the controller."""
+        """Return the paths where `task` searches for its source file `name` on the controller.
+
+        The result is empty unless a host may be the controller itself, because only then can another task write the
+        file.
+        """
         play = self._variables.play
         if not (task.delegate_to or task.connection == "local" or HERE in self._variables.machines.values()):
             return []
@@ -61,17 +70,20 @@ class Preview:
         """Return the values of an option for each item of the task's loop."""
         templar = self._variables.templar(self._host, task)
         items = self._items(task, templar)
-        hidden = loop_variables(task) - (items[0].keys() if items else set[str]())
-        values = [self._partly(raw, task, templar.with_vars(item) if item else templar, hidden) for item in items]
-        return [list(_flattened(value)) for value in values]
+        unknown_names = loop_variables(task) - (items[0].keys() if items else set[str]())
+        values = [
+            self._render_partly(raw, task, templar.with_vars(item) if item else templar, unknown_names)
+            for item in items
+        ]
+        return [list(_flatten(value)) for value in values]
 
     def _items(self, task: Task, templar: Templar) -> list[Mapping[str, Any]]:
-        """Return the loop variable of each item; one empty mapping without a loop, or if its items are not known."""
+        """Return a `{loop_var: item}` for each loop item, or `[{}]` if there is no loop or its items are unknown."""
         if task.loop is None or (task.loop_with is not None and task.loop_with not in PURE_LOOKUPS):
             return [{}]
-        items = self._value(task.loop, task, templar, ())
+        items = self._try_render(task.loop, task, templar, ())
         if items is MISSING and self._symbolic and is_list(task.loop):
-            items = self._partly(task.loop, task, templar, ())
+            items = self._render_partly(task.loop, task, templar, ())
         if task.loop_with is not None and items is not MISSING:
             try:
                 items = templar.lookup(task.loop_with, items if is_list(items) else [items])
@@ -80,36 +92,43 @@ class Preview:
         name = task.loop_control.loop_var if task.loop_control else "item"
         return [{str(name): item} for item in items] if is_list(items) else [{}]
 
-    def _partly(self, raw: Any, task: Task, templar: Templar, hidden: Collection[str], depth: int = 0) -> Any:
-        """Return `raw` with each of its expressions rendered, or `UNKNOWN` in its place."""
-        if depth > _DEPTH:
+    def _render_partly(
+        self, raw: Any, task: Task, templar: Templar, unknown_names: Collection[str], depth: int = 0
+    ) -> Any:
+        """Render each `{{ }}` in `raw` separately, and put `UNKNOWN` in place of those that cannot be rendered."""
+        if depth > _MAX_DEPTH:
             return UNKNOWN
         if is_list(raw):
-            return [self._partly(member, task, templar, hidden, depth + 1) for member in raw]
+            return [self._render_partly(member, task, templar, unknown_names, depth + 1) for member in raw]
         if not (may_be_evaluated(raw) and has_template(raw)):
             return raw
         whole = type(raw) is not Trusted or any(mark in raw for mark in ("{%", "{#", "{{-", "-}}"))
         parts = [raw] if whole else [Trusted(part, raw.origin) for part in _EXPRESSION.split(raw) if part]
-        values = [self._part(part, task, templar, hidden, depth) if has_template(part) else part for part in parts]
+        values = [
+            self._render_part(part, task, templar, unknown_names, depth) if has_template(part) else part
+            for part in parts
+        ]
         return values[0] if len(values) == 1 else "".join(map(_text, values))
 
-    def _part(self, part: Trusted, task: Task, templar: Templar, hidden: Collection[str], depth: int) -> Any:
-        value = self._value(part, task, templar, hidden)
+    def _render_part(
+        self, part: Trusted, task: Task, templar: Templar, unknown_names: Collection[str], depth: int
+    ) -> Any:
+        value = self._try_render(part, task, templar, unknown_names)
         if value is not MISSING:
             return value
         name = part[2:-2].strip()
-        if name in self._changing or name in hidden:
+        if name in self._changing or name in unknown_names:
             return UNKNOWN
         if name.isidentifier() and isinstance(raw := templar.scope.get(name), str):
-            return self._partly(raw, task, templar, hidden, depth + 1)
+            return self._render_partly(raw, task, templar, unknown_names, depth + 1)
         return f"<{name}>" if self._symbolic and _FACT.fullmatch(name) else UNKNOWN
 
-    def _value(self, raw: Any, task: Task, templar: Templar, hidden: Collection[str]) -> Any:
+    def _try_render(self, raw: Any, task: Task, templar: Templar, unknown_names: Collection[str]) -> Any:
         reads = Reads()
         for text in templates_in(raw):
             self._variables.follow(text, task, reads)
         self.consulted.update(reads.names)
-        if reads.opaque or reads.random or any(name in self._changing or name in hidden for name in reads.names):
+        if reads.opaque or reads.random or any(name in self._changing or name in unknown_names for name in reads.names):
             return MISSING
         try:
             return templar.resolve(raw)
@@ -134,10 +153,10 @@ def loop_variables(task: Task) -> set[str]:
     return {"item"} if control is None else {str(control.loop_var), str(control.index_var or ""), "ansible_loop"}
 
 
-def _flattened(value: Any) -> Iterator[str]:
+def _flatten(value: Any) -> Iterator[str]:
     if is_list(value):
         for member in value:
-            yield from _flattened(member)
+            yield from _flatten(member)
     elif value is not None and value is not OMIT:
         yield _text(value)
 

@@ -1,6 +1,7 @@
-"""What each task reads and sets, and whether it may overlap with others. A profile holds for all hosts.
+"""Profile each task: the variables that it reads and sets, and whether other tasks may run alongside it.
 
-A *barrier* runs after all earlier tasks on its host and before all later ones. A *fence* does so across all hosts.
+A *barrier* is a task that runs after all earlier tasks on its host and before all later ones. A *fence* does the same
+across all hosts. A task has the same profile on every host.
 """
 
 from __future__ import annotations
@@ -32,21 +33,31 @@ _keywords = attrgetter(*(
     row.field for row in TASK_FIELDS if row.when is not When.NEVER and row.takes not in (Takes.CONDITIONS, Takes.VARS)
 ))  # fmt: skip
 _CONDITION_FIELDS = [row.field for row in TASK_FIELDS if row.takes is Takes.CONDITIONS]
-_conditions = attrgetter(*dict.fromkeys(("when", "until", *_CONDITION_FIELDS)))  # the order picks an edge's origin
-_OF_THE_ENGINE = (
+# If several conditions read a variable, the edge is reported at the first one in this order.
+_conditions = attrgetter(*dict.fromkeys(("when", "until", *_CONDITION_FIELDS)))
+_ENGINE_VARIABLES = (
     "hostvars", "ansible_play_hosts", "ansible_play_batch", "play_hosts",
     "ansible_failed_task", "ansible_failed_result",
 )  # fmt: skip
-_CONNECTION = (
+_CONNECTION_EXPRESSION = (
     "[ansible_connection, ansible_host, ansible_ssh_host, ansible_port, ansible_user, ansible_password, "
     "ansible_ssh_pass, ansible_ssh_private_key_file, ansible_private_key_file, ansible_ssh_common_args, "
     "ansible_python_interpreter, ansible_become, ansible_become_user, ansible_become_password, ansible_become_pass]"
 )
-_TEMPLATE_BYTES = 1 << 20
+_MAX_TEMPLATE_BYTES = 1 << 20
 
 
 class Profile(NamedTuple):
-    """The variables that a task reads, requires and sets, and the reason, if any, that it is a barrier or fence."""
+    """What the graph needs to know about one task.
+
+    Attributes:
+        reads: The variables that the task may read, each with the location that reads it.
+        required: The variables without which the task is certain to fail.
+        sets: The variables that the task sets by name.
+        barrier: Why the task is a barrier. Empty if it is not one.
+        fence: Why the task is a fence. Empty if it is not one.
+        reads_any: Whether the task may read variables other than `reads`.
+    """
 
     reads: Mapping[str, Origin | None]
     required: set[str]
@@ -57,7 +68,7 @@ class Profile(NamedTuple):
 
 
 class Profiles(dict[Task, Profile]):
-    """Task profiles, computed on demand. `changing` holds the variables that these tasks set."""
+    """Maps tasks to their profiles, computed on first access. `changing` holds all variables that these tasks set."""
 
     def __init__(self, variables: PlayVariables) -> None:
         super().__init__()
@@ -66,7 +77,7 @@ class Profiles(dict[Task, Profile]):
 
     def __missing__(self, task: Task) -> Profile:
         reads, sets = self._reads(task), names_set_by(task)
-        fence = fence_of(task) or next((f"it reads {name}" for name in _OF_THE_ENGINE if name in reads.names), "")
+        fence = fence_of(task) or next((f"it reads {name}" for name in _ENGINE_VARIABLES if name in reads.names), "")
         if not fence and self.steers(task):
             fence = "it sets a variable used by the connection or by vars_files"
         self.changing.update(sets)
@@ -75,38 +86,42 @@ class Profiles(dict[Task, Profile]):
         return self[task]
 
     def steers(self, task: Task) -> bool:
-        """Whether `task` sets a variable that affects later tasks even if they do not name it."""
-        return any(name.startswith("ansible_") or name in self._steering for name in names_set_by(task))
+        """Whether `task` sets a variable that later tasks use implicitly, for their connection or in `vars_files`."""
+        return any(name.startswith("ansible_") or name in self._implicitly_read for name in names_set_by(task))
 
     @cached_property
-    def _steering(self) -> Mapping[str, Origin | None]:
+    def _implicitly_read(self) -> Mapping[str, Origin | None]:
         reads = Reads()
-        self.variables.follow(_CONNECTION, None, reads, bare=True)
+        self.variables.follow(_CONNECTION_EXPRESSION, None, reads, bare=True)
         for text in templates_in(self.variables.play.vars_files):
             self.variables.follow(text, None, reads)
         return reads.names
 
     def _reads(self, task: Task) -> Reads:
         reads, follow = Reads(), self.variables.follow
-        for each in (task, *_actions(task)):
-            sure = each is task and not task.when and not task.ignore_errors and task.loop_with is None
-            for text in templates_in((each.args, each.loop)):
-                follow(text, each, reads, sure=sure and (task.loop is None or text is task.loop))
-            for text in filter(may_be_evaluated, _expressions(each)):
-                first = bool(task.when) and text is task.when[0] and not task.ignore_errors and task.loop is None
-                follow(text, each, reads, bare=not has_template(text), sure=first)
+        for member in (task, *_actions(task)):
+            always_rendered = member is task and not task.when and not task.ignore_errors and task.loop_with is None
+            for text in templates_in((member.args, member.loop)):
+                follow(
+                    text, member, reads, always_rendered=always_rendered and (task.loop is None or text is task.loop)
+                )
+            for text in filter(may_be_evaluated, _expressions(member)):
+                is_first_condition = (
+                    bool(task.when) and text is task.when[0] and not task.ignore_errors and task.loop is None
+                )
+                follow(text, member, reads, bare=not has_template(text), always_rendered=is_first_condition)
                 if has_template(text):
-                    reads.give_up("it computes an expression")
-            for text in templates_in(_other_values(each)):
-                follow(text, each, reads)
-            if traits_of(each.resolved_action).name == "template":
-                reads.files.extend(self._sources(each))
+                    reads.mark_opaque("it computes an expression")
+            for text in templates_in(_other_values(member)):
+                follow(text, member, reads)
+            if traits_of(member.resolved_action).name == "template":
+                reads.files.extend(self._sources(member))
         self._read_files(task, reads)
         return reads
 
     def _sources(self, task: Task) -> list[str]:
         """Return the template files that `task` renders on any host."""
-        if any(option.endswith("_string") for option in task.args):  # its own delimiters
+        if any(option.endswith("_string") for option in task.args):  # custom delimiters, such as variable_start_string
             return [UNKNOWN]
         return texts_on_any_host(self.variables, self.changing, task.args.get("src"), task)
 
@@ -121,7 +136,7 @@ class Profiles(dict[Task, Profile]):
                 continue
             seen.add(path)
             if path is None or (text := _template_text(path)) is None:
-                reads.give_up("its template cannot be read in advance")
+                reads.mark_opaque("its template cannot be read in advance")
             else:
                 templar = templar.with_search_directory(str(Path(path).parent))
                 self.variables.follow(Trusted(text, Origin(path)), task, reads)
@@ -153,7 +168,7 @@ def sets_any_name(task: Task) -> bool:
 
 
 def fence_of(task: Task) -> str:
-    """Return why all hosts must synchronize at `task`, judging without variables; empty if they need not."""
+    """Return why all hosts must synchronize at `task`, or "" if they need not. Variables are not considered."""
     traits = traits_of(task.resolved_action)
     if task.kind is not TaskKind.TASK:
         return {TaskKind.META: "it controls the play's flow", TaskKind.HANDLER: "it is a handler"}.get(
@@ -176,7 +191,11 @@ def _barrier_of(task: Task) -> str:
     footprint = footprint_of(task)
     if not footprint.independent:
         return f"it runs {task.action}"
-    if RAW in task.args or VARIABLE in task.args or any(_may_default(each, task) for each in task.module_defaults):
+    if (
+        RAW in task.args
+        or VARIABLE in task.args
+        or any(_may_set_defaults(value, task) for value in task.module_defaults)
+    ):
         return "its options are not known in advance"
     if task.loop_with is not None and task.loop_with not in PURE_LOOKUPS:
         return f"it calls the lookup '{task.loop_with}'"
@@ -185,10 +204,10 @@ def _barrier_of(task: Task) -> str:
     if task.async_seconds or "validate" in task.args or _actions(task):
         return "it runs other programs or tasks"
     waits = (task.until or task.retries) and not (footprint.writes or footprint.database)
-    return "it checks something" if waits or any(each is not False for each in task.failed_when) else ""
+    return "it checks something" if waits or any(value is not False for value in task.failed_when) else ""
 
 
-def _may_default(defaults: Any, task: Task) -> bool:
+def _may_set_defaults(defaults: Any, task: Task) -> bool:
     short = task.resolved_action.rpartition(".")[2]
     return not is_map(defaults) or any(str(name).rpartition(".")[2] == short for name in defaults)
 
@@ -202,13 +221,18 @@ def _expressions(task: Task) -> Iterator[Any]:
     written = [task.args.get(traits_of(task.resolved_action).expression)]
     if (rules := task.lifecycle) is not None:
         written += rules.conditions
-    for each in written:
-        yield from each if is_list(each) else (each,)
+    for value in written:
+        yield from value if is_list(value) else (value,)
 
 
 def _other_values(task: Task) -> list[Any]:
     values: list[Any] = [task.action, task.outer, task.apply, *filter(None, _keywords(task))]
-    values += (each[name] for each in (task.vars, *task.block_vars) for name in each if name.startswith("ansible_"))
+    values += (
+        variables[name]
+        for variables in (task.vars, *task.block_vars)
+        for name in variables
+        if name.startswith("ansible_")
+    )
     if task.loop_control is not None:
         values += (getattr(task.loop_control, name) for name in LOOP_CONTROL)
     if (rules := task.lifecycle) is not None:
@@ -222,9 +246,9 @@ def _actions(task: Task) -> list[Task]:
 
 
 def _template_text(path: str) -> str | None:
-    """Return the text of a template file; None if it is unreadable, huge, encrypted or has its own delimiters."""
+    """Return the text of a template file, or None if it is unreadable, too big, encrypted or sets delimiters."""
     try:
-        if not outside.is_file(path) or outside.stat(path).st_size > _TEMPLATE_BYTES:
+        if not outside.is_file(path) or outside.stat(path).st_size > _MAX_TEMPLATE_BYTES:
             return None
         text = outside.read_bytes(path).decode("utf-8", "replace")
     except OSError:

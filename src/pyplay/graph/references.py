@@ -1,4 +1,4 @@
-"""Dependencies by name: on the tasks that `depends_on` names, and on those that set a variable."""
+"""Find the dependencies that arise from names: tasks named in `depends_on`, and variables that tasks set."""
 
 from __future__ import annotations
 
@@ -26,57 +26,58 @@ if TYPE_CHECKING:
 
 
 def named_dependencies(tasks: Sequence[Task], names: TaskNames, wanted: Callable[[Task], bool]) -> list[Dependency]:
-    """Return the dependencies that `tasks` name. One that is not `wanted` is replaced by its own dependencies.
+    """Return the dependencies that `tasks` declare with `depends_on` or `replace_triggered_by`.
 
-    Raises PlaybookError with all names that are unknown.
+    A dependency on a task that will not run (`wanted` returns false) is replaced by that task's own dependencies.
+    Raises PlaybookError listing all unknown names.
     """
     dependencies: list[Dependency] = []
-    faults: list[Diagnostic] = []
+    errors: list[Diagnostic] = []
     for task in tasks:
         pending, seen = [task], {task}
         while pending:
-            for dependency in _named_by(pending.pop(), names, faults):
+            for dependency in _named_by(pending.pop(), names, errors):
                 if wanted(dependency.needs):
                     dependencies.append(dependency._replace(task=task))
                 elif dependency.needs not in seen:
                     seen.add(dependency.needs)
                     pending.append(dependency.needs)
-    if faults:
-        raise PlaybookError(dict.fromkeys(faults))
+    if errors:
+        raise PlaybookError(dict.fromkeys(errors))
     return dependencies
 
 
-def _named_by(task: Task, names: TaskNames, faults: list[Diagnostic]) -> Iterator[Dependency]:
-    if task.kind is TaskKind.HANDLER or task.implicit:  # they only inherit it from their role
+def _named_by(task: Task, names: TaskNames, errors: list[Diagnostic]) -> Iterator[Dependency]:
+    if task.kind is TaskKind.HANDLER or task.implicit:  # these only inherit `depends_on` from their role
         return
-    for name in (name for each in task.depends_on for name in each.names):
+    for name in (name for entry in task.depends_on for name in entry.names):
         try:
             for other in names.resolve(name, task, "depends_on"):
                 yield Dependency(task, other, Reason.DEPENDS_ON, origin_of(name) or task.origin, "")
         except PlaybookError as error:
-            faults += error.diagnostics
+            errors += error.diagnostics
     for reference in literal_references(task):
         try:
             for other in triggering_tasks(reference, task, names):
                 yield Dependency(task, other, Reason.REFERENCE, origin_of(reference.task) or task.origin, TRIGGERED_BY)
         except PlaybookError as error:
-            faults += error.diagnostics
+            errors += error.diagnostics
 
 
-def triggering_tasks(reference: Reference, user: Task, names: TaskNames) -> list[Task]:
+def triggering_tasks(reference: Reference, referrer: Task, names: TaskNames) -> list[Task]:
     """Return the tasks that an entry of `replace_triggered_by` names. Raises PlaybookError."""
-    name, origin = reference.task, origin_of(reference.task) or user.lifecycle.places[TRIGGERED_BY]
-    tasks = names.resolve(name, user) if names.called(name) else []
+    name, origin = reference.task, origin_of(reference.task) or referrer.lifecycle.places[TRIGGERED_BY]
+    tasks = names.resolve(name, referrer) if names.find(name) else []
     managing = [task for task in tasks if traits_of(task.resolved_action).may_manage or is_include(task)]
-    earlier = [task for task in managing if names.is_before(task, user) or user.kind is TaskKind.HANDLER]
-    bridge = f"name a task that manages a resource; use {DATA} to turn a value into one"
+    earlier = [task for task in managing if names.is_before(task, referrer) or referrer.kind is TaskKind.HANDLER]
+    data_hint = f"name a task that manages a resource; use {DATA} to turn a value into one"
     if not tasks:
-        problem, hint = "is not a task in this play", did_you_mean(name, names) or bridge
+        problem, hint = "is not a task in this play", did_you_mean(name, names) or data_hint
     elif not managing:
-        problem, hint = "manages no resource", bridge
+        problem, hint = "manages no resource", data_hint
     elif not earlier:
         problem, hint = "does not come before it", "move that task up"
-    elif not user.run_once and any(task.run_once for task in earlier):
+    elif not referrer.run_once and any(task.run_once for task in earlier):
         problem, hint = "runs on one host only", f"pass its result to a {DATA} task, and name that task"
     elif reference.item is not None and all(task.loop is None for task in earlier):
         problem, hint = "has no loop", "remove `item`"
@@ -90,24 +91,27 @@ def triggering_tasks(reference: Reference, user: Task, names: TaskNames) -> list
 
 
 def _may_have_item(task: Task, item: Any) -> bool:
-    """Whether the loop of `task` may have `item`; false only if both are written out."""
+    """Whether the loop of `task` may contain `item`. It can be ruled out only if neither uses a template."""
     if not is_list(task.loop) or task.loop_with or (task.loop_control and task.loop_control.label is not None):
         return True
     return any(templates_in((item, task.loop))) or loop_key(item) in map(loop_key, task.loop)
 
 
 def fact_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator[Dependency]:
-    """Yield the dependencies on third-party modules that have `depends_on` and may return facts."""
+    """Order each task after the third-party modules that may supply a fact that it reads.
+
+    Only tasks with `depends_on` are considered as sources. Without it, a third-party module is a barrier anyway.
+    """
     sources: list[Task] = []
     for task in tasks:
         if sources and (name := _possible_fact(task, profiles)):
-            yield from (Dependency(task, each, Reason.ORDER, task.origin, f"it may set {name}") for each in sources)
+            yield from (Dependency(task, source, Reason.ORDER, task.origin, f"it may set {name}") for source in sources)
         if task.depends_on and may_return_facts(task):
             sources.append(task)
 
 
 def _possible_fact(task: Task, profiles: Profiles) -> str:
-    """Return a variable that `task` reads and that only a module's facts can explain; empty if there is none."""
+    """Return a variable that `task` reads and that can only come from a module's facts, or "" if there is none."""
     item = (task.loop_control and task.loop_control.loop_var) or "item"
     names = (name for name in profiles[task].reads if name not in profiles.changing and name != item)
     return next(
@@ -128,23 +132,24 @@ def variable_dependencies(tasks: Sequence[Task], profiles: Profiles) -> Iterator
         for name in profile.sets:
             earlier = [*readers.pop(name, ()), writers.get(name, task)]
             if name in writers and name != task.register and writers[name] is not task and (task.when or task.loop):
-                yield Dependency(task, earlier.pop(), Reason.REFERENCE, task.origin, name)  # the old value may stay
+                # If the task is skipped, the variable keeps the earlier writer's value.
+                yield Dependency(task, earlier.pop(), Reason.REFERENCE, task.origin, name)
             detail = f"it overwrites {name}"
             yield from (
-                Dependency(task, each, Reason.ORDER, task.origin, detail) for each in earlier if each is not task
+                Dependency(task, other, Reason.ORDER, task.origin, detail) for other in earlier if other is not task
             )
             writers[name] = task
 
 
 def forward_references(tasks: Sequence[Task], profiles: Profiles, rescued: Collection[Task]) -> Iterator[Dependency]:
-    """Yield the references to variables that only a later task sets.
+    """Yield a dependency for each task that reads a variable which only a later task sets.
 
-    They count only where the task would fail in its written place, and no `rescue` expects that. So a play that works
-    from top to bottom is never reordered.
+    This happens only if the task would otherwise fail, and no `rescue` handles that failure. A play that works from top
+    to bottom is therefore never reordered.
     """
     waiting: defaultdict[str, list[Task]] = defaultdict(list)
     defined: set[str] = set()
-    facts = False  # a module may have set what a later set_fact overwrites
+    may_have_facts = False  # whether an earlier module may have returned the variable as a fact
     for task in tasks:
         profile = profiles[task]
         if profile.fence:
@@ -153,9 +158,9 @@ def forward_references(tasks: Sequence[Task], profiles: Profiles, rescued: Colle
             waiting.clear()
         for name in profile.sets:
             for reader in waiting.pop(name, ()):
-                if (name == task.register or not facts) and not profiles.variables.is_defined(name, reader):
+                if (name == task.register or not may_have_facts) and not profiles.variables.is_defined(name, reader):
                     yield Dependency(reader, task, Reason.REFERENCE, profiles[reader].reads.get(name), name)
         defined.update(profile.sets)
-        facts = facts or may_return_facts(task)
+        may_have_facts = may_have_facts or may_return_facts(task)
         for name in () if profile.fence or task in rescued else profile.required - defined:
             waiting[name].append(task)

@@ -1,4 +1,9 @@
-"""What a task touches on its machine, and the dependencies between tasks that touch the same thing."""
+"""Work out what each task touches on its machine, and order the tasks that touch the same thing.
+
+Everything that a task can touch is identified by a *key*, such as `("path", "etc", "hosts")`, `("user", "alice")` or
+`("packages",)`. Keys form a tree, and a key includes all keys below it. So `("path", "etc")` is all of /etc, and
+`("user",)` is every user.
+"""
 
 from __future__ import annotations
 
@@ -19,22 +24,23 @@ if TYPE_CHECKING:
     from pyplay.playbook.model import Task
 
 PATH = "path"
-_UNSURE = re.compile(f"[{UNKNOWN}*?[$,]")  # modules expand variables, wildcards and lists
-_ACCOUNTS = {"owner": "user", "group": "group", "groups": "group"}
-_DEEPEST = 64  # steps of a key; the work grows with their square, and a path may come from a fact
+_UNCERTAIN_CHARACTER = re.compile(f"[{UNKNOWN}*?[$,]")  # modules expand variables, wildcards and lists
+_ACCOUNT_OPTIONS = {"owner": "user", "group": "group", "groups": "group"}
+_MAX_KEY_DEPTH = 64  # The cost is quadratic in the depth, and a path may come from a host's facts.
 _NETWORK = ("network",)
-_BELOW_USR = ("bin", "lib", "lib64", "sbin")  # links on most systems, as is /var/run
-_STANDARD = frozenset(
+_MERGED_INTO_USR = ("bin", "lib", "lib64", "sbin")  # on most systems, /bin is a link to /usr/bin, and so on
+_STANDARD_DIRS = frozenset(
     (PATH, *filter(None, path.split("/")))
     for path in "/ etc home mnt opt root run srv tmp usr usr/lib usr/local var var/lib var/log var/tmp".split()  # noqa: SIM905  # one line
 )
-"""Directories that no task has to make."""
+"""The directories that are assumed to exist on every host."""
 
 
 class Use(NamedTuple):
     """A task's read or write of `key` and every key below it.
 
-    It is `assumed` if the task may touch only some of them. With `parents`, missing parent directories are created.
+    `assumed` means that the key is a cautious guess: the task may touch only part of it, or nothing. `parents` means
+    that the task creates missing parent directories.
     """
 
     key: tuple[str, ...]
@@ -53,23 +59,25 @@ class Use(NamedTuple):
 
 
 def uses_of(task: Task, preview: Preview) -> list[Use]:
-    """Return what `task` touches, as far as its options and the action table say."""
+    """Return what `task` reads and writes, according to its options and its module's footprint."""
     footprint = footprint_of(task)
-    uses = [*_paths(task, footprint, preview), *_accounts(task, footprint, preview)]
+    uses = [*_path_uses(task, footprint, preview), *_account_uses(task, footprint, preview)]
     if footprint.resource:
         names = preview.texts(task.args.get("name", UNKNOWN), task)
-        uses += (_named(footprint.resource, name.removesuffix(".service"), task.origin, writes=True) for name in names)
+        uses += (
+            _named_use(footprint.resource, name.removesuffix(".service"), task.origin, writes=True) for name in names
+        )
     if footprint.database or footprint.programs:
         uses.append(Use((footprint.database or PACKAGES,), bool(footprint.database), task.origin, assumed=True))
     if footprint.database == PACKAGES:
-        keys = [("user",), ("group",), ("service",), *(path_key(tree)[0] for tree in PACKAGE_TREES)]
+        keys = [("user",), ("group",), ("service",), *(path_key(node)[0] for node in PACKAGE_TREES)]
         uses += (Use(key, writes=True, origin=task.origin, assumed=True) for key in keys)
-    return list(dict.fromkeys([*uses, *_implied(task, footprint, preview, uses)]))
+    return list(dict.fromkeys([*uses, *_implied_uses(task, footprint, preview, uses)]))
 
 
-def _implied(task: Task, footprint: Footprint, preview: Preview, uses: Sequence[Use]) -> Iterator[Use]:
-    """Yield what `task` needs or changes without naming it: the network, logins, a home, the files of packages."""
-    reads, writes = (Use(_NETWORK, each, task.origin, assumed=True) for each in (False, True))
+def _implied_uses(task: Task, footprint: Footprint, preview: Preview, uses: Sequence[Use]) -> Iterator[Use]:
+    """Yield what `task` touches without naming it: the network, logins, a home directory, packages' files."""
+    reads, writes = (Use(_NETWORK, is_write, task.origin, assumed=True) for is_write in (False, True))
     if footprint.downloads or (footprint.programs and "remote_src" in task.args) or footprint.database == PACKAGES:
         names = preview.texts(task.args.get("name"), task) if footprint.database else ()
         yield writes if any("ca-cert" in name for name in names) else reads
@@ -86,7 +94,7 @@ def _implied(task: Task, footprint: Footprint, preview: Preview, uses: Sequence[
                 yield writes
 
 
-def _paths(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
+def _path_uses(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
     options = [option for option in (*footprint.writes, *footprint.reads) if option in task.args]
     on_host = "remote_src" in task.args or "copy" in task.args or not (footprint.writes or footprint.database)
     for option in options:
@@ -121,7 +129,7 @@ def _may_fail(task: Task) -> bool:
     return bool(task.ignore_errors or task.failed_when)
 
 
-def _surely_makes(task: Task) -> bool:
+def _surely_creates_parents(task: Task) -> bool:
     """Whether the parent directories of the paths that `task` writes certainly exist afterwards."""
     state = str(task.args.get("state"))
     return not (
@@ -134,73 +142,92 @@ def _surely_makes(task: Task) -> bool:
 
 
 def path_key(path: str) -> tuple[tuple[str, ...], bool]:
-    """Return the key of the smallest tree that certainly holds `path`, and whether that is the path itself."""
+    """Return the key for `path`, and whether the key is exact.
+
+    If part of the path is unknown, the key is that of the deepest known directory. For example, `/etc/*.conf` gives
+    `(("path", "etc"), False)`.
+    """
     if not path.startswith(("/", FACT)) or "," in path:
         return (PATH,), False
-    known, *rest = _UNSURE.split(posixpath.normpath(path), maxsplit=1)
-    steps = [*filter(None, (posixpath.dirname(known) if rest else known).split("/"))]
-    if steps and steps[0] in _BELOW_USR:
+    prefix, *rest = _UNCERTAIN_CHARACTER.split(posixpath.normpath(path), maxsplit=1)
+    steps = [*filter(None, (posixpath.dirname(prefix) if rest else prefix).split("/"))]
+    if steps and steps[0] in _MERGED_INTO_USR:
         steps.insert(0, "usr")
     steps = steps[1:] if steps[:2] == ["var", "run"] else steps
-    return (PATH, *steps[:_DEEPEST]), not rest and len(steps) <= _DEEPEST
+    return (PATH, *steps[:_MAX_KEY_DEPTH]), not rest and len(steps) <= _MAX_KEY_DEPTH
 
 
-def _accounts(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
+def _account_uses(task: Task, footprint: Footprint, preview: Preview) -> Iterator[Use]:
     written = [("user", user, task.origin) for user in (task.become_user, task.remote_user)]
     if footprint.writes:
-        options = [name for name in _ACCOUNTS if name in task.args]
-        written += [(_ACCOUNTS[name], task.args[name], task.arg_origins.get(name, task.origin)) for name in options]
+        options = [name for name in _ACCOUNT_OPTIONS if name in task.args]
+        written += [
+            (_ACCOUNT_OPTIONS[name], task.args[name], task.arg_origins.get(name, task.origin)) for name in options
+        ]
     for what, raw, origin in written:
         for name in preview.texts(raw, task) if raw else ():
             if name != "root" and not name.isdigit():
-                yield _named(what, name, origin, writes=False)
-                if what == "group":  # a user brings a group of the same name
-                    yield _named("user", name, origin, writes=False)
+                yield _named_use(what, name, origin, writes=False)
+                if what == "group":  # creating a user also creates a group of the same name
+                    yield _named_use("user", name, origin, writes=False)
 
 
-def _named(kind: str, name: str, origin: Origin | None, *, writes: bool) -> Use:
-    return Use((kind,), writes, origin, assumed=True) if _UNSURE.search(name) else Use((kind, name), writes, origin)
+def _named_use(kind: str, name: str, origin: Origin | None, *, writes: bool) -> Use:
+    return (
+        Use((kind,), writes, origin, assumed=True)
+        if _UNCERTAIN_CHARACTER.search(name)
+        else Use((kind, name), writes, origin)
+    )
 
 
-class _Tree:
-    """The latest users of a key: its writer, its readers since then, and the task that may have created it."""
+class _KeyNode:
+    """A node in the tree of keys, with the tasks that most recently used the key.
 
-    __slots__ = ("below", "maker", "probers", "readers", "writer")
+    `writer` is the last task that wrote the key, and `readers` are the tasks that have read it since. `creator` is the
+    task that may have created the directory. `below` holds the child nodes.
+    """
+
+    __slots__ = ("below", "creator", "readers", "tolerant_writers", "writer")
 
     def __init__(self) -> None:
-        self.below: dict[str, _Tree] = {}
+        self.below: dict[str, _KeyNode] = {}
         self.writer: Task | None = None
-        self.maker: Task | None = None
+        self.creator: Task | None = None
         self.readers: list[Task] = []
-        self.probers: list[Task] = []  # they write in here, and are allowed to fail if it is missing
+        # Tasks that write in this directory, and are allowed to fail if it does not exist.
+        self.tolerant_writers: list[Task] = []
 
-    def take(self, task: Task, use: Use) -> Iterator[tuple[Task, bool]]:
-        """Record a use, and yield its dependencies, each with whether it merely may create a parent directory."""
-        tree = self
+    def record(self, task: Task, use: Use) -> Iterator[tuple[Task, bool]]:
+        """Record that `task` makes `use`, and yield the earlier tasks that it must wait for.
+
+        Each comes with a flag, which is true if the only reason is that one of the two tasks may create a parent
+        directory.
+        """
+        node = self
         for depth, step in enumerate(use.key):
-            yield from tree.conflicts(use)
-            if tree.maker is not None:
-                yield tree.maker, True
-            if depth and use.key[:depth] not in _STANDARD and not tree.is_there():
+            yield from node.conflicts(use)
+            if node.creator is not None:
+                yield node.creator, True
+            if depth and use.key[:depth] not in _STANDARD_DIRS and not node.surely_exists():
                 if use.parents:
-                    yield from ((prober, True) for prober in tree.probers)
-                    tree.maker, tree.probers = task, []
+                    yield from ((writer, True) for writer in node.tolerant_writers)
+                    node.creator, node.tolerant_writers = task, []
                 elif use.writes and _may_fail(task):
-                    tree.probers.append(task)
-            tree = tree.below.get(step) or tree.below.setdefault(step, _Tree())
-        pending = [tree]
+                    node.tolerant_writers.append(task)
+            node = node.below.get(step) or node.below.setdefault(step, _KeyNode())
+        pending = [node]
         while pending:
             inner = pending.pop()
             yield from inner.conflicts(use)
             pending += inner.below.values()
         if use.writes:
-            tree.writer, tree.readers, tree.below = task, [], {}
-            tree.maker = task if use.parents and not use.assumed else None
+            node.writer, node.readers, node.below = task, [], {}
+            node.creator = task if use.parents and not use.assumed else None
         else:
-            tree.readers.append(task)
+            node.readers.append(task)
 
-    def is_there(self) -> bool:
-        return self.maker is not None and _surely_makes(self.maker)
+    def surely_exists(self) -> bool:
+        return self.creator is not None and _surely_creates_parents(self.creator)
 
     def conflicts(self, use: Use) -> Iterator[tuple[Task, bool]]:
         if self.writer is not None:
@@ -211,17 +238,17 @@ class _Tree:
 
 def resource_dependencies(tasks: Sequence[Task], uses: Mapping[Task, Sequence[Use]]) -> Iterator[Dependency]:
     """Yield dependencies that keep two tasks in order if both touch something and one of them changes it."""
-    every = [(task, use) for task in tasks for use in uses[task]]
-    exact = [(task, use) for task, use in every if not use.assumed]
+    all_uses = [(task, use) for task in tasks for use in uses[task]]
+    exact = [(task, use) for task, use in all_uses if not use.assumed]
     yield from _conflicts(exact, Reason.RESOURCE, "{}")
-    if len(exact) < len(every):
-        yield from _conflicts(every, Reason.BARRIER, "both may touch {}")
+    if len(exact) < len(all_uses):
+        yield from _conflicts(all_uses, Reason.BARRIER, "both may touch {}")
 
 
 def _conflicts(uses: Iterable[tuple[Task, Use]], reason: Reason, detail: str) -> Iterator[Dependency]:
-    root = _Tree()
+    root = _KeyNode()
     for task, use in uses:
-        for other, only_parent in dict.fromkeys(root.take(task, use)):
+        for other, only_parent in dict.fromkeys(root.record(task, use)):
             if other is task:
                 continue
             if only_parent:

@@ -1,4 +1,4 @@
-"""Removing resources in the reverse order of the graph that made them."""
+"""Order the removal of resources, so that they are removed in the opposite order of their creation."""
 
 from __future__ import annotations
 
@@ -15,23 +15,25 @@ if TYPE_CHECKING:
 
 
 def in_reverse(removals: Sequence[Removal], edges: Sequence[tuple[str, str]]) -> list[Removal]:
-    """Return `removals`, each moved ahead of the resources of all tasks that its own task needs.
+    """Return `removals` sorted so that a task's resources are removed before those of the tasks that it needs.
 
-    `removals` belong to one scope and are in the ledger's order. `edges` are (task, dependency) addresses. A dependency
-    on the host, such as a file's on its directory, overrides a conflicting edge.
+    All `removals` belong to one machine or endpoint, and arrive in the ledger's order. Each of `edges` holds the
+    address of a task and that of its dependency. A dependency between the resources themselves, such as that of a file
+    on its directory, overrides a conflicting edge.
     """
     addresses = dict.fromkeys(address for task, needed in edges for address in (needed, task))
-    starts = {address: 2 * number for number, address in enumerate(addresses)}  # the next node is the task's end
-    made = dict(enumerate(reversed(removals), 2 * len(starts)))
-    numbers = {each.key.id: number for number, each in made.items()}
-    needs, wishes = ([set[int]() for _ in range(2 * len(starts) + len(made))] for _ in range(2))
+    # Each task has two nodes, its start and its end. The nodes of its resources are ordered between them.
+    starts = {address: 2 * number for number, address in enumerate(addresses)}
+    by_node = dict(enumerate(reversed(removals), 2 * len(starts)))
+    numbers = {removal.key.id: number for number, removal in by_node.items()}
+    needs, soft_needs = ([set[int]() for _ in range(2 * len(starts) + len(by_node))] for _ in range(2))
     for task, needed in edges:
-        wishes[starts[task]].add(starts[needed] + 1)
-        wishes[starts[task] + 1].add(starts[task])
-    for number, removal in made.items():
-        needed_there = (numbers.get(need, number) for need in needs_of(removal.key.id, removal.entry.needs))
-        needs[number].update(other for other in needed_there if other < number)
+        soft_needs[starts[task]].add(starts[needed] + 1)
+        soft_needs[starts[task] + 1].add(starts[task])
+    for number, removal in by_node.items():
+        needed_nodes = (numbers.get(need, number) for need in needs_of(removal.key.id, removal.entry.needs))
+        needs[number].update(other for other in needed_nodes if other < number)
         if (start := starts.get(lasting(removal.claim.address))) is not None and not removal.claim.implied:
-            wishes[number].add(start)
-            wishes[start + 1].add(number)
-    return [made[number] for number in reversed(sort(needs, wishes)) if number in made]
+            soft_needs[number].add(start)
+            soft_needs[start + 1].add(number)
+    return [by_node[number] for number in reversed(sort(needs, soft_needs)) if number in by_node]

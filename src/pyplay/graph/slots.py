@@ -1,4 +1,8 @@
-"""Which of the ready nodes may start. A node holds its slots only while it runs, and takes all or none."""
+"""Limit how many of the ready tasks run at the same time.
+
+A job needs one slot from the overall limit, and one for each of its `claims`. It takes all of them at once or none, and
+holds them only while it runs, so jobs cannot deadlock.
+"""
 
 from __future__ import annotations
 
@@ -13,14 +17,14 @@ PER_HOST = 10
 
 
 class SlotRequest(NamedTuple):
-    """One of the `capacity` slots of `key`: of a host, a throttled task or a lock."""
+    """A request for one of the `capacity` slots of `key`, which identifies a host, a throttled task or a lock."""
 
     key: Hashable
     capacity: int
 
 
 class Job(NamedTuple):
-    """A ready node on a host, both by number. The lowest `rank` starts first."""
+    """A graph node that is ready to run on a host. `node` and `host` are indexes. The lowest `rank` starts first."""
 
     rank: int
     node: int
@@ -34,7 +38,7 @@ class Slots:
     def __init__(self, parallelism: int) -> None:
         self._free = parallelism
         self._taken: Counter[Hashable] = Counter()
-        self._ready: list[tuple[Job, Hashable]] = []  # each with the key whose free slot woke it
+        self._ready: list[tuple[Job, Hashable]] = []  # each job with the key whose release requeued it, or None
         self._parked: defaultdict[Hashable, list[Job]] = defaultdict(list)
 
     def add(self, job: Job) -> None:
@@ -42,7 +46,7 @@ class Slots:
         heapq.heappush(self._ready, (job, None))
 
     def start(self) -> Iterator[Job]:
-        """Yield the jobs that may start now. Each must be released."""
+        """Yield the jobs that may start now. The caller must pass each to `release` when it ends."""
         while self._free and self._ready:
             job, woken_by = heapq.heappop(self._ready)
             full = next((key for key, capacity in job.claims if self._taken[key] >= capacity), None)
@@ -52,7 +56,7 @@ class Slots:
                 yield job
                 continue
             heapq.heappush(self._parked[full], job)
-            if full != woken_by:  # that slot is still free
+            if full != woken_by:  # the job did not use the released slot, so offer it to the next job
                 self._wake(woken_by)
 
     def release(self, job: Job) -> None:

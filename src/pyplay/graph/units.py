@@ -1,6 +1,8 @@
-"""Units: tasks, and blocks with `rescue` or `always`. Other blocks only pass keywords down, and are ignored.
+"""Helpers for walking lists of tasks and blocks.
 
-A block is one unit because whether a failure was rescued is known only at its end.
+A *unit* is what the graph orders as a whole: a task, or a block with `rescue` or `always`. Such a block must stay
+together, because it is not known until its end whether a failure was rescued. Other blocks only pass keywords to their
+tasks, and are flattened.
 """
 
 from __future__ import annotations
@@ -49,7 +51,7 @@ def rewritten(items: Iterable[Unit], rewrite: Callable[[Task], Iterable[Unit]]) 
     units: list[Unit] = []
     for unit in units_of(items):
         if isinstance(unit, Block):
-            tasks, rescue, always = (rewritten(each, rewrite) for each in (unit.tasks, unit.rescue, unit.always))
+            tasks, rescue, always = (rewritten(section, rewrite) for section in (unit.tasks, unit.rescue, unit.always))
             units.append(replace(unit, tasks=tasks, rescue=rescue, always=always))
         else:
             units += rewrite(unit)

@@ -17,12 +17,12 @@ if TYPE_CHECKING:
 
 def check_cycles(graph: Graph) -> None:
     """Raise PlaybookError with the cycles of `graph`, the shortest first."""
-    if faults := [_fault(graph, [*cycle, cycle[0]]) for cycle in cycles(graph.needs)]:
-        raise PlaybookError(faults)
+    if errors := [_cycle_diagnostic(graph, [*cycle, cycle[0]]) for cycle in cycles(graph.needs)]:
+        raise PlaybookError(errors)
 
 
 def validate(graph: Graph) -> None:
-    """Raise PlaybookError for cycles, and ValueError unless there is exactly one root, which would be our bug."""
+    """Raise PlaybookError for cycles. Raise ValueError, a bug in pyplay, unless there is exactly one root."""
     check_cycles(graph)
     if (count := len(roots(graph))) != 1:
         raise ValueError(f"the graph has {count} roots")
@@ -34,19 +34,21 @@ def roots(graph: Graph) -> list[int]:
     return [node for node in range(len(graph.nodes)) if node not in needed]
 
 
-def _fault(graph: Graph, path: Sequence[int]) -> Diagnostic:
+def _cycle_diagnostic(graph: Graph, path: Sequence[int]) -> Diagnostic:
     edges = [graph.needs[node][other] for node, other in pairwise(path)]
-    fixed = any(edge.reason in (Reason.BARRIER, Reason.BLOCK) for edge in edges)
+    has_implicit_edge = any(edge.reason in (Reason.BARRIER, Reason.BLOCK) for edge in edges)
     return Diagnostic(
         "cycle",
         f"Cycle: {format_cycle([graph.nodes[node].label for node in path])}",
         edges[0].origin,
-        help="move the dependency above the task that needs it" if fixed else "remove one of these dependencies",
-        notes=tuple(_steps(graph, path)),
+        help="move the dependency above the task that needs it"
+        if has_implicit_edge
+        else "remove one of these dependencies",
+        notes=tuple(_edge_notes(graph, path)),
     )
 
 
-def _steps(graph: Graph, path: Sequence[int]) -> Iterator[str]:
+def _edge_notes(graph: Graph, path: Sequence[int]) -> Iterator[str]:
     for node, other in pairwise(path):
         edge = graph.needs[node][other]
         why = edge.detail if edge.reason is Reason.BARRIER else f"{edge.reason} {edge.detail}".strip()

@@ -1,4 +1,8 @@
-"""The variables of some hosts at one moment, and what a text reads through them."""
+"""Find the variables that a template reads, including those that it reads through other variables.
+
+If `a` is defined as `{{ b }}`, then a task that reads `a` also reads `b`. Definitions can differ between hosts, so the
+result covers all hosts of the play.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +11,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, TypeAlias, cast
 
 from pyplay.diagnostics.errors import AuthorError
-from pyplay.graph.expressions import TextReads, reading_of
+from pyplay.graph.expressions import TextReads, analyze_text
 from pyplay.inventory.model import LOCALHOST_NAMES
 from pyplay.source.shapes import is_map
 from pyplay.source.text import Trusted, may_be_evaluated, origin_of
@@ -26,14 +30,17 @@ if TYPE_CHECKING:
 Templars: TypeAlias = "Callable[[str | None, Play, Task | None], Templar]"
 
 HERE = "localhost"
-"""The machine of all local connections."""
+"""The machine name used for every host that has a local connection."""
 
-_ROUTE = ("ansible_connection", "ansible_host", "ansible_port", "ansible_ssh_common_args")
+_ROUTE_VARIABLES = ("ansible_connection", "ansible_host", "ansible_port", "ansible_ssh_common_args")
 
 
 @dataclass(slots=True)
 class Reads:
-    """The union of several `TextReads`s. `names` maps variables to origins; `required` ones must be defined."""
+    """Accumulates the `TextReads` of several templates, and has the same attributes.
+
+    `names` maps each variable to the location that reads it. `required` holds the variables that must be defined.
+    """
 
     names: dict[str, Origin | None] = field(default_factory=dict[str, "Origin | None"])
     required: set[str] = field(default_factory=set[str])
@@ -42,28 +49,28 @@ class Reads:
     random: bool = False
     any_name: bool = False
 
-    def give_up(self, why: str) -> None:
-        """Record that any variable may be read."""
+    def mark_opaque(self, why: str) -> None:
+        """Record that any variable may be read, for the reason `why`."""
         self.opaque, self.any_name = self.opaque or why, True
 
 
 class PlayVariables:
-    """The variables that the tasks of `play` see on `hosts`, or only the host-independent ones."""
+    """The variables that the tasks of `play` see on `hosts`. Without `hosts`, only host-independent variables."""
 
     def __init__(self, templars: Templars, play: Play, hosts: Sequence[str] = ()) -> None:
         self._templars, self.play = templars, play
         self.hosts: Sequence[str | None] = hosts or (None,)
-        self._readings: dict[tuple[str, bool], TextReads] = {}
+        self._analyses: dict[tuple[str, bool], TextReads] = {}
         self._scopes: dict[tuple[str | None, Task | None], Scope] = {}
         self._values: dict[str, list[Any]] = {}
-        self._of_hosts: dict[str, list[Trusted]] = {}
+        self._host_templates: dict[str, list[Trusted]] = {}
         self._templates: dict[int, tuple[Any, list[Trusted]]] = {}  # holding the value keeps its id unique
 
     def templar(self, host: str | None, task: Task | None) -> Templar:
         """Return the templar of `task` on `host`."""
         try:
             return self._templars(host, self.play, task)
-        except AuthorError:  # a file of the host's variables cannot be read: its first task will report that
+        except AuthorError:  # One of the host's variable files is unreadable. The host's first task will report that.
             return self._templars(None, self.play, task)
 
     def is_defined(self, name: str, task: Task) -> bool:
@@ -79,10 +86,13 @@ class PlayVariables:
 
     @cached_property
     def machines(self) -> dict[str | None, str | None]:
-        """The machine of each host: `HERE`, or the first host that is reached in the same way."""
+        """Maps each host to its machine, since several inventory hosts may be the same machine.
+
+        The machine is `HERE` for local connections. Otherwise it is the first host with the same connection variables.
+        """
         first: dict[Hashable, str | None] = {}
         machines: dict[str | None, str | None] = {}
-        for host, *route in zip(self.hosts, *map(self.values, _ROUTE), strict=True):
+        for host, *route in zip(self.hosts, *map(self.values, _ROUTE_VARIABLES), strict=True):
             if host in LOCALHOST_NAMES or route[0] in ("local", "ansible.builtin.local"):
                 machines[host] = HERE
             else:
@@ -91,7 +101,7 @@ class PlayVariables:
         return machines
 
     def equal_hosts(self, names: Iterable[str]) -> list[list[str | None]]:
-        """Return the hosts in groups that have the same values of `names`."""
+        """Divide the hosts into groups that have the same values for the variables `names`."""
         columns = [self.values(name) for name in names] if len(self.hosts) > 1 else []
         if not columns:
             return [list(self.hosts)]
@@ -101,8 +111,12 @@ class PlayVariables:
         return list(groups.values())
 
     def follow(self, text: str, task: Task | None, reads: Reads, *, bare: bool = False, sure: bool = False) -> None:
-        """Add to `reads` what `text` reads on any host, directly or through variables. `sure`: it will be rendered."""
-        pending = [(text, self._reading(text, bare=bare), sure)]
+        """Add to `reads` the variables that `text` reads on any host, directly or through other variables.
+
+        `bare` means that `text` is an expression without `{{ }}`. `sure` means that it is certain to be rendered, so
+        its variables may be added to `reads.required`.
+        """
+        pending = [(text, self._analyze(text, bare=bare), sure)]
         while pending:
             source, reading, rendered = pending.pop()
             reads.opaque, reads.random = reads.opaque or reading.opaque, reads.random or reading.random
@@ -113,20 +127,26 @@ class PlayVariables:
             for name in reading.names:
                 if name not in reads.names:
                     reads.names[name] = origin_of(source)
-                    pending += [(each, self._reading(each), strict and whole) for each, whole in self._in(name, task)]
+                    pending += [
+                        (template, self._analyze(template), strict and whole)
+                        for template, whole in self._templates_of_variable(name, task)
+                    ]
 
-    def _in(self, name: str, task: Task | None) -> Iterator[tuple[Trusted, bool]]:
+    def _templates_of_variable(self, name: str, task: Task | None) -> Iterator[tuple[Trusted, bool]]:
         """Yield the templates in the variable `name`, and for each whether it is the whole value."""
         if name in MAGIC or name == "ansible_facts":
             return
-        if name not in self._of_hosts:
-            self._of_hosts[name] = list({text: None for value in self.values(name) for text in self._within(value)})
+        if name not in self._host_templates:
+            self._host_templates[name] = list(
+                {text: None for value in self.values(name) for text in self._cached_templates_in(value)}
+            )
         own = self._scope(self.hosts[0], task).get(name)
-        yield from ((text, text is own) for text in (*self._of_hosts[name], *self._within(own)))
-        if task is not None and task.role is not None and len(self.hosts) > 1:  # the first host may hide a default
-            yield from ((text, False) for text in self._within(self._scope(None, task).get(name)))
+        yield from ((text, text is own) for text in (*self._host_templates[name], *self._cached_templates_in(own)))
+        # The first host may override a role default that other hosts use.
+        if task is not None and task.role is not None and len(self.hosts) > 1:
+            yield from ((text, False) for text in self._cached_templates_in(self._scope(None, task).get(name)))
 
-    def _within(self, value: Any) -> list[Trusted]:
+    def _cached_templates_in(self, value: Any) -> list[Trusted]:
         if id(value) not in self._templates:
             self._templates[id(value)] = value, list(templates_in(value))
         return self._templates[id(value)][1]
@@ -136,10 +156,10 @@ class PlayVariables:
             self._scopes[host, task] = self.templar(host, task).scope
         return self._scopes[host, task]
 
-    def _reading(self, text: str, *, bare: bool = False) -> TextReads:
-        if (text, bare) not in self._readings:
-            self._readings[text, bare] = reading_of(self.templar(None, None).environment.jinja, text, bare=bare)
-        return self._readings[text, bare]
+    def _analyze(self, text: str, *, bare: bool = False) -> TextReads:
+        if (text, bare) not in self._analyses:
+            self._analyses[text, bare] = analyze_text(self.templar(None, None).environment.jinja, text, bare=bare)
+        return self._analyses[text, bare]
 
 
 def templates_in(value: Any) -> Iterator[Trusted]:
@@ -151,7 +171,7 @@ def templates_in(value: Any) -> Iterator[Trusted]:
             if has_template(member):
                 yield member
         elif isinstance(member, dict | list | tuple) and member and id(container := cast("Any", member)) not in seen:
-            seen.add(id(container))  # YAML's aliases may repeat it without bound
+            seen.add(id(container))  # YAML aliases can repeat a container any number of times
             pending += (*container, *container.values()) if is_map(container) else container
 
 

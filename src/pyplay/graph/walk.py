@@ -1,4 +1,8 @@
-"""One host's progress through a graph: which nodes are ready, and which are skipped because of a failure."""
+"""One host's progress through a graph: which nodes are ready, and which are skipped because of a failure.
+
+Every node gets a *cause*, which flows along the edges. It is `FINE` if the node should run, `UNUSED` if the node is in
+a `rescue` that is not needed, and otherwise the number of the failed node that prevents it from running.
+"""
 
 from __future__ import annotations
 
@@ -12,52 +16,55 @@ if TYPE_CHECKING:
 
 FINE = -1
 UNUSED = -2
-"""The cause of a node in a `rescue` that is not needed. Any other cause is the number of a node that failed."""
 
 
 class Route:
-    """The data shared by all hosts with the same graph."""
+    """A graph with precomputed lookup tables, shared by all hosts that have this graph."""
 
     def __init__(self, graph: Graph) -> None:
         self.graph, self.dependents, self.heights = graph, dependents(graph.needs), heights(graph.needs)
 
 
 class ReadyNode(NamedTuple):
-    """A node with a task, all of whose dependencies have a result. It runs if its `cause` is `FINE`."""
+    """A task node whose dependencies have all finished. It runs if `cause` is `FINE`, and is skipped otherwise."""
 
     node: int
     cause: int
 
 
 class HostWalk:
-    """Hands out each task node exactly once. Other nodes complete automatically."""
+    """Tracks one host, and returns each task node exactly once when it becomes ready.
+
+    Nodes without a task, such as the start and end of a block, complete automatically.
+    """
 
     def __init__(self, route: Route) -> None:
         self.route = route
         self._missing = [len(needed) for needed in route.graph.needs]
         self._causes: dict[int, int] = {}
-        self._sections: dict[int, tuple[bool, int]] = {}  # whether the block was entered, and its open failure
+        # By the node that opens a section: whether its block was entered, and the failure that is not rescued yet.
+        self._sections: dict[int, tuple[bool, int]] = {}
 
     def begin(self) -> list[ReadyNode]:
-        """Return the nodes that wait for no task."""
-        return self._pass([node for node, count in enumerate(self._missing) if not count])
+        """Return the task nodes that are ready at the start."""
+        return self._advance([node for node, count in enumerate(self._missing) if not count])
 
     def end(self, node: int, *, failed: bool) -> list[ReadyNode]:
-        """Process a node's result, and return the nodes that are now due."""
-        return self._pass(list(self._release(node, node if failed else FINE)))
+        """Record that `node` has finished, and return the task nodes that are now ready."""
+        return self._advance(list(self._release(node, node if failed else FINE)))
 
-    def _pass(self, pending: list[int]) -> list[ReadyNode]:
-        due: list[ReadyNode] = []
+    def _advance(self, pending: list[int]) -> list[ReadyNode]:
+        ready: list[ReadyNode] = []
         while pending:
             node = pending.pop()
             cause = self._causes.pop(node, FINE)
             if self.route.graph.nodes[node].task is None:
-                pending += self._release(node, self._through(node, cause))
+                pending += self._release(node, self._propagate(node, cause))
                 continue
-            due.append(ReadyNode(node, cause))
+            ready.append(ReadyNode(node, cause))
             if cause != FINE:
                 pending += self._release(node, cause)
-        return due
+        return ready
 
     def _release(self, node: int, cause: int) -> Iterator[int]:
         for other in self.route.dependents[node]:
@@ -67,8 +74,8 @@ class HostWalk:
             if not self._missing[other]:
                 yield other
 
-    def _through(self, number: int, cause: int) -> int:
-        """Return the cause that a structural node propagates, given its incoming `cause`."""
+    def _propagate(self, number: int, cause: int) -> int:
+        """Return the cause that a node without a task passes on to its dependents, given its own `cause`."""
         node = self.route.graph.nodes[number]
         if node.previous < 0:
             self._sections[number] = cause == FINE, cause
