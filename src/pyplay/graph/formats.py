@@ -58,14 +58,14 @@ def mermaid_lines(document: Mapping[str, Any]) -> Iterator[str]:
     """Yield the lines of one Mermaid flowchart."""
     yield "flowchart TD"
     for number, graph in enumerate(document["graphs"]):
-        yield f"  subgraph g{number} [{_mermaid_string(_title(graph))}]"
+        yield f"  subgraph g{number} [{_mermaid_text(_title(graph))}]"
         yield "    direction TB"
         for node in graph["nodes"]:
-            box = f"[{_mermaid_string(_node_label(node))}]"
+            box = f"[{_mermaid_text(_node_label(node))}]"
             yield f"    g{number}n{node['id']}" + (box if node["kind"] in _SHAPES else f"({box})")
         for edge in graph["edges"]:
             arrow, label = "-->" if edge["reason"] in _COLOURS else "-.->", _edge_label(edge)
-            yield f"    g{number}n{edge['from']} {arrow}{label and f'|{_mermaid_string(label)}|'} g{number}n{edge['to']}"
+            yield f"    g{number}n{edge['from']} {arrow}{label and f'|{_mermaid_text(label)}|'} g{number}n{edge['to']}"
         yield "  end"
 
 
@@ -109,5 +109,5 @@ def _dot_string(text: str) -> str:
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"').replace("&", "&amp;").replace("\n", "\\n") + '"'
 
 
-def _mermaid_string(text: str) -> str:
+def _mermaid_text(text: str) -> str:
     return '"' + re.sub(r'["#%&<>`|\\]', lambda match: f"#{ord(match[0])};", text).replace("\n", "<br>") + '"'

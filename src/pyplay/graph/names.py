@@ -71,7 +71,8 @@ class TaskNames:
         if name not in self._tasks:
             raise PlaybookError.of(
                 "unknown-task", f"{keyword} refers to '{name}', which is not in this play",
-                origin_of(reference) or referrer.origin, length=len(name), help=did_you_mean(name, self._tasks) or _HELP,
+                origin_of(reference) or referrer.origin, length=len(name),
+                help=did_you_mean(name, self._tasks) or _HELP,
             )  # fmt: skip
         tasks = [task for task in self._tasks[name] if task is not referrer] or list(self._tasks[name])
         if len(tasks) > 1 and not name.startswith(_ROLE):

@@ -125,8 +125,10 @@ class _InventoryLoader:
         if not outside.is_dir(path):
             return self.parse_one(path, where=path)
         results = [
-            self.add_path(os.path.join(path, name)) for name in sorted(outside.listdir(path)) if self.is_source(name)
-        ]  # noqa: PTH118  # plain text
+            self.add_path(os.path.join(path, name))  # noqa: PTH118  # str paths
+            for name in sorted(outside.listdir(path))
+            if self.is_source(name)
+        ]
         return any(results)
 
     def is_source(self, name: str) -> bool:

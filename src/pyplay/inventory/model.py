@@ -264,7 +264,7 @@ class Inventory:
         self.version += 1
 
     def update_ungrouped(self, hosts: Collection[str]) -> None:
-        """Put the `hosts` that are in no group but `all` into `ungrouped`, and take the others out of it."""
+        """Add to `ungrouped` the `hosts` that have no group except `all`, and remove the other `hosts` from it."""
         ungrouped: list[str] = []
         unchanged: Host | HostStub | None = None
         for name, entry in zip(hosts, self.hosts.entries(hosts), strict=True):

@@ -61,10 +61,10 @@ def split_port(text: str) -> tuple[str, int | None]:
 
 
 def expand_range(text: str) -> list[str]:
-    """Return the names that `text` expands to: `web[01:03]` is web01, web02, web03.
+    """Return the names that `text` expands to: `web[01:03]` gives web01, web02, web03.
 
-    Several ranges in one name vary like nested loops, the last one fastest. Raises HostRangeError for an invalid range, or
-    one of more than `MAX_NAMES` names.
+    Several ranges in one name vary like nested loops, the last one fastest.
+    Raises HostRangeError if a range is invalid, or if there would be more than `MAX_NAMES` names.
     """
     if "[" not in text:
         return [text]

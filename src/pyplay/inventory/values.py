@@ -42,10 +42,10 @@ class WordSplitError(ValueError):
 
 
 def split_words(line: str) -> list[tuple[str, int]]:
-    """Split `line` into words as a POSIX shell would; `#` starts a comment unless it is quoted.
+    """Split `line` into words as a POSIX shell would. An unquoted `#` starts a comment.
 
-    Returns each word without quotes, and the column (from 1) where it starts. Raises WordSplitError for quotes that are not
-    closed and a backslash at the end.
+    Returns each word without its quotes, and the column (from 1) where it starts.
+    Raises WordSplitError for an unclosed quote or a trailing backslash.
     """
     words: list[tuple[str, int]] = []
     if not _QUOTING.search(line):
